@@ -24,7 +24,10 @@ import { handledElsewhere } from '../base/errors/expected-failures.ts';
 import type { Procedures } from '../library/client/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';
 
-/** Preserves the order of lines, which the scheduler would shuffle as simultaneous events. */
+/**
+ * Wraps `deliver` so that the messages between a member and its agent stay in order. The
+ * simulation's scheduler would otherwise shuffle them as simultaneous events.
+ */
 const inOrder = (deliver: Deliver): Deliver => {
   const actions: (() => void)[] = [];
   return (action) => {
@@ -58,7 +61,7 @@ const simulatedHost = (
     const exit = await master.run(program);
     if (exit.kind === 'returned') return exit.value;
     if (exit.kind === 'threw') throw exit.error;
-    // A killed master never returns. Its member learns of the kill through the channel.
+    // A killed master never returns. Its member is notified of the kill through the channel.
     onKilled();
     return new Promise(() => {});
   },
@@ -109,7 +112,8 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
       },
     });
     const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
-    // The world ends before it has delivered the exit of the last agent.
+    // Close the channels explicitly, because the simulation ends before it delivers the last
+    // agent's exit.
     const ended = allEnded(members).then(() =>
       mayRestart ? finished.promise : endChannels('all members have ended'),
     );
@@ -119,7 +123,7 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     endChannels(deadlock);
     throw new FlockstepError('E_INVARIANT', deadlock);
   });
-  // A failure of the world rejects either this promise or, later, `close`.
+  // If the simulation fails during startup, this promise rejects. If it fails later, `close` does.
   return Promise.race([started.promise, running.then(() => started.promise)]);
 };
 

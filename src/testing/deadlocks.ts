@@ -1,10 +1,11 @@
 /**
- * Finds operations between members that can never complete. The scheduler cannot, because the masters'
- * heartbeats keep its clock running.
+ * Detects deadlocks between the members of an in-memory test cluster. The simulation's scheduler
+ * cannot detect them, because the masters' heartbeats keep producing events.
  *
- * Members are in a deadlock if some wait, no line has passed between any of them and its agent for
- * longer than every timeout, and neither the test nor the real world has anything pending. Real work
- * may be unrelated, like a listening socket, so if nothing else is pending, a warning shows the waits.
+ * A deadlock is reported if some members are waiting, no member has exchanged a message with its
+ * agent for longer than every timeout, the test has scheduled nothing further, and no real timer or
+ * I/O is pending. Real I/O may be unrelated to the test, such as a listening socket. If it is all
+ * that remains, a warning lists the waiting operations instead.
  */
 import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
@@ -13,14 +14,17 @@ import { RealWork } from './real-work.ts';
 import type { SimulatedWorld } from './sim/index.ts';
 
 const LOOK_MS = 1_000;
-/** Node does not list all real work, for example not that of zlib. */
+/**
+ * A deadlock also requires this much real time without activity, because Node does not list all
+ * pending work (zlib's, for example).
+ */
 const REAL_QUIET_MS = 2_000;
-/** A procedure that misses its deadline is tried this often. */
+/** The number of attempts for a procedure that misses its deadline. */
 const PROCEDURE_ATTEMPTS = 3;
-/** These are sent periodically. */
+/** Periodic agent messages, which do not count as activity. */
 const IDLE_MESSAGES = new Set(['renewed', 'progress']);
 
-/** Sees the lines of one member. */
+/** Observes the JSON lines that one member exchanges with its agent. */
 export interface LineWatcher {
   request(line: string, signal?: AbortSignal): void;
   message(message: AgentMessage): void;
@@ -29,14 +33,14 @@ export interface LineWatcher {
 
 interface Operation {
   readonly text: string;
-  /** Whether a deadline or a signal can end it. */
+  /** True if a deadline or an abort signal can end the operation. */
   readonly isLimited: boolean;
 }
 
 /** Both maps are keyed by the ids of requests. */
 interface WatchedMember {
   readonly open: Map<number, Operation>;
-  /** The descriptions of the locks that it holds. */
+  /** Descriptions of the locks that the member holds. */
   readonly held: Map<number, string>;
 }
 
@@ -45,7 +49,10 @@ interface Moment {
   readonly realMs: number;
 }
 
-/** Null for a request that does not wait for another member. */
+/**
+ * Describes a request for the deadlock report. Returns null if the request does not wait for
+ * another member.
+ */
 const describe = (request: AgentRequest): string | null => {
   if (request.type === 'recover' || request.type === 'iterate') return request.type;
   if (request.type === 'exchange')
@@ -73,7 +80,7 @@ const describeMember = (index: number, { open, held }: WatchedMember): string =>
 
 export class DeadlockWatch {
   private readonly world: SimulatedWorld;
-  /** The living members. */
+  /** The live members, by index. */
   private readonly members = new Map<number, WatchedMember>();
   private longestTimeoutMs: number;
   private readonly realWork = new RealWork();
@@ -81,7 +88,7 @@ export class DeadlockWatch {
   private lastRealWork = this.lastActivity;
   private hasWarned = false;
 
-  /** `options` are those of a master. */
+  /** `options` are a master's options, from which the longest timeout is taken. */
   constructor(world: SimulatedWorld, options: object) {
     const timeouts = Object.entries(options).flatMap(([name, value]: [string, unknown]) =>
       name.endsWith('Ms') && typeof value === 'number' && Number.isFinite(value) ? [value] : [],
@@ -116,7 +123,9 @@ export class DeadlockWatch {
     };
   }
 
-  /** Resolves to a text that says who waits for what, once there is a deadlock. */
+  /**
+   * Resolves when a deadlock is detected, with a description of what each member is waiting for.
+   */
   async found(): Promise<string> {
     const { scheduler } = this.world;
     const owner = scheduler.createOwner('deadlock watch');

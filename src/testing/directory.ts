@@ -46,7 +46,8 @@ export const startInDirectory = async (
   const ends: Promise<unknown>[] = [];
   const start = async (rank: number): Promise<TestMember> => {
     const master = optionsOf(options, rank);
-    // Like a pipe, a line does not carry its sender's async context, such as the locks that it holds.
+    // Bind delivery to the current async context. As with a real pipe, a message must not carry its
+    // sender's context, such as the locks that the sender holds.
     const deliver = AsyncResource.bind((action: () => void) => void setImmediate(action));
     const host: MemberHost = {
       clock,
@@ -83,7 +84,8 @@ export const startInDirectory = async (
   const members = await Promise.all(
     Array.from({ length: options.masters }, (_, rank) => start(rank)),
   ).catch(async (error: unknown) => {
-    // The caller gets no cluster that it could close, and the other members may be running.
+    // Some members may already be running, and the caller gets no cluster to close, so close it
+    // here.
     await close();
     throw error;
   });

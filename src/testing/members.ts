@@ -25,7 +25,10 @@ export interface ClusterOptions<P = Procedures> {
   readonly inputs?: Readonly<Record<string, string | Uint8Array>>;
   /** Overrides of the master's options, such as memberTtlMs, maxAttempts or feedback. */
   readonly options?: Partial<AcceptedMasterOptions>;
-  /** Procedures and event listeners of the member with this rank. They give `call` its types. */
+  /**
+   * Returns the procedures and event listeners of the member with this rank. The types of `call`
+   * are inferred from the procedures.
+   */
   readonly memberOf?: (rank: number) => MemberOptions<P>;
   /** Runs with real files, locks and time in this directory, which must be empty or absent. */
   readonly directory?: string;
@@ -46,10 +49,10 @@ export interface TestMember<P = any> extends Cluster<P> {
   pause(durationMs: number): void;
 }
 
-/** A running cluster of `startCluster`. */
+/** A running cluster, as returned by `startCluster`. */
 // oxlint-disable-next-line typescript/no-explicit-any -- As for `Cluster`.
 export interface TestCluster<P = any> {
-  /** In the order in which they were started. */
+  /** The members, in the order in which they were started. */
   readonly members: readonly TestMember<P>[];
   /** Starts another member and resolves once it has joined. Requires the option `join`. */
   add(): Promise<TestMember<P>>;
@@ -116,7 +119,8 @@ export type Deliver = (action: () => void) => void;
 
 /**
  * An in-process channel between a member and its agent. `toAgent` and `toMember` schedule the
- * delivery of lines. Like a pipe, it holds the member's lines back while the agent has no room.
+ * delivery of JSON lines. Like a pipe, the channel buffers the member's lines while the agent
+ * cannot accept more.
  */
 class DirectChannel implements AgentChannel {
   private readonly agent: Agent;
@@ -156,7 +160,7 @@ class DirectChannel implements AgentChannel {
     this.toAgent(() => this.agent.clientGone());
   }
 
-  /** Tells the member that its agent is gone. */
+  /** Notifies the member that its agent has exited. */
   end(why: string): void {
     this.watcher?.end();
     this.onEnd(why);

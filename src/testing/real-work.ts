@@ -1,26 +1,35 @@
 /** Lists the real timers and I/O that a test may be waiting for, which a simulation cannot see. */
 
-/** The scheduler's own turns, and the standard streams. */
+/**
+ * Resources that do not count as pending work: the immediates that drive the simulation, and the
+ * standard streams.
+ */
 const IDLE_RESOURCES = new Set(['Immediate', 'PipeWrap', 'TTYWrap']);
 
-/** Every second, Jest's reporter also sets a timer of 100 ms to redraw its status line. */
+/**
+ * Timers count only once they have been pending for this long, because Jest's reporter sets a 100
+ * ms timer every second to redraw its status line.
+ */
 const REDRAW_MS_MAX = 500;
 
 const isTimer = (resource: string): boolean => resource === 'Timeout';
 
 /**
- * Jest has a timer for the timeout of the current test or hook. Unless the test runs in a worker
- * process, its default reporter has a second one. The timers of node:test and Vitest are unreferenced,
- * so Node does not list them.
+ * The maximum number of timers that belong to the test runner. Jest has one for the timeout of the
+ * current test or hook, and its default reporter has a second unless the test runs in a worker
+ * process. The timers of node:test and Vitest are unreferenced, so Node does not list them.
  */
 const runnerTimersMax = (): number => {
   if (!(Symbol.for('jest-native-promise') in globalThis)) return 0;
-  // Jest defines `process.send` even where there is no parent.
+  // Check `process.connected`, because Jest defines `process.send` even without a parent process.
   return process.connected ? 1 : 2;
 };
 
 export class RealWork {
-  /** The runner's timers are pending throughout a test, so the lowest count so far limits them. */
+  /**
+   * The estimated number of the test runner's timers. They are pending throughout a test, so the
+   * lowest count seen so far is an upper bound.
+   */
   private runnerTimers = Math.min(
     runnerTimersMax(),
     process.getActiveResourcesInfo().filter(isTimer).length,
@@ -37,7 +46,10 @@ export class RealWork {
     );
   }
 
-  /** A test that waits for timers always has one pending, whereas the reporter's come and go. */
+  /**
+   * True if the test itself appears to be waiting for a timer. It then has one pending
+   * continuously, whereas the reporter's redraw timers are intermittent.
+   */
   private hasOwnTimer(timers: number): boolean {
     this.runnerTimers = Math.min(this.runnerTimers, timers);
     if (this.runnerTimers === 0) return timers > 0;

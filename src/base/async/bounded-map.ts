@@ -1,4 +1,4 @@
-/** A map that forgets the entry which was set longest ago once it has too many. */
+/** A map with a size limit. When it is full, it evicts the least recently set entry. */
 export class BoundedMap<Value> extends Map<string, Value> {
   private readonly sizeMax: number;
 
@@ -17,7 +17,10 @@ export class BoundedMap<Value> extends Map<string, Value> {
     return this;
   }
 
-  /** The value of the key, which `find` gives if the map lacks it. The entry then counts as the newest. */
+  /**
+   * Returns the key's value, computing it with `find` if it is missing. The entry then counts as
+   * the newest.
+   */
   remembered(key: string, find: () => Value): Value {
     const value = this.get(key) ?? find();
     this.set(key, value);

@@ -1,8 +1,9 @@
 /**
- * Contains failures and hangs during an exchange among masters.
+ * Helpers that catch errors and time out hung operations while other masters are waiting for this
+ * one, as in a lock proof.
  *
  * A master must turn an ordinary exception into a message to its peers, which would otherwise see
- * only a timeout. Interruptions and programming errors are not ordinary, and always propagate.
+ * only a timeout. Interruptions and programming errors always propagate.
  */
 import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -43,8 +44,8 @@ export type Bounded = <T>(
 ) => Promise<T>;
 
 /**
- * A timeout is no evidence of a hang if the operation began with less than this fraction of the
- * time.
+ * A timeout does not indicate a hang if the operation started with less than this fraction of the
+ * total time left.
  */
 export const FAIR_FRACTION = 0.25;
 
@@ -60,8 +61,8 @@ const EXPIRED: unique symbol = Symbol('expired');
 const IMMEDIATE_TURNS = 32;
 
 /**
- * The last part of a wait is a separate sleep. A master that was suspended during the first part
- * thus still gives the operation time to finish after it resumes.
+ * The last part of a wait, up to this long, is a separate sleep. If the process is suspended during
+ * the first part, the operation still has time to finish after it resumes.
  */
 const LAST_WAIT_MS_MAX = 1_000;
 
@@ -72,11 +73,12 @@ const sleepInTwoParts = async (clock: Clock, ms: number, signal: AbortSignal): P
 };
 
 /**
- * `untilMs` is on the monotonic clock. An operation gets at least 1 ms even after the deadline. The
- * timer starts only if the operation is still pending after a few microtasks, because most
- * operations on small local files finish sooner. If the operation began with less than `fairMs`
- * left, the error says that it began late instead of blaming it. `onLateError` gets the error of an
- * operation that fails after the deadline.
+ * Creates a `Bounded` with the deadline `untilMs`, on the monotonic clock. An operation gets at
+ * least 1 ms even after the deadline. The timer starts only if the operation is still pending after
+ * a few microtasks, because most operations on small local files finish sooner.
+ *
+ * If the operation started with less than `fairMs` left, the error reports a late start rather than
+ * a hang. `onLateError` receives the error of an operation that fails after the deadline.
  */
 export const boundedBy =
   (clock: Clock, untilMs: number, fairMs = 0, onLateError = ignoreFailure): Bounded =>

@@ -1,13 +1,12 @@
 /**
- * Ends all waits of a master or agent when it ends, as the exit of its process would.
+ * Stops all the waits of a master or agent when it ends, as exiting its process would.
  *
- * A master that is embedded in a program shares that program's event loop. It bounds the time that
- * it spends on stopping, so abandoned work, such as a wait for a lock or a retried read, can
- * outlive it.
+ * A master that is embedded in a program shares that program's event loop. Its shutdown has a time
+ * limit, so abandoned work, such as a wait for a lock or a retried read, can outlive it.
  *
- * After `end()`, no wait holds a timer, and a wait returns only if its own signal is aborted. Loops
- * that wait here therefore stop. They do not release what they hold, so a master still closes each
- * of its parts first.
+ * After `end()`, no wait holds a timer, and a wait returns only if its own signal is aborted.
+ * Abandoned loops therefore block forever without keeping the process alive. They never release
+ * their resources, so a master must still close its components first.
  */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
@@ -34,7 +33,10 @@ export class Lifetime {
     };
   }
 
-  /** A closed Wakeup returns from every wait at once, which would make a loop around it spin. */
+  /**
+   * Wraps a Wakeup so that it blocks after `end()`. A closed Wakeup returns from every wait
+   * immediately, which would make a loop around it spin.
+   */
   wakeup(wakeup: Wakeup): Wakeup {
     return {
       wait: (untilMs, attempt) => (this.#hasEnded ? untilAborted() : wakeup.wait(untilMs, attempt)),
@@ -52,7 +54,7 @@ export class Lifetime {
     if (signal !== undefined) setMaxListeners(0, signal);
     if (!this.#hasEnded) {
       const timer = new AbortController();
-      // Without a reason, each abort would make an error with a stack trace.
+      // Without a reason, each abort would construct an error with a stack trace.
       const cancel = (): void => timer.abort('cancelled');
       this.#timers.add(timer);
       signal?.addEventListener('abort', cancel);

@@ -2,7 +2,10 @@ import type { Clock } from '../ports/clock.ts';
 
 const SLICE_MS = 20;
 
-/** Returns a function for each step of a long loop. It lets timers, such as the heartbeat, run in time. */
+/**
+ * Returns a function to await in each iteration of a long loop. It yields to the event loop every
+ * `sliceMs`, so that timers such as the heartbeat run on time.
+ */
 export const pacer = (
   clock: Pick<Clock, 'now' | 'sleep'>,
   sliceMs = SLICE_MS,

@@ -20,7 +20,10 @@ export const deferred = <T = void>(): Deferred<T> => {
  * concurrently. A failure goes to the caller of that task and stops no later task.
  */
 export class SerialQueue {
-  /** The end of the last task of each busy key. These promises never reject. */
+  /**
+   * For each busy key, a promise that resolves when its last task ends. These promises never
+   * reject.
+   */
   readonly #tails = new Map<string, Promise<void>>();
 
   /** The task never starts before `run` has returned. */

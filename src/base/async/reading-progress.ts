@@ -1,6 +1,6 @@
 /**
- * Tells the command line how the reading of a job advances. Reading is mostly synchronous, so a timer
- * could not show it.
+ * Reports the progress of reading a job to the CLI. It uses callbacks because reading is mostly
+ * synchronous, so a timer would not fire.
  */
 export interface ReadingListener {
   /** A file, or a part of it, was read. */

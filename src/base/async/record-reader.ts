@@ -1,7 +1,7 @@
 /**
- * Reads sealed records by name. A client may see a name late, or see it before its content, so the
- * readers wait for a bounded time. A record that stays unreadable throws E_RECORD and is never
- * skipped.
+ * Reads sealed records (JSON files that include their own digest) by name. A client may see a name
+ * late, or see it before its content, so the readers wait for a bounded time. A record that stays
+ * unreadable throws E_RECORD and is never skipped.
  */
 import { FlockstepError, hasCode } from '../errors/errors.ts';
 import {
@@ -19,7 +19,7 @@ import { withRetry } from './retry-policy.ts';
 const RETRY_MS = 20;
 const ABSENT = 'it cannot be found any more';
 
-/** For a record that is gone and has no second copy. */
+/** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
   'remove the coordination directory (.flockstep): `flockstep results` reads the surviving results ' +
   'without it, and a run then repeats every item, so first copy any output that you have edited';
@@ -28,7 +28,8 @@ export const anotherReleaseText = (reason: string): string =>
   `written by another release of flockstep (${reason}); use that release here, or another directory`;
 
 /**
- * Adds the remedy to the reason. A record of another release is not damaged and has its own remedy.
+ * Appends the remedy to the reason. A record from another release is not damaged, so it gets
+ * different advice.
  */
 export const withRemedy = (reason: string, remedy: string): string =>
   reason.startsWith(UNKNOWN_VERSION) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
@@ -36,7 +37,8 @@ export const withRemedy = (reason: string, remedy: string): string =>
 const remedyFor = (path: string, reason: string): string => {
   const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
   if (reason === ABSENT) return `after a purge, ${restore}`;
-  // The job record names the first segment of each shard, so the ledger cannot be read without it.
+  // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
+  // be read without it.
   return path.endsWith('/job.json') ? restore : 'move the file away to continue';
 };
 
@@ -51,7 +53,7 @@ export const damagedRecord = (
     { details: { path, reason } },
   );
 
-/** Reads a record once, without waiting. An absent record is a failure with its own reason. */
+/** Reads a record once, without waiting. A missing record fails with the reason `ABSENT`. */
 export const readRecordOnce = <T extends { digest: string }>(
   directory: SharedDirectory,
   path: string,
@@ -146,7 +148,10 @@ export const listNames = async (
   path: string,
 ): Promise<string[]> => (await withRetry(directory, () => directory.listFresh(path))) ?? [];
 
-/** Like `listFresh`, for a directory that this host may have looked for before it was made. */
+/**
+ * Like `listFresh`, but also finds a directory that this host has cached as missing because it
+ * looked before the directory was created.
+ */
 export const listEvenIfNew = (
   directory: Pick<SharedDirectory, 'listFresh' | 'existsNow'>,
   path: string,

@@ -1,16 +1,16 @@
 /**
- * Retries file operations that fail transiently. base/errors/file-failure.ts decides which errors are
- * retried and for how long.
+ * Retries file operations that fail transiently. base/errors/file-failure.ts decides which errors
+ * are retried and for how long.
  *
- * Each master makes one RetryPolicy (coordinator/lifecycle/enter.ts) and passes it to `retryingPorts`. The
- * wrapped ports retry each asynchronous call as a whole, with new temporary files. A synchronous call
- * cannot wait, so it only gets a few immediate tries; a caller that needs backoff uses `withRetry` or
- * `PolledRead`. test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts find a caller that
- * forgets this. Commands that inspect a job from outside use plain ports, which have no policy and never
- * retry.
+ * Each master creates one RetryPolicy (coordinator/lifecycle/enter.ts) and passes it to
+ * `retryingPorts`, which wraps its ports (its I/O interfaces). The wrappers retry each asynchronous
+ * call as a whole, with new temporary files. A synchronous call cannot wait, so it only gets a few
+ * immediate tries; a caller that needs backoff uses `withRetry` or `PolledRead`.
+ * test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts catch callers that forget
+ * this. Commands that inspect a job from outside use plain ports, which never retry.
  *
- * Retrying is safe when an operation reported a failure although it succeeded: a create-once
- * recognises its own bytes, and an absent file counts as removed.
+ * Retrying is safe even if an operation succeeded but reported a failure: `createOnce` recognises
+ * its own bytes, and removing a missing file succeeds.
  */
 import { types } from 'node:util';
 import {
@@ -37,14 +37,17 @@ const BRIEF_RETRIES = 5;
 const IMMEDIATE_TRIES = 3;
 /** A call that has not returned after this time is logged. */
 const SLOW_CALL_MS = 5_000;
-/** These methods read all of a command's output, so a long call is no sign of a hung file system. */
+/**
+ * These methods read all of a command's output, so a long call does not indicate a hung file
+ * system.
+ */
 const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
   'inventory',
   'spooled',
   'seal',
 ]);
 
-/** '' unless the error is a failed file operation. */
+/** The errno of a failed file operation, or '' for any other error. */
 const storeErrno = (error: unknown): string =>
   hasCode(error, 'E_STORE') ? storeErrnoOf(error) : '';
 
@@ -84,7 +87,7 @@ const retryAtOnce = <T>(call: () => T): T => {
     }
 };
 
-/** For a step whose failure must be reported soon. */
+/** Retries for about 1.5 s, for a step whose failure must be reported soon. */
 export const retryBriefly = <T>(
   step: () => Promise<T>,
   sleep: (ms: number) => Promise<unknown>,
@@ -96,9 +99,9 @@ export const retryBriefly = <T>(
   });
 
 /**
- * Retries a step of the proof, which has a deadline that all masters share. A momentary file error is
- * retried for half the time that is left, so that the failure can still be reported to the others. Any
- * other transient error, also of a lock call, is retried briefly.
+ * Retries a step of the lock proof, whose deadline all masters share. A server or connection error
+ * is retried for half the remaining time, which leaves time to report the failure to the others.
+ * Any other transient error, including one from a lock call, is retried only briefly.
  */
 export const retryProofStep = <T>(
   { clock, deadlineMs }: { readonly clock: Clock; readonly deadlineMs: number },
@@ -179,8 +182,8 @@ export class RetryPolicy {
   }
 
   /**
-   * Logs the oldest slow call, and again while it lasts, so that `why` can tell a present hang from
-   * a past one. The heartbeat loop calls this.
+   * Logs the oldest slow call, repeatedly while it lasts, so that `flockstep why` can distinguish a
+   * current hang from a past one. Called by the heartbeat loop.
    */
   logSlowCalls(): void {
     const { clock, log } = this.#options;
@@ -195,7 +198,7 @@ export class RetryPolicy {
   }
 }
 
-/** Says for each method of a port whether it is safe to call again after a failure. */
+/** For each method of a port, whether it is safe to call again after a failure. */
 type Retryable<Port> = Readonly<Record<keyof Port, boolean>>;
 
 const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
@@ -211,7 +214,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   createTrail: true,
   createOnce: true,
   replace: true,
-  // A second sync may succeed although the first has dropped the data.
+  // A second sync may report success even though the failed one lost the data.
   makeDurable: false,
   makeDirectory: true,
   makeContainers: true,
@@ -234,7 +237,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   // A scan retries its own steps, through ScanShare.persist.
   scan: false,
   sources: true,
-  // A warning is not worth waiting for a server.
+  // This call only produces a warning, which is not worth waiting for the server.
   findAppeared: false,
   open: true,
   layOut: true,
@@ -266,7 +269,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   discard: true,
 };
 
-/** The wrapper keeps the policy in its property `retryPolicy`. */
+/** Wraps a port with retries. The wrapper exposes the policy as its `retryPolicy` property. */
 const wrap = <Port extends object>(
   port: Port,
   methods: Retryable<Port>,
@@ -308,9 +311,9 @@ export const withRetry = <T>(port: object, step: () => T | Promise<T>): Promise<
   policyOf(port)?.retry(step) ?? step();
 
 /**
- * Retries a step that returns its failure instead of throwing it. `errnoIn` gives the errno of an
- * outcome, or ''. Resolves to the first outcome without a momentary errno or, once `persist` gives up,
- * to the last one.
+ * Retries a step that returns its failure instead of throwing it. `errnoIn` extracts an outcome's
+ * errno, or ''. Resolves to the first outcome that is not a server or connection error, or to the
+ * last outcome if the retry loop `persist` gives up.
  */
 export const retryOutcome = async <T>(
   persist: (step: () => Promise<T>) => Promise<T> | T,

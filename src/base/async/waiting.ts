@@ -1,10 +1,13 @@
-/** Waits that an event, a signal or a time limit ends. */
+/** Helpers for waiting on an event, an abort signal or a timeout. */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
 import { deferred } from './queues.ts';
 import type { OutagePort } from '../ports/outages.ts';
 
-/** Settles as `work` does, or rejects with the signal's reason before that. */
+/**
+ * Settles like `work`, unless the signal aborts first, in which case it rejects with the signal's
+ * reason.
+ */
 export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
   const aborted = deferred<never>();
   const abort = (): void => aborted.reject(signal?.reason);
@@ -17,7 +20,7 @@ export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): 
   }
 };
 
-/** The result of `work`, or undefined after `limitMs`. No timer is left. */
+/** Resolves to the result of `work`, or to undefined after `limitMs`. Leaves no timer running. */
 export const within = async <T>(
   clock: Pick<Clock, 'sleep'>,
   limitMs: number,
@@ -44,7 +47,10 @@ export const sleepExcludingOutages = async (
   while (signal?.aborted !== true && now() < untilMs) await clock.sleep(untilMs - now(), signal);
 };
 
-/** Each call of the result gives the next pause: twice the one before, up to `mostMs`. */
+/**
+ * Exponential backoff. Each call of the returned function yields the next delay, starting at
+ * `firstMs` and doubling up to `mostMs`.
+ */
 export const doublingPauses = (firstMs: number, mostMs: number): (() => number) => {
   let nextMs = firstMs;
   return () => {
@@ -54,7 +60,7 @@ export const doublingPauses = (firstMs: number, mostMs: number): (() => number) 
   };
 };
 
-/** A condition variable, on which a procedure holds a call. */
+/** An asynchronous condition variable. */
 export class Condition {
   private readonly waiters = new Set<() => void>();
 
@@ -67,7 +73,8 @@ export class Condition {
         resolve();
       };
       this.waiters.add(wake);
-      // Root holds a call of every member on one signal.
+      // Disable the listener limit, because root may have a waiter for every member on the same
+      // signal.
       if (signal !== undefined) setMaxListeners(0, signal);
       signal?.addEventListener('abort', wake);
       if (signal?.aborted === true) wake();

@@ -10,8 +10,8 @@ class ProtocolInvariantError extends Error {
 }
 
 /**
- * `invariant` for the pure rules. Its error is not a FlockstepError, because callers of the rules catch
- * those as ordinary I/O failures and would hide the bug.
+ * The variant of `invariant` for the pure logic in `rules/` directories. Its error is not a
+ * FlockstepError, because callers catch those as ordinary I/O failures and would hide the bug.
  */
 export function check(condition: unknown, statement: string): asserts condition {
   if (!condition) throw new ProtocolInvariantError(`invariant does not hold: ${statement}`);

@@ -1,10 +1,10 @@
 /**
- * The closed table of error codes, each with one cause and one exit status. docs/reference/errors.md is
- * generated from it.
+ * The table of all error codes, each with one cause and one exit status. docs/reference/errors.md
+ * is generated from it.
  *
- * Every error that leaves the package has one of these codes, and a command that ends with the
- * error exits with its `exitCode`. Users match on `code`, never on the text or with `instanceof`,
- * because two copies of the package may be loaded.
+ * Every error that leaves the package has one of these codes, and a command that fails with the
+ * error exits with its `exitCode`. Users should match on `code`, not on the message. They should
+ * also avoid `instanceof`, because two copies of the package may be loaded.
  */
 import { constants } from 'node:os';
 import { boundedText } from '../strings/error-text.ts';
@@ -265,8 +265,9 @@ export const knownCode = (code: string): ErrorCode =>
 const BRAND: unique symbol = Symbol.for('flockstep.error') as never;
 
 /**
- * The keys of `FlockstepError.details` on which code decides. Declare a new one here, read it as
- * `details.key`, which compiles only for a declared key, and write it with `satisfies DeclaredDetails`.
+ * The keys of `FlockstepError.details` that code may branch on. To add one, declare it here and
+ * write it with `satisfies DeclaredDetails`. Read it as `details.key`, which compiles only for a
+ * declared key.
  */
 export interface DeclaredDetails {
   /** The file that the error is about. */
@@ -277,39 +278,48 @@ export interface DeclaredDetails {
   readonly errno?: string | undefined;
   /** For E_EXCHANGE a `FailureReason`. For E_RECORD, why the record was refused. */
   readonly reason?: string;
-  /** The errno of the failed sync that has lost an attempt's output. */
+  /** The errno of a failed sync that lost an attempt's output. */
   readonly syncErrno?: string;
-  /** The item's command has caused the error, so the attempt fails and the master goes on. */
+  /**
+   * True if the item's command caused the error, so only the attempt fails and the master
+   * continues.
+   */
   readonly isOfCommand?: boolean;
-  /** What has become of a job while it was being followed. */
+  /** What happened to a job while it was being followed. */
   readonly job?: 'removed' | 'replaced';
-  /** For E_INTERRUPTED: what had not happened yet when a master was stopped before any work. */
+  /**
+   * For E_INTERRUPTED during startup, the step that the master had not yet reached, such as "work
+   * began".
+   */
   readonly stoppedBefore?: string;
   /** For E_EVICTED, the later view that this master has seen. */
   readonly view?: number;
-  /** The generation of the lock proof that has failed, in decimal digits. */
+  /** The generation of the lock proof that failed, in decimal. */
   readonly failedGeneration?: string;
   /** A file of the lock proof was read before its writer had finished it. */
   readonly tooEarly?: boolean;
-  /** For E_BATCH: it is certain that the request has queued nothing. */
+  /** For E_BATCH, true if the request certainly queued no batch job. */
   readonly isRefusal?: boolean;
-  /** For E_BATCH, the lines that the batch system's program has printed. */
+  /** For E_BATCH, the lines printed by the batch system's command, such as `sbatch`. */
   readonly lines?: readonly string[];
-  /** For E_BATCH, the end of that program's standard error. */
+  /** For E_BATCH, the end of the batch command's standard error. */
   readonly stderr?: string;
-  /** For E_BATCH, that program's exit status. */
+  /** For E_BATCH, the batch command's exit status. */
   readonly status?: number | null;
-  /** For E_BATCH, the signal that ended that program, unless flockstep sent it. */
+  /** For E_BATCH, the signal that killed the batch command, unless flockstep sent it. */
   readonly signal?: string | null;
-  /** For E_BATCH: that program gave no answer in time. */
+  /** For E_BATCH, true if the batch command timed out. */
   readonly isTimedOut?: boolean;
-  /** For E_BATCH: this host does not have that program. */
+  /** For E_BATCH, true if the batch command was not found on this host. */
   readonly isNotInPath?: boolean;
-  /** For E_USAGE, what is wrong with an option of the batch system, without the flag that gave it. */
+  /**
+   * For E_USAGE, what is wrong with a batch system option, without naming the flockstep flag that
+   * supplied it.
+   */
   readonly batchOptionFault?: string;
 }
 
-/** Facts about an error. Keys that are not declared only inform a reader. */
+/** Additional facts about an error. Undeclared keys are informational only. */
 export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
 
 /**
@@ -386,13 +396,16 @@ export const errnoOf = (error: unknown): string | undefined => {
 
 const ENGINE_ERRORS = new Set(['TypeError', 'ReferenceError', 'RangeError']);
 
-/** V8's RangeErrors for a lack of memory, as under `ulimit -v`, and for data above a text's limit. */
+/**
+ * V8's RangeErrors for running out of memory, as under `ulimit -v`, and for exceeding the maximum
+ * string length. These are not bugs.
+ */
 const ENGINE_LIMITS = /^(?:Array buffer allocation failed|Invalid string length)/;
 
 /**
- * Whether `error` is a failed assertion or an error of the JavaScript engine. Node gives its own errors
- * a code. Most of those that are TypeErrors come from data, such as a NUL in a path or bytes that are no
- * UTF-8, so only a wrong type of argument counts among them.
+ * Whether `error` indicates a bug: a failed assertion, or an error thrown by the JavaScript engine.
+ * Node's own errors have a `code`, and of these only ERR_INVALID_ARG_TYPE counts. Its other
+ * TypeErrors mostly come from bad data, such as a NUL in a path or invalid UTF-8.
  */
 export const isProgrammingError = (error: unknown): boolean => {
   const code = errnoOf(error);
@@ -400,7 +413,7 @@ export const isProgrammingError = (error: unknown): boolean => {
   return isError(error) && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message);
 };
 
-/** The errno with which `storeError` made this error, or ''. */
+/** The errno of an error created by `storeError`, or ''. */
 export const storeErrnoOf = (error: unknown): string =>
   (isFlockstepError(error) ? error.details.errno : undefined) ?? '';
 
@@ -409,7 +422,8 @@ export const messageOf = (error: unknown): string =>
   boundedText(isError(error) ? error.message : String(error));
 
 /**
- * The errnos of a full disk or quota. They stop the job resumably instead of as a control failure.
+ * The errnos of a full disk or quota. They are reported as E_NO_SPACE, which stops the job so that
+ * it can be resumed.
  */
 export const NO_SPACE_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
@@ -427,7 +441,8 @@ const systemText = (errno: string, error: unknown): string => {
 
 /**
  * Wraps a failed file operation in an error that names the operation, the path and the errno. A
- * programming error becomes E_INVARIANT, so that nobody retries it or blames the file system.
+ * programming error becomes E_INVARIANT, so that it is neither retried nor blamed on the file
+ * system.
  */
 export const storeError = (operation: string, path: string, error: unknown): FlockstepError => {
   if (isFlockstepError(error)) return error;
@@ -452,7 +467,9 @@ export const withStoreError = <T>(operation: string, path: string, call: () => T
   }
 };
 
-/** The same for a promise: `await readFile(path).catch(asStoreError('read', path))`. */
+/**
+ * Like `withStoreError`, for a promise: `await readFile(path).catch(asStoreError('read', path))`.
+ */
 export const asStoreError =
   (operation: string, path: string) =>
   (error: unknown): never => {
@@ -460,8 +477,8 @@ export const asStoreError =
   };
 
 /**
- * Wraps the error of a system call on a file that no caller has wrapped, so that it counts as a failed
- * file operation and not as a bug. Returns any other error unchanged.
+ * Converts a raw file system error into a `storeError`, so that it counts as a failed file
+ * operation and not as a bug. Returns any other error unchanged.
  */
 export const wrapFileError = (error: unknown): unknown => {
   const { syscall, path = 'a file' } = (error ?? {}) as NodeJS.ErrnoException;

@@ -1,22 +1,29 @@
 /**
- * For code that goes on after a failure, such as a file that cannot be read. It must not also go on
- * after a programming error, which would turn a bug into a wrong result. test/tidy/catches.test.ts
- * refuses a `catch` that does not look at its error.
+ * Helpers for continuing after an expected failure, such as an unreadable file. They rethrow
+ * programming errors, because swallowing one would turn a bug into a wrong result.
+ * test/tidy/catches.test.ts rejects any `catch` that does not inspect its error.
  */
 import { isFlockstepError, isProgrammingError, type FlockstepError } from './errors.ts';
 
 export { isProgrammingError };
 
-/** Whether flockstep has thrown the error for a cause outside its own code, such as a damaged record. */
+/**
+ * Whether this is a FlockstepError with an external cause, such as a damaged record, rather than a
+ * bug.
+ */
 export const isExpectedFailure = (error: unknown): error is FlockstepError =>
   isFlockstepError(error) && !isProgrammingError(error);
 
-/** Throws a programming error again, and ignores any other: `await unlink(path).catch(ignoreFailure)`. */
+/**
+ * Rethrows a programming error, and ignores any other: `await unlink(path).catch(ignoreFailure)`.
+ */
 export const ignoreFailure = (error: unknown): void => {
   if (isProgrammingError(error)) throw error;
 };
 
-/** Like `ignoreFailure`, with a value: `await readdir(path).catch(onFailure([]))`. */
+/**
+ * Like `ignoreFailure`, but returns a fallback value: `await readdir(path).catch(onFailure([]))`.
+ */
 export const onFailure =
   <T>(fallback: T) =>
   (error: unknown): T => {
@@ -44,12 +51,15 @@ export const unlessExpectedFailure = <T>(call: () => T): T | null => {
   }
 };
 
-/** The rejection handler for a promise whose error, of any kind, other code awaits and reports. */
+/**
+ * A rejection handler that ignores every error. Use it only if other code awaits the same promise
+ * and reports the error.
+ */
 export const handledElsewhere = (): void => undefined;
 
 /**
- * For a call that may throw anything through no fault of ours, such as `JSON.stringify` of a value that
- * a user's program has given. Keep all other code out of `call`.
+ * Catches everything, for a call that may throw any kind of error without a bug in flockstep, such
+ * as `JSON.stringify` of a user's value. Keep all other code out of `call`.
  */
 export const callForeign = <T>(
   call: () => T,

@@ -1,9 +1,9 @@
 /**
- * Deliberate bugs that a test can switch on, to show that its checks find them.
+ * Deliberate bugs that a test can switch on, to show that the test would catch them.
  *
- * No option or environment variable enables one. Only code that runs before the program can
- * (test/support/inject-faults.ts). The list is kept on `globalThis`, because a bundled program shares
- * no module with such code.
+ * No option or environment variable enables them. Only code that is loaded before the program can
+ * (test/support/inject-faults.ts). The list is stored on `globalThis`, because a bundled program
+ * shares no modules with that code.
  */
 export type FaultPoint =
   | 'create-once-replaces'

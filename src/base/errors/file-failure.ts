@@ -13,8 +13,8 @@ export type FailureVerdict = 'again' | 'give up';
 
 /**
  * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
- * which a silent master evicts itself (coordinator/members/register.ts), so that the master exits with the
- * errno as its cause.
+ * which a silent master suspends itself (coordinator/members/register.ts), so that the master
+ * reports the errno as the cause.
  */
 const RETRY_SHARE_OF_TTL = 0.8;
 
@@ -40,7 +40,7 @@ const SERVER_ERRNOS = [
   'ENETUNREACH',
 ];
 const MOMENTARY: ReadonlySet<string> = new Set(SERVER_ERRNOS);
-/** Adds errors that may be transient but are usually permanent. */
+/** The server errors, plus errors that are usually permanent but are still worth retrying. */
 const TRANSIENT: ReadonlySet<string> = new Set([
   ...SERVER_ERRNOS,
   'EROFS',
@@ -54,27 +54,32 @@ const TRANSIENT: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The least number of attempts, because a master that was suspended between two attempts has hardly
- * tried.
+ * The minimum number of attempts. Elapsed time alone is not enough, because the process may have
+ * been suspended between two attempts.
  */
 const FAILURES_MIN = 5;
 
 export const isMomentary = (errno: string): boolean => MOMENTARY.has(errno);
 
-/** The errnos that a text names as a store error or Node does. */
+/** Extracts the errnos from a message formatted by `storeError` or by Node. */
 const errnosIn = (text: string): string[] =>
   [...text.matchAll(/: (E[A-Z]+)(?: \(|: )/g)].map(([, errno = '']) => errno);
 
-/** '' if the text names none. */
+/** The first server or connection errno in a message, or ''. */
 export const momentaryErrnoIn = (text: string): string => errnosIn(text).find(isMomentary) ?? '';
 
-/** Whether the text names a full disk. A proof that failed this way says nothing about the lock. */
+/**
+ * Whether a message reports a full disk. A proof that failed for this reason is no evidence against
+ * the lock.
+ */
 export const isFullDisk = (text: string): boolean =>
   errnosIn(text).some((errno) => NO_SPACE_ERRNOS.has(errno));
 
 export const mayBeTransient = (errno: string): boolean => TRANSIENT.has(errno);
 
-/** Whether the errno is a failure of the host or server, and so says nothing about the file. */
+/**
+ * Whether the errno indicates a problem with the host or server, rather than with the file itself.
+ */
 export const isOfFileSystem = (errno: string): boolean =>
   TRANSIENT.has(errno) && errno !== 'EACCES' && errno !== 'EPERM';
 

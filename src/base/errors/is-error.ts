@@ -1,10 +1,14 @@
 /**
- * Jest runs the library in a `vm` context, while Node's own errors and the results of `structuredClone`
- * belong to the main realm. `instanceof` is false for those.
+ * Recognizes errors across JavaScript realms. Jest runs the library in a `vm` context, while Node's
+ * own errors and the results of `structuredClone` belong to the main realm, so `instanceof Error`
+ * is false for them.
  */
 import { types } from 'node:util';
 
-/** Also true for an error of another realm. A DOMException is not a native error. */
+/**
+ * Whether the value is an error from any realm. DOMException needs its own check, because it is not
+ * a native error.
+ */
 export const isError = (value: unknown): value is Error =>
   value instanceof Error ||
   types.isNativeError(value) ||

@@ -1,8 +1,8 @@
 /**
- * Equals `{ ...base, ...changes }`, for code that runs for each item. Node 20 takes three times as long
- * for a literal that begins with a spread and adds a key, and reads the result more slowly too.
+ * A faster `{ ...base, ...changes }`, for code that runs once per item. On Node 20, a literal that
+ * starts with a spread and adds a key takes three times as long to build, and is slower to read.
  *
- * It loses a key named `__proto__`, so it must not copy objects whose keys come from users.
+ * This drops a key named `__proto__`, so do not use it on objects whose keys come from users.
  */
 export const merged = <T extends object>(base: T, changes: NoInfer<Partial<T>>): T =>
   Object.assign({}, base, changes);

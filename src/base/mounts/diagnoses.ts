@@ -1,11 +1,12 @@
 /**
- * The closed table of diagnoses about a directory and its mount, each with one cause and one remedy.
- * `doctor` and the message of a failed proof take their texts from it.
+ * The table of all diagnoses of a directory and its mount, each with one cause and one remedy. It
+ * supplies the text for `doctor` and for the message of a failed proof.
  *
  * Every diagnosis that leaves the package has one of these codes. The stated cause may not be the
  * only one, so each diagnosis also carries what was measured.
  *
- * The manual and the output of `doctor` call them findings. In the code, a finding is a crash or a hang.
+ * The manual and `doctor` call diagnoses "findings". The code reserves that word for an
+ * exploration's crashes and hangs.
  */
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Decodes the octal escapes in which the kernel lists spaces, backslashes, '#' and, in option
- * values, commas. Split a text into its fields before decoding it.
+ * Decodes the octal escapes that the kernel's mount table uses for spaces, backslashes, '#' and, in
+ * option values, commas. Split a line into fields before decoding it.
  */
 export const unescaped = (text: string): string =>
   text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) =>

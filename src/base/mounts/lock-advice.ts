@@ -8,14 +8,17 @@ export interface Examined {
   readonly diagnoses: readonly Diagnosis[];
 }
 
-/** For each kind: the probe that must pass, the one between two mounts, and all that must not fail. */
+/**
+ * For each lock type: the local probe that must pass, the probe between two mounts, and a pattern
+ * for all the probes that must not fail.
+ */
 const PROBES: Readonly<Record<LockKind, { local: string; peer: string; all: RegExp }>> = {
   flock: { local: 'lock_exclusion', peer: 'peer_lock', all: /^(lock_.*|peer_lock)$/ },
   fcntl: { local: 'fcntl_lock', peer: 'peer_fcntl', all: /^(fcntl_lock|peer_fcntl)$/ },
   names: { local: 'create_once', peer: 'peer_create_once', all: /^(peer_)?create_once$/ },
 };
 
-/** Mounts on which neither kernel lock spans hosts, although both work on one. */
+/** Mounts on which flock and fcntl both work within a host, but not across hosts. */
 const BOTH_LOCAL: readonly DiagnosisCode[] = [
   'nfs-nolock',
   'smb-nobrl',
@@ -30,7 +33,10 @@ const FLOCK_LOCAL: readonly DiagnosisCode[] = [
   'gpfs-locks',
 ];
 
-/** Diagnoses that say that flock is local or missing, in which case `--lock auto` tries fcntl. */
+/**
+ * Diagnoses that mean that flock is host-local or unavailable, in which case `--lock auto` tries
+ * fcntl.
+ */
 export const LEADS_TO_FCNTL: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   ...FLOCK_LOCAL,
   'lock-unsupported',
@@ -50,8 +56,9 @@ const isLocalByMount = (kind: LockKind, { code, detail }: Diagnosis): boolean =>
 };
 
 /**
- * The mount option that keeps every kind of `option` on its host, or null. What a type of file system
- * does by default, and an option that is merely absent, are not certain enough.
+ * Finds a mount option that makes every lock type allowed by `option` host-local, or returns null.
+ * Only explicit options count: a file system's default behaviour, or a missing option, is not
+ * conclusive.
  */
 export const optionThatKeepsLocal = (
   mount: MountDescription,
@@ -65,7 +72,7 @@ export const optionThatKeepsLocal = (
 const hasPassed = ({ readings }: Examined, probe: string): boolean =>
   readings.some((reading) => reading.probe === probe && reading.outcome === 'passed');
 
-/** Whether a second client has shown that this kind excludes. */
+/** Whether a probe from a second client has shown that this lock type is exclusive. */
 export const isShownByPeer = (examined: Examined, kind: LockKind): boolean =>
   hasPassed(examined, PROBES[kind].peer) &&
   !examined.diagnoses.some(({ code }) => code === 'peer-same-client');
@@ -78,7 +85,10 @@ const works = (examined: Examined, kind: LockKind): boolean => {
   return isShownByPeer(examined, kind) || !diagnoses.some((each) => isLocalByMount(kind, each));
 };
 
-/** The first kind that works; null if none does, or if no kind of lock would make a job run. */
+/**
+ * The first lock type that works. Null if none does, or if the mount is unusable for another
+ * reason.
+ */
 export const lockToUse = (examined: Examined): LockKind | null => {
   const isUnusable = examined.diagnoses.some(
     ({ code }) => severityOf(code) === 'unusable' && !isOfKernelLocks(code),

@@ -70,8 +70,8 @@ const nfs: Reader = (mount) => {
 
 const smb: Reader = ({ options }) => {
   const version = optionOf(options, 'vers') ?? '';
-  // A lease key belongs to one path, and a handle whose close is deferred keeps it after the file
-  // gets a second name.
+  // An SMB lease is tied to one path. With deferred close, the client still holds it after the file
+  // gets a hard link, and briefly cannot open the new name.
   const keepsLeases =
     optionOf(options, 'nolease') === null && optionOf(options, 'closetimeo') !== '0';
   return [
@@ -152,8 +152,8 @@ const general: Reader = ({ options }) => [
 ];
 
 /**
- * A probe checks the locks of FUSE (`lock-kept-here`). The type alone gives only a likely cause
- * (`likelyOfMount`).
+ * Whether the type is FUSE-based. The type only suggests that locks are local (`likelyOfMount`); a
+ * probe confirms it (`lock-kept-here`).
  */
 export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
 
@@ -185,8 +185,8 @@ export const optionsThatMatter = ({ options }: MountDescription): string[] =>
   options.split(',').filter((option) => MATTERS.has(option.split('=')[0] ?? ''));
 
 /**
- * A likely cause of a failed proof, or null. A certain cause takes precedence over one guessed from
- * the type.
+ * The likely cause of a failed proof on this mount, or null. A definite cause takes precedence over
+ * a guess based on the file system's type.
  */
 const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
   const found = mountDiagnoses(mount);
@@ -204,7 +204,10 @@ export const DIAGNOSIS_OF_FAILURE: Readonly<Partial<Record<FailureKind, Diagnosi
   'lock-call-hung': 'lock-hangs',
 };
 
-/** Leaves room for the failure itself within a bounded text. */
+/**
+ * Truncating a detail to this length leaves room for the failure itself within the message size
+ * limit.
+ */
 const DETAIL_CHARACTERS_MAX = 80;
 
 /** The likely cause of a failed proof. */
@@ -215,7 +218,8 @@ export interface Suspicion {
 }
 
 /**
- * `facts` are the hosts that the masters reported. Masters with the same facts have the same suspicion.
+ * Finds the likely cause of a failure. `facts` describes each master's host, by rank. The result is
+ * deterministic, so all masters report the same cause.
  */
 export const suspicionOf = (
   facts: ReadonlyMap<number, HostFacts>,
@@ -245,7 +249,10 @@ const causeWithRemedy = (code: DiagnosisCode, evidence: string): string =>
 
 const shortDetail = (detail: string): string => boundedText(detail).slice(0, DETAIL_CHARACTERS_MAX);
 
-/** The cause with its remedy, or ''. `place` words where the suspected mount is. */
+/**
+ * Formats the cause and its remedy, or returns ''. `place` formats the location of the suspected
+ * mount.
+ */
 export const suspicionText = (suspicion: Suspicion | null, place = masterOn): string => {
   if (suspicion === null) return '';
   const { code, mount } = suspicion;
@@ -280,8 +287,8 @@ const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
 ]);
 
 /**
- * Appends the likely cause to the text of a lock failure, and returns any other text unchanged. The
- * cause is omitted if both do not fit into a bounded text.
+ * Appends the likely cause to a lock failure's message, and returns any other message unchanged.
+ * The cause is omitted if the result would exceed the message size limit.
  */
 export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFacts>): string => {
   const failure = decodeFailure(text);

@@ -1,6 +1,7 @@
 /**
- * The children of executions on the worker's host: where an executor writes them, and what they
- * cover. Nothing here writes to the shared disk.
+ * The interface for handling an exploration's children (the inputs that the executor generates) on
+ * the worker's host: where they are written, and how their coverage is measured. Files are handled
+ * in named batches. Nothing here writes to the shared file system.
  */
 import type { Examination, SanitizerCrash } from '../records/exploration/bugs.ts';
 import type { Finding, Measurement } from '../records/exploration/features.ts';
@@ -8,13 +9,19 @@ import type { Assignment } from './workers.ts';
 
 export interface LocalFile {
   readonly name: string;
-  /** On this host. */
+  /** A path on this host. */
   readonly path: string;
-  /** A fuzzer or an earlier build has crashed on it, so it is run again even if it measures well. */
+  /**
+   * Set if the file crashed a fuzzer or an earlier build. It is then run again even if the coverage
+   * run succeeds.
+   */
   readonly suspected?: Finding;
-  /** It is a stored crash, so an examination that is in doubt leaves it `unexamined`. */
+  /** Set if the file is a stored crash. An inconclusive examination then leaves it `unexamined`. */
   readonly isStored?: true;
-  /** The variables of the stored crash. The examination tries them before those of this run. */
+  /**
+   * The environment variables recorded with the stored crash. The examination tries them before
+   * this run's.
+   */
   readonly variables?: readonly string[];
 }
 
@@ -25,16 +32,18 @@ export interface MeasuredFile extends LocalFile, Measurement {
   /** The file is the input of the execution, not one of its children. */
   readonly isInput: boolean;
   /**
-   * Present if there is a coverage build, and the file has crashed it or is suspected. A suspected
-   * file has a `finding` only if it has crashed or hung on this host.
+   * Present if there is a coverage build, and the file crashed it or is `suspected`. A suspected
+   * file has a `finding` only if it caused a crash or hang on this host.
    */
   readonly examination?: Examination;
 }
 
 export interface Batch {
-  /** Each content once. The paths are valid until the directory is removed. */
+  /** The files, deduplicated by content. The paths are valid until the batch is removed. */
   readonly files: readonly MeasuredFile[];
-  /** Files that were left out: known, repeated, too large or unreadable. */
+  /**
+   * The number of files that were left out as already known, duplicate, too large or unreadable.
+   */
   readonly skipped: number;
 }
 
@@ -48,21 +57,24 @@ export interface Unmeasured {
 /** The files on which the sanitizer build has crashed. The key is the file's path. */
 export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
 
-/** Without `copy`, the executor gets the input itself. */
+/** The result of `copyInput`. If `copy` is absent, the executor gets the original input. */
 export type CopiedInput = { readonly copy?: string } | { readonly refusal: string };
 
 export type IsKnown = (content: string) => boolean;
 
 export interface ChildrenPort {
-  /** The {out} of the batch with this name. Creates nothing. */
+  /** The path of a batch's {out} directory. Does not create it. */
   outOf(batch: string): string;
   /** Copies the file `path` for the executor, which may change it. The copy lasts until `remove`. */
   copyInput?(batch: string, path: string): Promise<CopiedInput>;
-  /** Creates {out}, and adds what the engine needs to the assignment. */
+  /** Creates {out}, and adds the settings that the executor needs to the worker's assignment. */
   equip(batch: string, worker: number, assignment: Assignment): Assignment;
-  /** Measures the files in {out}, after `input` if there is one, as it was before the execution. */
+  /**
+   * Measures the files in {out}. If `input` is given, it is measured first, with its content from
+   * before the execution.
+   */
   collect(batch: string, input: LocalFile | null, isKnown: IsKnown): Promise<Batch | Unmeasured>;
-  /** Measures copies of files that lie elsewhere. */
+  /** Measures copies of files from outside {out}. */
   measure(
     batch: string,
     files: readonly LocalFile[],
@@ -71,7 +83,10 @@ export interface ChildrenPort {
   /** Runs the sanitizer build on files of the measured batch. */
   sanitize?(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured>;
   remove(batch: string): Promise<void>;
-  /** Ends the running measurements, and fails all later ones. With `batch`, ends only that one. */
+  /**
+   * Aborts the running measurements, and makes all later ones fail. If `batch` is given, aborts
+   * only that batch.
+   */
   abort(batch?: string): void;
   /** Removes all local files. */
   close(): Promise<void>;

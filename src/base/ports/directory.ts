@@ -1,11 +1,11 @@
 /**
- * The coordination directory that the masters share (docs/internals/protocol.md).
+ * The interface to the coordination directory that the masters share (docs/internals/protocol.md).
  *
- * Every implementation keeps the promises below across independent clients of one file system,
- * given a bounded but unknown visibility delay. Two things are not guaranteed:
+ * Every implementation provides the guarantees below across independent clients of one file system,
+ * given a bounded but unknown visibility delay. Callers must allow for two things:
  *
- * - A read may miss a write that has already returned. It only sees that write eventually.
- * - A return code may be false: after a lost reply, a call that succeeded reports a failure. This
+ * - A read may miss a write that has already returned. The write only becomes visible eventually.
+ * - A return code may be wrong: after a lost reply, a call that succeeded reports a failure. This
  *   is why some operations verify their effect by reading.
  *
  * Paths are relative to the coordination directory, because mount points differ between hosts.
@@ -17,8 +17,9 @@ import type { Concurrency } from './concurrency.ts';
 export type SharedPath = string;
 
 /**
- * A register file has two lines of fixed capacity. Its only writer rewrites them alternately, in
- * place.
+ * Writes a register, the file in which one master publishes its state. The file has two lines of
+ * fixed capacity, which its only writer rewrites alternately, in place. Each write is called a
+ * frame.
  */
 export interface RegisterWriter {
   /**
@@ -110,11 +111,14 @@ export interface SharedDirectory {
    * process share the decoding of the same bytes.
    */
   decodeLine?(line: Uint8Array): LineReading;
-  /** Opens a directory anew and returns its sorted names, or null if it is absent. */
+  /** Reopens a directory and returns its sorted names, or null if it is absent. */
   listFresh(path: SharedPath): string[] | null;
   /** Null on a local disk, where reading ahead would only cost memory. */
   prefetcher?(): Prefetcher | null;
-  /** Looks past a cached absence of the name or of a directory above it. A miss costs several requests. */
+  /**
+   * Checks whether a path exists, bypassing any cached "not found" result for it or its parents. A
+   * negative answer costs several server requests.
+   */
   existsNow?(path: SharedPath): boolean;
   /** Null unless direct reads of other clients' registers are currently safe and worthwhile [P-340]. */
   directOpener?(): OpenDirect | null;
@@ -124,21 +128,22 @@ export interface SharedDirectory {
   createTrail(path: SharedPath): TrailWriter;
   /**
    * Publishes `bytes` under `path` if and only if the name is free. Writes and syncs a temporary
-   * file, calls link(2) (or creates with O_EXCL where links are refused), syncs the name, and
+   * file, calls link(2) (or creates with O_EXCL where links are unsupported), syncs the name, and
    * verifies by reading back. The file is durable on return unless `durable` is false.
    *
    * 'created' means "created by this caller" only if the bytes contain something unique to the
    * caller.
    *
-   * `alone` says that no other writer can use this name, because it was just drawn at random. The
-   * file is then created with O_EXCL and without a temporary file, so an early reader may find it
-   * half written.
+   * Set `alone` if no other writer can use this name, for example because it is random. The file is
+   * then created with O_EXCL and without a temporary file, so an early reader may find it half
+   * written.
    *
-   * Where links are refused, a file whose sync fails is removed. `staysIfWhole` keeps it, because
-   * readers may have acted on it.
+   * Where links are unsupported, a file whose sync fails is removed. Set `staysIfWhole` to leave it
+   * in place, if readers may already have acted on it.
    *
-   * `mayBeRetired` says that a peer may rename the file's directory and then empty it. A client can still
-   * reach that directory by its cached name, so the call then fails with ENOENT even if it has linked.
+   * Set `mayBeRetired` if a peer may rename the file's directory and then empty it. A client can
+   * still reach the renamed directory through its cache, so in that case the call fails with ENOENT
+   * even if the link succeeded.
    */
   createOnce(
     path: SharedPath,
@@ -166,8 +171,8 @@ export interface SharedDirectory {
    */
   makeContainers(paths: readonly SharedPath[]): Promise<void>;
   /**
-   * Like `readFresh`, for a path that may hold any kind of file. Returns refusals instead of
-   * throwing.
+   * Like `readFresh`, for a path that may hold any kind of file. An oversized or special file is
+   * reported in the result instead of thrown.
    */
   examine(path: SharedPath, maxBytes: number): FileReading;
   /** Whether this host's clock sets file times, rather than a server's. False if unknown. */

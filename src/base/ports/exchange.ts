@@ -4,7 +4,10 @@ export type ExchangeResult =
   | {
       readonly ok: true;
       readonly payloads: readonly unknown[];
-      /** Only on root: when it first had each master's payload, by rank and on its own clock. */
+      /**
+       * Only on root: when each master's payload was first seen, indexed by rank and measured on
+       * root's clock.
+       */
       readonly receivedAtMs?: readonly number[];
     }
   | {
@@ -13,10 +16,14 @@ export type ExchangeResult =
       /** The error code of the peer whose failure ended the exchange, if one did. */
       readonly code?: string;
       /**
-       * A peer did not answer in time, or the wait was called off. This is no evidence of a fault.
+       * True if a peer did not answer in time, or the wait was cancelled. This does not show that
+       * anything is broken.
        */
       readonly silent?: boolean;
     };
 
-/** Runs one phase under the caller's deadline. `phase` must be unique within one token. */
+/**
+ * Runs one phase (one barrier) under the caller's deadline. `phase` must be unique within a
+ * generation of a view.
+ */
 export type Exchange = (phase: string, payload: object) => Promise<ExchangeResult>;

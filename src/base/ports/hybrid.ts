@@ -1,10 +1,13 @@
-/** AFL++ beside an exploration: the shared sync directory, and the fuzzers of this host. */
+/**
+ * The interface for running AFL++ alongside an exploration: the shared sync directory, and this
+ * host's fuzzers.
+ */
 import type { CoverageEntry, KeptInput } from '../records/exploration/entry.ts';
 import type { View } from '../records/record-kinds.ts';
 import type { LocalFile } from './children.ts';
 import type { Clock } from './clock.ts';
 
-/** What a master gives to its AFL++ side. */
+/** The services that a master provides to its AFL++ integration. */
 export interface HybridContext {
   readonly epoch: string;
   readonly incarnation: string;
@@ -14,14 +17,14 @@ export interface HybridContext {
   readonly isSilent: () => boolean;
   /** True while a user has paused the job. */
   readonly isPaused: () => boolean;
-  /** The entries of the coverage log that this master knows, from number `first` on. */
+  /** The entries of the coverage log that this master has read, starting at number `first`. */
   readonly entries: (first: number) => AsyncIterable<CoverageEntry>;
-  /** Null if the kept file cannot be seen on this host yet. */
+  /** The path of a corpus input, or null if its file is not yet visible on this host. */
   readonly pathOf: (input: KeptInput) => Promise<string | null>;
   /**
-   * Has files judged like the children of an execution. Resolves to true when those that were kept
-   * are durable, and to false if they must be offered again later. Only the offer that `isLast` is
-   * taken during a drain, which waits for it.
+   * Submits files to be evaluated like the children of an execution. Resolves to true once those
+   * added to the corpus are durable, or to false if the files must be offered again later. A
+   * stopping master accepts only the offer marked `isLast`, and waits for it.
    */
   readonly offer: (files: readonly LocalFile[], isLast: boolean) => Promise<boolean>;
   readonly warn: (text: string) => void;
@@ -29,8 +32,8 @@ export interface HybridContext {
 }
 
 export interface HybridPort {
-  /** Call this in each proved view. */
+  /** Call this in each view, after the lock is proved. */
   enterView(view: View): void;
-  /** Ends this master's fuzzers for good, and offers their last crashes. Never rejects. */
+  /** Stops this master's fuzzers permanently, and offers their last crashes. Never rejects. */
   stop(): Promise<void>;
 }

@@ -8,7 +8,8 @@ export interface ClientIdentity {
    */
   readonly client: string;
   /**
-   * True if a test injected the identity. Every record that depends on the identity then says so.
+   * True if a test injected the identity. Every record that depends on the identity is then marked
+   * accordingly.
    */
   readonly synthetic: boolean;
   /** This and the following fields are for diagnosis and are never compared. */
@@ -19,7 +20,7 @@ export interface ClientIdentity {
 }
 
 export interface IdentityPort {
-  /** Reads the identity anew at each call, because a remount changes it. Throws if that fails. */
+  /** Rereads the identity on each call, because a remount changes it. Throws on failure. */
   observe(): ClientIdentity;
 }
 
@@ -33,7 +34,9 @@ export interface RootIdentity {
   readonly mount?: string;
 }
 
-/** What the local probes established, and on which directories. */
+/**
+ * The file operations that passed the local probes, and the directories in which they were probed.
+ */
 export interface Capability {
   readonly operations: readonly LocalOperation[];
   readonly roots: readonly RootIdentity[];
@@ -45,7 +48,9 @@ export interface LocalObservation {
   readonly identity: ClientIdentity | null;
   /** All local failures so far, joined, or '' if there were none. */
   readonly localError: string;
-  /** The code with which this master ends because of `localError`. Default: E_NOT_QUALIFIED. */
+  /**
+   * The error code with which this master exits because of `localError`. Default: E_NOT_QUALIFIED.
+   */
   readonly localCode?: ErrorCode;
 }
 

@@ -1,6 +1,9 @@
 /**
- * Finds the inputs of a job and opens their contents. The returned paths are valid only on this host
- * and never enter a record.
+ * The interfaces for finding a job's inputs, opening them, and tracking the other files that its
+ * commands use. The returned paths are valid only on this host and are never stored.
+ *
+ * A share is the part of the inputs that one master scans. A stage is an attempt's private
+ * directory. Declared paths are those given with `--makes`.
  */
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
@@ -24,17 +27,25 @@ export interface FoundInput {
   /** The item's key, if it covers more than the content. */
   readonly key?: string;
   readonly bytes: number;
-  /** When the file last changed. Omitted if that time does not prove that it has this content. */
+  /** The file's modification time. Omitted if it cannot be trusted to identify this content. */
   readonly modifiedNs?: string;
-  /** The file's inode number, beside `modifiedNs`. */
+  /** The file's inode number, recorded together with `modifiedNs`. */
   readonly inode?: string;
   /** When a watched file last changed, by the clock of its file system. */
   readonly watchedNs?: string;
-  /** This scan has found the watched file before, and it has changed since. */
+  /**
+   * Set if this scan already found the watched file in an earlier pass, and it has changed since.
+   */
   readonly isRewritten?: true;
-  /** `id` is made from the file's identity, size and time. */
+  /**
+   * Set if `id` is derived from the file's identity, size and modification time instead of its
+   * content.
+   */
   readonly unhashed?: true;
-  /** The file was not read, because it is unchanged since it was done. `id` is the item's key. */
+  /**
+   * Set if the file was not read, because its item is done and the file is unchanged. `id` is then
+   * the item's key.
+   */
   readonly isFinished?: true;
   /** The content was copied into the job's input store and is opened there. */
   readonly stored?: true;
@@ -55,16 +66,21 @@ export type ScanEntry =
   | {
       readonly kind: 'refused';
       readonly name: string;
-      /** Only in a scan with `only`, for a file of a directory. It decides the file's share. */
+      /**
+       * Determines which share the file belongs to. Set only for a file in an input directory, in a
+       * scan with `only`.
+       */
       readonly origin?: string;
       readonly reason: 'unreadable' | 'too-large' | 'not-a-file';
       readonly text: string;
     };
 
-/** The number of inputs whose paths a run examines, to report what it does not compare. */
+/**
+ * How many inputs a run samples in order to report the paths that change detection does not cover.
+ */
 export const SAMPLED_INPUTS = 1000;
 
-/** The items that one list has brought into a selection. */
+/** A summary of the items that one input list added to a selection. */
 export interface SelectedList {
   readonly selection: number;
   readonly count: number;
@@ -87,16 +103,16 @@ export interface ScanShare extends Share {
     readonly has: (name: string, origin?: string) => boolean;
   };
   /**
-   * Adds the inputs that were yielded so far to the job. A slow scan calls it, so that work can begin.
-   * Inputs that are finished already wait for the end of the scan, unless `all` is given. A scan gives
-   * `all` before it waits for more inputs.
+   * Adds the inputs yielded so far to the job. A slow scan calls this so that work can start.
+   * Inputs that are already finished are deferred until the scan ends, unless 'all' is passed. A
+   * scan passes 'all' before it waits for more inputs.
    */
   readonly flush?: (what?: 'all') => Promise<void>;
   /** Adds the rest of a fully scanned list. Null if a later run cannot or need not `reselect` it. */
   readonly finishList?: () => Promise<SelectedList | null>;
   /** Selects the items of an unchanged list again. False if they must be scanned one by one. */
   readonly reselect?: (list: SelectedList) => Promise<boolean>;
-  /** The values are all checked, but only the first `SAMPLED_INPUTS` are yielded. */
+  /** If true, all values are validated, but only the first `SAMPLED_INPUTS` are yielded. */
   readonly isSample?: boolean;
   /** Other masters may be reading the same inputs now. */
   readonly overlaps?: boolean;
@@ -109,7 +125,7 @@ export interface OpenedItem {
   readonly id: string;
   readonly name: string | null;
   readonly adopted: boolean;
-  /** See FoundInput.stored. Omitted if the item was added in format 1. */
+  /** See FoundInput.stored. Omitted for items added under storage format 1. */
   readonly stored?: boolean;
   /** See FoundInput.origin. */
   readonly origin?: string;
@@ -129,7 +145,7 @@ export interface MissingContent {
   readonly isOfOthers?: boolean;
 }
 
-/** An item that the job has for one content of a file. */
+/** An existing item for one version of a file's content. */
 export interface KnownVersion {
   /** The item's key if it is done, and otherwise the digest of its content. */
   readonly id: string;
@@ -148,15 +164,15 @@ export interface KnownFiles {
   refresh?(): Promise<void>;
 }
 
-/** What the input port must know about the job. */
+/** The information about the job that `InputPort` needs. */
 export interface EnteredJob {
   readonly selection: number;
-  /** The job has format 2, which identifies a file by its name. */
+  /** True if the job uses storage format 2, which identifies a file by its name. */
   readonly byName: boolean;
   /** False if files with equal content are one item. Default: true. */
   readonly isNamed?: boolean;
   readonly files?: KnownFiles;
-  /** The number of items in the selection, with those that other masters have added. */
+  /** The number of items in the selection, including those added by other masters. */
   readonly countSelected?: () => Promise<number>;
 }
 
@@ -169,27 +185,37 @@ export type OpenedContent =
 
 export type LaidOut =
   | {
-      /** The directory `{}` of an item with `from`. */
+      /** The directory that `{}` expands to, for an item with `from`. */
       readonly path?: string;
-      /** The files in that directory, relative to its parent. They save a listing when it is removed. */
+      /**
+       * The files in `path`, relative to its parent. They allow the directory to be removed without
+       * listing it.
+       */
       readonly files?: readonly string[];
       /**
-       * The edited `--makes` paths of the earlier items. This item's identity covers only their recorded
-       * state, so they are compared like paths on its command line.
+       * The `--makes` paths of upstream items that have since been edited. This item's identity
+       * covers only their recorded state, so they are checked for changes like paths on its command
+       * line.
        */
       readonly edited?: readonly string[];
       /** The path for each name of `--with`. */
       readonly shared?: Readonly<Record<string, string>>;
-      /** Call this after the command. Resolves to the cause of a failure: a changed or cut input. */
+      /**
+       * Call this after the command. Resolves to a failure reason if an input was changed or
+       * truncated, and otherwise to null.
+       */
       readonly findDamage: () => Promise<string | null>;
     }
   | { readonly refusal: string };
 
-/** The results of other jobs, and what all items share, as inputs (src/jobs/pipelines). */
+/**
+ * Supplies a pipeline step's inputs: the results of upstream jobs, and the `--with` inputs that all
+ * items share (src/jobs/pipelines).
+ */
 export interface StepSource {
   /** True if the items have `from`. */
   readonly hasResults: boolean;
-  /** With the epoch null, it neither waits nor writes. */
+  /** Binds the source to a job. If `epoch` is null, it neither waits nor writes. */
   enter(job: EnteredJob | null, epoch: string | null): EnteredStep;
   /** Call this after the scan of a dry run. */
   previewed(): Promise<StepPreview>;
@@ -198,7 +224,7 @@ export interface StepSource {
 }
 
 export interface StepPreview {
-  /** Why the earlier steps are incomplete. */
+  /** Why the upstream steps are incomplete. */
   readonly problems: readonly string[];
   /** The paths of `--with` whose content differs from that of the last run. */
   readonly changed: readonly string[];
@@ -210,14 +236,14 @@ export interface ResultsToLayOut {
 }
 
 export interface EnteredStep {
-  /** The job, as the inputs that are files must see it. */
+  /** The job information to pass on to the scan of ordinary input files. */
   readonly job: EnteredJob | null;
-  /** `own` scans the job's files or values. */
+  /** Scans the step's inputs. `own` scans the job's own files or values. */
   scan(
     share: ScanShare,
     own: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry>;
-  /** Makes what all items share a part of the input's key. */
+  /** Includes the shared `--with` inputs in the input's key. */
   withKey(input: FoundInput): Promise<FoundInput>;
   layOut(
     item: string,
@@ -226,7 +252,7 @@ export interface EnteredStep {
   ): Promise<LaidOut>;
 }
 
-/** An attempt that is about to start, with what its placeholders stand for on this host. */
+/** An attempt that is about to start, with the values of its placeholders on this host. */
 export interface StartingAttempt extends Lease {
   readonly path: string;
   readonly shared?: Readonly<Record<string, string>> | undefined;
@@ -234,12 +260,15 @@ export interface StartingAttempt extends Lease {
   readonly out: string | null;
 }
 
-/** The paths that a command has made, or why its attempt has failed. */
+/** The declared paths that a command created, or the reason why its attempt failed. */
 export type Made =
-  /** `notice` names what may be left in them from before the command. */
+  /** `notice` warns that the paths may contain leftovers from before the command. */
   { readonly made: MadePath[]; readonly notice?: string } | { readonly failure: string };
 
-/** Call this after a command that has succeeded. One that was ended at a limit need not make its paths. */
+/**
+ * Call this after a command has succeeded. A command that was terminated at a limit (`isAtLimit`)
+ * is not required to have created its paths.
+ */
 export type FindMade = (isAtLimit: boolean) => Promise<Made>;
 
 export type PreparedPaths =
@@ -251,17 +280,20 @@ export type PreparedPaths =
     }
   | { readonly refusal: string };
 
-/** What the preparation of declared paths needs of its attempt. */
+/** The callbacks that an attempt provides while its declared paths are prepared. */
 export interface AttemptControl {
   /** The item's key in the ledger. */
   readonly item?: string;
-  /** Waits until the lease is known to hold. False if the command is not going to start. */
+  /** Waits until the lease is confirmed. Returns false if the command will not start. */
   readonly isWanted: () => Promise<boolean>;
-  /** Tells the user what has become of a file of theirs. */
+  /** Warns the user about what happened to one of their files. */
   readonly warn: (text: string) => void;
 }
 
-/** Refuses a path that holds the result of another item. With a notice, the item may replace that result. */
+/**
+ * Checks whether a declared path holds another item's result. Returns a refusal if this item must
+ * not overwrite it, or a notice if it may.
+ */
 export type ConflictOf = (declared: {
   readonly template: string;
   readonly path: string;
@@ -272,15 +304,16 @@ export type ConflictOf = (declared: {
 >;
 
 /**
- * Null if the path is as an attempt has left it. Without a stamp, it need only exist, and must not have
- * been written after both the time `since.ms` and the last change of the file `since.path`.
+ * Checks a declared path, and returns null if it is as the attempt left it. If no fingerprint
+ * (`stamp`) was recorded, the path need only exist, and must not be newer than both `since.ms` and
+ * the file `since.path`.
  */
 export type FaultOfMade = (
   made: Omit<MadePath, 'template'>,
   since?: { readonly ms: number; readonly path: string },
 ) => Promise<'missing' | 'changed' | null>;
 
-/** What the line alone says about a path, or else what is at the path. */
+/** A path's role, if the command line alone determines it, or else the kind of file found there. */
 export type PathKind =
   | 'input'
   | 'program'
@@ -300,16 +333,16 @@ export type PathKind =
   | 'special-file'
   | 'absent';
 
-/** A word of the line that may be a path. */
+/** A word of the command line that may be a path. */
 export interface FoundPath {
   readonly name: string;
   /** The column or the position in the command. Absent if every item has this word. */
   readonly place?: string;
-  /** Null for a word that names no file, and does not look as if it did. */
+  /** Null if the word neither names a file nor looks like a path. */
   readonly kind: PathKind | null;
   /**
-   * Files that the line does not name. For a directory, they are those in it that are named like output.
-   * For an absent path, they are those whose names begin with it.
+   * Related files that the command line does not name. For a directory, these are the files in it
+   * whose names suggest output. For a missing path, they are the files whose names start with it.
    */
   readonly similar?: readonly string[];
 }
@@ -317,15 +350,18 @@ export interface FoundPath {
 /** A file that the script of one item writes by a redirection or by `tee`. */
 export interface Target {
   readonly name: string;
-  /** The script does not append to it. */
+  /** True if the script overwrites the file instead of appending to it. */
   readonly isReplaced: boolean;
-  /** It is at or below one of the item's own paths of `--makes`. */
+  /** True if the file is at or below one of the item's own `--makes` paths. */
   readonly isDeclared: boolean;
-  /** Another word of the command names it too, or all items do. */
+  /** True if another word of the command also names the file, or if all items name it. */
   readonly isNamedAgain: boolean;
 }
 
-/** Paths of this host whose times say when the job began, when its commands ended, and when this run began. */
+/**
+ * Paths on this host whose timestamps show when the job started, when its commands ended, and when
+ * this run started.
+ */
 export interface TimeMarks {
   readonly job: string;
   readonly logs: string;
@@ -335,25 +371,27 @@ export interface TimeMarks {
 
 export interface OutputChanges {
   /**
-   * What has happened to the path between the last attempt of the job and this run. It counts as removed
-   * if it is missing and its directory has changed in that time.
+   * What happened to the path between the job's last attempt and this run. It counts as removed if
+   * it is missing and its directory changed during that time.
    */
   changeOf(name: string, looksInside?: boolean): Promise<'changed' | 'removed' | 'missing' | null>;
   isYoungerThanJob(name: string): Promise<boolean>;
 }
 
-/** What is known of an item whose input is not open. */
+/** The information that is available about an item without opening its input. */
 export type ListedItem = Pick<FoundInput, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
-/** The same, with what `{}` most likely stands for. */
+/** A `ListedItem` with the most likely value of `{}`. */
 export type ListedValues = ListedItem & { readonly path: string };
 
 /** The files that have appeared in the input directories during a run. */
 export interface AppearedFiles {
-  /** The name that one of them would have as an item. */
+  /** The item name of one of these files, as an example. */
   readonly first: string;
   readonly count: number;
-  /** The value of `--makes` for that file, if it is named after an input. */
+  /**
+   * A `--makes` value that would declare the `first` file, if its name is derived from an input's.
+   */
   readonly declaration: string | null;
 }
 
@@ -367,13 +405,14 @@ export interface InputPort {
   /** Called before the first `scan` and `open`. */
   enterJob?(job: EnteredJob): void;
   /**
-   * Yields the inputs of this master's share. The files of a directory are divided among the ranks
-   * by the digests of their origins (base/records/items/input-share.ts). Rank 0 reads a list file or
-   * standard input, and copies into the state root the files that other masters may not see. Only
-   * the large files of a list file are divided. Hidden names and flockstep's own files are skipped.
+   * Yields the inputs in this master's share. The files of a directory are divided among the ranks
+   * by the digests of their origins (base/records/items/input-share.ts). Rank 0 reads a list file
+   * or standard input, and copies any files that other masters might not see into the coordination
+   * directory. Of the files in a list, only large ones are divided among the ranks. Hidden names
+   * and flockstep's own files are skipped.
    *
-   * A watched directory is scanned repeatedly until `signal` is aborted. Each pass reads `rank` and
-   * `size` anew and ends with a 'pause'.
+   * A watched directory is scanned repeatedly until `signal` is aborted. Each pass rereads `rank`
+   * and `size`, and ends with a 'pause'.
    */
   scan(share: ScanShare): AsyncIterable<ScanEntry>;
   /**
@@ -381,14 +420,20 @@ export interface InputPort {
    * watched inputs, and if there is no way to compare, as with a pipe.
    */
   sources?(): string | null;
-  /** Lists the input directories again. Null if they have no further input, or are watched. */
+  /**
+   * Lists the input directories again to find new files. Returns null if there are none, or if the
+   * directories are watched.
+   */
   findAppeared?(): Promise<AppearedFiles | null>;
   /**
-   * Finds an item's content on this host and checks that it is still the one with this `id`. `unseen`
-   * means that a content stored by a master is not visible here yet.
+   * Finds an item's content on this host and checks that it still matches `id`. `unseen` means that
+   * content stored by a master is not visible here yet.
    */
   open(item: OpenedItem): Promise<OpenedContent>;
-  /** Makes the directory of an item with `from`, in the attempt's stage, and prepares `--with`. */
+  /**
+   * Creates the input directory of an item with `from` in the attempt's stage, and prepares
+   * `--with`.
+   */
   layOut?(
     attempt: { readonly item: string; readonly token: number; readonly from?: EarlierResults },
     isOver: () => boolean,
@@ -399,28 +444,31 @@ export interface InputPort {
     path: string,
   ): Promise<string>;
   /**
-   * Handles what is at an attempt's paths of `--makes`, and makes their parents. Null if `control` has said
-   * that the command is not going to start.
+   * Handles any existing files at an attempt's `--makes` paths, and creates their parent
+   * directories. Returns null if `control` reports that the command will not start.
    */
   prepareDeclared?(
     attempt: StartingAttempt,
     conflictOf?: ConflictOf,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null>;
-  /** Keeps or drops the saved files that killed attempts have left. No command may be running. */
+  /**
+   * Retains or discards the copies of users' files that killed attempts saved and left behind. No
+   * command may be running.
+   */
   settleSaved?(warn: AttemptControl['warn']): Promise<void>;
-  /** What the placeholders most likely stand for. It looks at no file. */
+  /** Predicts the values of the placeholders, without accessing any file. */
   valuesOf?(item: ListedItem): ListedValues;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**
-   * Whether the file has been written or replaced since `open` returned this. False for one that is
-   * gone, and without a look for one that was opened only a moment ago.
+   * Whether the file has been written or replaced since `open` returned `opened`. Returns false if
+   * the file is gone. Also returns false, without checking, if it was opened only a moment ago.
    */
   hasChanged?(opened: OpenedContent): Promise<boolean>;
   /**
-   * Durably stores a submitted input among the adopted contents. Refuses one that is unreadable or
-   * too large.
+   * Durably copies a submitted input into the job's own storage. Refuses an input that is
+   * unreadable or too large.
    */
   keep(
     content: { readonly path: string } | { readonly bytes: Uint8Array },
@@ -431,7 +479,7 @@ export interface InputPort {
 export interface FilesOfCommand {
   /** Call this as soon as the command has ended. */
   end(): void;
-  /** Call this after the next look. */
+  /** Call this after the next `DependenciesPort.look`. */
   paths(hasFailed: boolean): Promise<ComparedPath[]>;
 }
 
@@ -439,14 +487,14 @@ export interface Neighbour {
   readonly name: string;
   readonly script: string;
   readonly modifiedMs: number;
-  /** It has the extension of a script. */
+  /** True if the file has a script's extension. */
   readonly isSource: boolean;
 }
 
 export interface PathsNow {
   /**
-   * Returns the recorded paths that differ now. For each file that was added to a compared directory, it
-   * also returns an entry like that of a path which was absent.
+   * Returns the recorded paths that have changed. A file that was added to a compared directory is
+   * also returned, as if it had been recorded as absent.
    */
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
   /** Whether a command has read this path, and `differing` has found that it no longer exists. */
@@ -455,29 +503,42 @@ export interface PathsNow {
   readonly absolute: (name: string) => string;
 }
 
-/** The programs of the command and the files that values name, on this host. */
+/**
+ * Detects changes, on this host, to the command's programs and to the files that item values name.
+ */
 export interface DependenciesPort {
-  /** Looks for changes. The other calls answer as of the last look, or later. */
+  /**
+   * Scans for changes. The results of the other methods are at least as recent as the last scan.
+   */
   look(): Promise<void>;
   /**
-   * Call this before a command starts. The function that it resolves to tells afterwards which programs
-   * that command has run.
+   * Call this before a command starts. Afterwards, call the returned function to find out which
+   * programs the command ran.
    */
   beginCommand(): Promise<() => Promise<Program[]>>;
-  /** Await this before the command starts, also for a recall. Null if the worker observes its files. */
+  /**
+   * Await this before the command starts, which also allows tiered storage to recall the files.
+   * Returns null if the worker tracks file accesses itself.
+   */
   beginFiles(
     item: Lease & { readonly id: string; readonly path: string },
     editedOutput?: readonly string[],
   ): Promise<FilesOfCommand | null>;
-  /** Only with `--setup`: resolves once it has succeeded here and its programs are followed. */
+  /**
+   * Only with `--setup`: resolves once the setup has succeeded on this host and its programs are
+   * being tracked.
+   */
   readonly setUp?: Promise<void>;
-  /** The files that a script of the command may read without the line naming them. */
+  /**
+   * Files next to the command's scripts, which the scripts may read although the command line does
+   * not name them.
+   */
   besideScripts?(): Promise<Neighbour[]>;
-  /** Begins a comparison with the files that are there now. */
+  /** Starts a comparison of recorded paths with the current files. */
   compare(): PathsNow;
-  /** Looks at the paths that the line names for these items. */
+  /** Inspects the paths that the command line names for these items. */
   findPaths?(items: readonly ListedValues[]): Promise<FoundPath[]>;
-  /** The targets in the scripts of these items. It looks at none of them. */
+  /** The files that these items' scripts redirect output to. Does not access the files. */
   findTargets?(items: readonly ListedValues[]): Target[];
   outputChanges?(marks: TimeMarks): OutputChanges;
   readonly faultOfMade: FaultOfMade;

@@ -1,15 +1,16 @@
 /**
- * An append-only journal of text lines with one writer and group commit. Each `open` begins a new
- * numbered life, which fences the writers of all earlier lives.
+ * An append-only journal of text lines, with one writer and group commit. Each `open` starts a new
+ * numbered journal generation, called `life` in this interface, which fences off the writers of all
+ * earlier generations.
  *
- * `append` resolves only if its lines and all earlier lines became durable before any later life
- * began, so the next life reads them. Lines keep the order of the calls. After a crash, every line
- * whose append resolved is read back; other lines may be whole, partial or missing. After a failed
- * append the journal refuses further appends until it is opened again.
+ * `append` resolves only if its lines and all earlier lines became durable before any later
+ * generation started, so the next generation will read them. Lines are stored in call order. After
+ * a crash, every line whose append resolved is read back; other lines may be complete, partial or
+ * missing. After a failed append, the journal refuses further appends until it is reopened.
  *
- * After `open`, call `replace` with the lines to keep before the first append. Nothing else makes
- * the unsynced lines of an earlier life durable or drops them, and a stalled writer of that life
- * may still add to them.
+ * After `open` and before the first append, call `replace` with the lines to retain. Until then, an
+ * earlier generation's unsynced lines are neither durable nor discarded, and its stalled writer may
+ * still add to them.
  */
 export interface JournalContents {
   /** The lines in order, without newlines. Includes a truncated last line. */
@@ -22,12 +23,15 @@ export interface JournalPort {
   /** For messages. */
   readonly path: string;
   /**
-   * Begins a new life: durably creates a number above all known ones, then reads what the earlier
-   * lives wrote. Throws E_RECORD if there are contents but no life number, and E_EVICTED if another
-   * process has begun the same life or a later one.
+   * Starts a new generation: durably claims a number above all existing ones, then reads what
+   * earlier generations wrote. Throws E_RECORD if there are contents but no generation record, and
+   * E_EVICTED if another process has started the same generation or a later one.
    */
   open(incarnation: string): Promise<{ readonly life: number; readonly contents: JournalContents }>;
-  /** Throws E_EVICTED if a later life has begun. That life may or may not have read the lines. */
+  /**
+   * Throws E_EVICTED if a later generation has started. That generation may or may not have read
+   * the lines.
+   */
   append(lines: readonly string[]): Promise<void>;
   /**
    * Replaces the whole journal by a snapshot. A crash leaves either the old or the new contents.
@@ -66,11 +70,14 @@ export interface JournalFiles {
   readonly path: string;
   /** Durably creates the directories, and removes leftover temporary files. */
   prepare(): Promise<void>;
-  /** The numbers of the lives that have begun, ascending, from a fresh listing. */
+  /** The numbers of the generations that have started, ascending, from a fresh listing. */
   lives(): number[];
-  /** Sorted by life and index, from a fresh listing. */
+  /** Sorted by generation and index, from a fresh listing. */
   segments(): SegmentName[];
-  /** A durable create-once. Returns false if another process has created this life. */
+  /**
+   * Creates a generation's record, exclusively and durably. Returns false if another process has
+   * already created it.
+   */
   createLife(life: number, bytes: Uint8Array): Promise<boolean>;
   /** Never throws. */
   removeLife(life: number): Promise<void>;

@@ -1,9 +1,9 @@
 /**
- * Exclusive locks on regular files of the shared directory. Every call is asynchronous, so that an
+ * Exclusive locks on regular files in the shared directory. Every call is asynchronous, so that an
  * implementation can run it in another process, where a hang cannot block the master.
  *
- * A lock belongs to its descriptor, whatever its kind. A lock of the kind `names` outlives a holder
- * that dies, so its users must not wait for it forever.
+ * Every type of lock is owned by its descriptor. A `names` lock is not released if its holder dies,
+ * so callers must not wait for one indefinitely.
  */
 import type { SharedPath } from './directory.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
@@ -60,7 +60,10 @@ export interface OpenLockOptions {
 }
 
 export interface LockPort {
-  /** The kinds that `open` and `anchor` accept. Default: only flock, which is their default too. */
+  /**
+   * The lock types that `open` and `anchor` accept. If omitted, only flock is supported. Both
+   * methods default to flock.
+   */
   readonly kinds?: readonly LockKind[];
   /** Opens a lock file by path. The ledger uses this for its short locks. */
   open(path: SharedPath, options: OpenLockOptions): Promise<LockDescriptor>;
@@ -72,7 +75,10 @@ export interface LockPort {
   close?(): void;
 }
 
-/** A port whose locks are of the kind that `kindNow` returns when their file is opened. */
+/**
+ * Wraps a `LockPort` so that each file is opened with the lock type that `kindNow` returns at that
+ * moment.
+ */
 export const locksOfKind = (locks: LockPort, kindNow: () => LockKind): LockPort => ({
   open: (path, options) => locks.open(path, { ...options, kind: kindNow() }),
   anchor: (path) => locks.anchor(path, kindNow()),
@@ -84,7 +90,10 @@ export interface RootSight extends FileIdentity {
   readonly mount?: string;
 }
 
-/** Reports which directory is at the path of a probed root now. Nothing is cached. */
+/**
+ * Identifies the directory that is currently at one of the job's paths, so that a replacement or
+ * remount can be detected. Nothing is cached.
+ */
 export interface RootObserver {
   /** 'state root' or 'publication root', for messages. */
   readonly label: string;

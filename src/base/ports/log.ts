@@ -10,17 +10,20 @@ export interface Log {
   error(fields: Record<string, unknown>, message: string): void;
 }
 
-/** The fields that choose where a line is printed. Readers use this type, and writers the constants. */
+/**
+ * The log fields that control where a message is printed. Log implementations read them through
+ * this type; callers pass one of the constants below.
+ */
 export type LogSwitches = Partial<Record<LogSwitch, unknown>>;
 type LogSwitch = 'isForPeople' | 'isProgress' | 'overridesQuiet' | 'isAboutOption';
 
-/** The fields of an `info` line that the command line prints. It drops the others. */
+/** Marks an `info` message for the CLI to print. It does not print other `info` messages. */
 export const FOR_PEOPLE: LogSwitches = { isForPeople: true };
-/** The fields of such a line that only says how far a slow step has come. */
+/** Like `FOR_PEOPLE`, for a message that only reports the progress of a slow step. */
 export const PROGRESS: LogSwitches = { isForPeople: true, isProgress: true };
-/** The fields of a warning that is printed also with `--quiet`. */
+/** Marks a warning that is printed even with `--quiet`. */
 export const DESPITE_QUIET: LogSwitches = { overridesQuiet: true };
-/** The fields of a warning about an option. An agent prints no other warning. */
+/** Marks a warning about an option. These are the only warnings that an agent prints. */
 export const ABOUT_OPTION: LogSwitches = { isAboutOption: true };
 
 /** A log that discards every line. It is the default of the option `log`. */

@@ -1,10 +1,10 @@
 /**
- * Carries envelopes between the endpoints of calls, and announces them to the receiver.
+ * The transport for RPC messages (envelopes) between endpoints. The sender posts an envelope under
+ * a name, and it stays announced (visible to the receiver) until the sender withdraws it.
  *
- * A read returns bytes that were written under that name, but possibly not all of them; the
- * receiver verifies each envelope. The caller must also expect that an envelope arrives twice, out
- * of order or never, that an announced name cannot be read, and that a withdrawn envelope
- * reappears.
+ * A read returns bytes that were written under that name, but possibly not all of them, so the
+ * receiver verifies each envelope. An envelope may also arrive twice, out of order or never; an
+ * announced name may be unreadable; and a withdrawn envelope may reappear.
  */
 
 export type MailKind = 'call' | 'reply' | 'refusal';
@@ -19,7 +19,7 @@ export interface Announcement {
 
 export interface EnvelopeText {
   readonly text: string;
-  /** The parsed value of which `text` is the canonical form, if known. It is not validated yet. */
+  /** The parsed but unvalidated value of `text`, if it is already available. */
   readonly source?: object | undefined;
 }
 
@@ -65,8 +65,8 @@ export interface PostedAnswer {
 
 export interface ReplierMail extends MailPort {
   /**
-   * Our answers in all mailboxes, from fresh listings. A replier uses this to find what an earlier
-   * life posted.
+   * Our answers in all mailboxes, from fresh listings. Used at startup to find the answers that a
+   * previous process left behind.
    */
   answers(): readonly PostedAnswer[];
 }

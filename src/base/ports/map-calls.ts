@@ -1,4 +1,7 @@
-/** What a master does for the maps of its program: adds their calls as items, and reads their ends. */
+/**
+ * The types with which a master serves a program's `map`: each function call is added as an item,
+ * and its outcome is read back.
+ */
 
 export interface MapCall {
   /** The item's key (base/records/items/map-call.ts). */
@@ -12,18 +15,21 @@ export interface MapCall {
 export interface MapOutcome {
   readonly index: number;
   readonly stdout: string;
-  /** The file that a finished call has left, by its path on this host. */
+  /** The file that a finished call produced, with its path on this host. */
   readonly file?: { readonly path: string; readonly sha256: string };
-  /** Present if the call has failed for good. */
+  /** Present if the call has failed permanently. */
   readonly failure?: { readonly reason: string; readonly stderr: string };
 }
 
 export interface FollowedMap {
-  /** How many calls had a result when the map began. 0 for a founder of the job. */
+  /**
+   * How many calls already had a result when the map started. Always 0 on a master that created the
+   * job.
+   */
   readonly reused: number;
   /**
-   * Waits for further outcomes, which come once each and in any order. Resolves to none after an
-   * abort. Calls must not overlap.
+   * Waits for more outcomes. Each is delivered once, in any order. Resolves to an empty list after
+   * an abort. Calls to this method must not overlap.
    */
   next(signal: AbortSignal): Promise<MapOutcome[]>;
 }

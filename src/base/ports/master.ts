@@ -1,4 +1,7 @@
-/** The ports of one master: everything that differs between real hosts, simulations and tests. */
+/**
+ * A master's ports: its interfaces to the outside world. They cover everything that differs between
+ * real hosts, simulations and tests.
+ */
 import type { SharedDirectory } from './directory.ts';
 import type { LockPort, RootObserver } from './locks.ts';
 import type { Program } from '../records/record-kinds.ts';
@@ -34,7 +37,10 @@ export interface ControlPorts {
    * otherwise the failure in one line.
    */
   readonly probes: (kind?: LockKind) => Promise<string>;
-  /** Observe the state root and the publication root, which must remain the probed directories. */
+  /**
+   * Observers of the job's coordination and output directories, which must not be replaced after
+   * they have been probed.
+   */
   readonly roots: readonly RootObserver[];
   readonly log: Log;
   /** Called as soon as the members of the view have agreed which client each is on. */
@@ -43,11 +49,11 @@ export interface ControlPorts {
   readonly close?: () => unknown;
   /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
   readonly provers?: unknown;
-  /** Whether a register can be read again without a round trip to a server. */
+  /** Whether a peer's state file can be reread without a round trip to a server. */
   readonly readsQuickly?: () => boolean;
   /** Returns a message if the coordination directory is nearly full, and '' otherwise. */
   readonly lacksRoom?: () => string;
-  /** Without it, the master still rides out an outage, but reports no events about it. */
+  /** If this is absent, the master still waits out an outage, but emits no events about it. */
   readonly outages?: OutagePort;
   /** Whether the member ran on this host and its process no longer exists. */
   readonly isMissing?: (member: { readonly host: string; readonly pid: number }) => boolean;
@@ -57,9 +63,9 @@ export interface ControlPorts {
 export interface CallPorts {
   /** Null if no cluster key is in use. */
   readonly clusterKey: ClusterKey;
-  /** Where the replier of an endpoint keeps its journal. */
+  /** The files of the journal in which an endpoint records the calls that it serves. */
   readonly journal: (epoch: string, endpoint: string) => JournalFiles;
-  /** Where the requester of an endpoint keeps what it has posted to a peer. */
+  /** The files of the journal in which an endpoint records its outstanding calls to a peer. */
   readonly outbox: (epoch: string, endpoint: string, peer: string) => JournalFiles;
 }
 
@@ -67,8 +73,8 @@ export interface CallPorts {
 export interface MemberPorts extends ControlPorts {
   readonly calls: CallPorts;
   /**
-   * Draws the incarnation as which a dropped master joins again. `workers` and `corpus` are then
-   * called once more, and must make new objects. Without this port, a dropped master ends.
+   * Generates the new id with which a dropped master rejoins. `workers` and `corpus` are then
+   * called again, and must return new objects. If this is absent, a dropped master exits.
    */
   readonly nextIncarnation?: () => string;
 }
@@ -87,8 +93,8 @@ export interface MasterPorts extends MemberPorts {
   /** The scripts and binaries that the command names, with their digests. Default: none. */
   readonly programs?: () => Promise<readonly Program[]>;
   /**
-   * The port for dependencies, under its released name. Without it, changes to programs during a run
-   * and to named files go unnoticed.
+   * Detects changed dependencies; the name `versions` remains because it is public. If this is
+   * absent, changes to programs during a run and to named files go unnoticed.
    */
   readonly versions?: DependenciesPort;
   /** Without it, lost results go unnoticed. */

@@ -1,4 +1,7 @@
-/** What a host has noticed of file server outages. It informs the user, and decides no membership. */
+/**
+ * Reports the file server outages that this host has observed. These reports inform the user, and
+ * do not decide membership.
+ */
 
 export type OutageEvent =
   /** A file call or lock request has not returned for some seconds. */

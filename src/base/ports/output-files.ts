@@ -1,15 +1,15 @@
 /**
- * The file operations on which the commit path is built (runner/commit/commit.ts), below one root
+ * The file operations used to commit results (runner/commit/commit.ts), all below one root
  * directory.
  *
  * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic
  * link in the last component. A new or removed name is durable only after `syncDirectory` of its
- * directory. Failures are store errors, and an operation that failed may have taken effect. No
- * operation waits for a file server on the event loop.
+ * directory. Failures are thrown as `storeError`s, and an operation that failed may still have
+ * taken effect. No operation blocks the event loop on a file server.
  *
- * `walk`, `hash` and `copyTemporary` read what a command has left. They return what is wrong with such
- * a file (it is gone, of an odd type, forbidden, or its path is too long), and throw for a failure of
- * the file system, so that the step is retried and the command is not blamed.
+ * `walk`, `hash` and `copyTemporary` read a command's output. A problem with such a file (it is
+ * missing, special or forbidden, or its path is too long) is returned. A file system failure is
+ * thrown instead, so that the step is retried and the command is not blamed.
  */
 import type { Concurrency } from './concurrency.ts';
 
@@ -41,7 +41,7 @@ export interface Attributes {
 }
 
 export interface SyncedFile {
-  /** What `versionOf` gave just before the sync. */
+  /** The result of `versionOf` just before the sync. */
   readonly version: string;
   /** A small file is read after the sync, which saves opening it again. */
   readonly content?: ContentFacts;
@@ -82,9 +82,9 @@ export interface OutputFiles {
   /** Empty when the directory is absent. */
   list(path: string): Promise<string[]>;
   /**
-   * Everything but directories below `path`, sorted; null for more than `entriesMax` entries. If `path`
-   * itself cannot be listed, the only entry is closed and has the name ''. `onDirectory` gets
-   * each directory below `path`.
+   * Lists everything below `path` except directories, sorted. Returns null if there are more than
+   * `entriesMax` entries. If `path` itself cannot be listed, returns a single entry of kind
+   * 'closed' with the name ''. `onDirectory` is called for each directory below `path`.
    */
   walk(
     path: string,
@@ -93,9 +93,12 @@ export interface OutputFiles {
   ): Promise<TreeEntry[] | null>;
   /** Null when it is absent. Throws E_RECORD unless it is a regular file of at most `maxBytes`. */
   read(path: string, maxBytes: number): Promise<Uint8Array | null>;
-  /** The target of a symbolic link; null if `path` is none. */
+  /** The target of a symbolic link; null if `path` is not a link. */
   readLink(path: FilePath): Promise<Uint8Array | null>;
-  /** A text that changes when the file is written, replaced or linked. Null if it cannot be told. */
+  /**
+   * A string that changes when the file is written, replaced or linked. Null if it cannot be
+   * determined.
+   */
   versionOf(path: FilePath): Promise<string | null>;
   /** Waits up to `timeoutMs` for a file that this host does not see yet. */
   hash(
@@ -107,16 +110,20 @@ export interface OutputFiles {
 
   /** The parent must exist. An existing directory is fine; anything else throws E_DIRECTORY. */
   makeDirectory(path: string): Promise<void>;
-  /** Like `makeDirectory`, but removes whatever has the name. */
+  /** Like `makeDirectory`, but first removes anything that is already at `path`. */
   makeEmptyDirectory(path: string): Promise<void>;
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
   /**
-   * Protects the stored file `path` from a purge of old files, after a command has made the same content
-   * again as `source`. Unless its attributes `stored` show a recent time, it gets the time of `source`.
+   * Protects the stored file `path` from an age-based purge when a command has produced the same
+   * content again, in `source`. Copies the timestamp of `source` to `path`, unless its attributes
+   * (`stored`) are already recent.
    */
   renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
-  /** Makes this client notice the names in `directory` that other hosts have moved or replaced. */
+  /**
+   * Refreshes this client's cache of `directory`, so that it sees names that other hosts have moved
+   * or replaced.
+   */
   renewNames?(directory: string): Promise<void>;
   /** Writes a new file and syncs its data. False when the name is taken. */
   create(path: string, bytes: Uint8Array): Promise<boolean>;
@@ -142,8 +149,8 @@ export interface OutputFiles {
   /** Does nothing if the name is absent. */
   remove(path: string): Promise<void>;
   /**
-   * Removes a tree of any depth and permissions, if it is there. `expected` are paths that it probably
-   * holds; a directory that has nothing else need not be listed.
+   * Removes a tree, if it exists, regardless of depth and permissions. `expected` lists the paths
+   * that it probably contains, which avoids listing directories that contain nothing else.
    */
   removeTree(path: string, expected?: readonly FilePath[]): Promise<void>;
 

@@ -1,6 +1,8 @@
 /**
- * Stages the output of commands and publishes it as results. The returned paths are valid only on
- * this host and never enter a record. The output directory holds:
+ * The interface for publishing the output of commands as results. Output first goes to a stage, the
+ * attempt's private directory. It is then sealed (made durable), committed in the ledger, and
+ * published. The returned paths are valid only on this host and are never stored. The output
+ * directory holds:
  *
  *   results/<2 hex>/<item>.json    the record of an item that produced something
  *   failures/<2 hex>/<item>.json   the last attempt of a failed item
@@ -9,7 +11,7 @@
  *   .flockstep-stage/<1 hex>/<item>-<token>.<12 hex of the epoch>/   the stage of one attempt:
  *     out/                         its {out} directory
  *     in/                          the directory `{}` of a step
- *     made                         an empty file that shows that the master made the stage
+ *     made                         an empty marker: the master created this stage
  *     links/<sha256>               the targets of the symbolic links in {out}
  *     stdout, stderr               spooled output
  *     result.json                  a sealed record that is too large for the ledger
@@ -48,7 +50,7 @@ export interface SpooledStreams {
   readonly stderr: { readonly sha256: string; readonly bytes: number } | null;
 }
 
-/** A content in `files/`, and the flat directory in which it gets a second name. */
+/** A file in `files/`, and the flat directory (`folder`) into which it is linked. */
 export interface ExposedFile {
   readonly folder: string;
   /** The default is the digest. */
@@ -66,7 +68,10 @@ export interface StoredResults {
 }
 
 export interface ResultPort {
-  /** Null if the results go into tables. */
+  /**
+   * Gives access to the stored results. Returns null if results are written to tables instead of
+   * individual records.
+   */
   stored?(): StoredResults | null;
   /** Creates the private {out} directory of one attempt. */
   stage(item: string, token: number): Promise<string>;
@@ -76,8 +81,8 @@ export interface ResultPort {
    */
   inventory(item: string, token: number): Promise<Inventory>;
   /**
-   * Whether the stage is still the one that `stage` made. It is not if someone has removed it, even
-   * if the command has made {out} again.
+   * Whether the stage is still the directory that `stage` created. False if it was removed, even if
+   * the command has since recreated {out}.
    */
   isStageIntact?(item: string, token: number): Promise<boolean>;
   /** The directory in which a worker may spool output that is too long for a result record. */
@@ -85,8 +90,9 @@ export interface ResultPort {
   /** The digests of the spooled streams, for the result record. */
   spooled?(item: string, token: number): Promise<SpooledStreams>;
   /**
-   * Stores the staged files durably in `files/`, before the commit decision. Also writes and syncs the
-   * sealed record, unless `isHeld` says that the ledger will hold it inline. `value` is as in `publish`.
+   * Stores the staged files durably in `files/`, before the commit. Also writes and syncs the
+   * result record, unless `isHeld` is true, meaning that the ledger will hold it inline. `value` is
+   * as in `publish`.
    */
   seal(
     item: string,
@@ -98,17 +104,21 @@ export interface ResultPort {
   ): Promise<void>;
   /** Like `seal`, for a record whose files are stored already. False if one of them is damaged. */
   sealStored?(record: Uint8Array, value: Result, isHeld: boolean): Promise<boolean>;
-  /** Gives a stage of an earlier release its present path, so that its result can be published. */
+  /**
+   * Moves a stage created by an earlier release to its current path, so that its result can be
+   * published.
+   */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
-   * Makes the record of a sealed result visible, which is `held` or read from the stage. If another
-   * master has sealed it, first checks its files, and stores those that are only staged. A result of
-   * an earlier token or of another job moves to `history/`. A caller that has built the record passes
-   * its `value`, which saves parsing it.
+   * Publishes the record of a sealed result. The record is `held` if the ledger holds it, and is
+   * otherwise read from the stage. If another master sealed the result, its files are checked
+   * first, and any that are only staged are stored. An existing result from an earlier token or
+   * another job moves to `history/`. A caller that built the record passes it as `value`, to avoid
+   * parsing it again.
    *
-   * Any master may replay this call. It returns 'published' also if exactly this result is already
-   * visible, 'duplicate' if the result of a later attempt is, and 'missing' if neither the sealed
-   * record nor a result can be found.
+   * Any master may repeat this call. It returns 'published' on success or if exactly this result is
+   * already visible, 'duplicate' if a later attempt's result is visible, and 'missing' if neither
+   * the sealed record nor a result can be found.
    */
   publish(
     item: string,
@@ -121,22 +131,25 @@ export interface ResultPort {
   settle(): Promise<void>;
   /** Syncs the output and files of a failed item's last attempt, and durably publishes its record. */
   publishFailure?(item: string, token: number, record: Uint8Array): Promise<void>;
-  /** Durably withdraws the item's result or failure of an earlier token or of another job. */
+  /**
+   * Durably withdraws any result or failure that the item has from an earlier token or another job.
+   */
   supersede?(item: string, token: number): Promise<void>;
   /**
    * Whether an item may have a line in a result table, which `supersede` cannot withdraw.
-   * `wasGrantedBefore` says that an earlier lease of this job may have ended the item.
+   * `wasGrantedBefore` means that the item may have finished under an earlier lease in this job.
    */
   mayHaveTableLine?(wasGrantedBefore: boolean): Promise<boolean>;
   /**
-   * The files that a sealed or published result names, so that they can be adopted after a replay.
+   * The files listed in a sealed or published result, so that they can still become new items after
+   * an interrupted commit is replayed.
    */
   resultFiles(item: string, token: number, recordSha256: string): Promise<OutputFile[] | null>;
-  /** Durably links each content into its folder. Skips one that has been removed. */
+  /** Durably links each file into its directory. Skips files that have been removed. */
   expose?(files: readonly ExposedFile[]): Promise<void>;
   /**
-   * Removes the stages of this attempt and of the item's earlier attempts. Their unpublished long
-   * output is kept for `logs`, unless the disk `needsRoom`.
+   * Removes the stages of this attempt and of the item's earlier attempts. Their unpublished
+   * spooled output is retained for `flockstep logs`, unless `needsRoom` is set.
    */
   discard(item: string, token: number, options?: { readonly needsRoom?: boolean }): Promise<void>;
 }

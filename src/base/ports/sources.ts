@@ -11,7 +11,7 @@ export interface SourceCatalog {
   update(change: (known: KnownSources) => KnownSources): Promise<void>;
 }
 
-/** Stores nothing. Used for previews and for inputs outside any job. */
+/** A catalog that is not persisted. Used for previews and for inputs outside any job. */
 export const catalogInMemory = (first: KnownSources = { roots: [], tables: [] }): SourceCatalog => {
   let known = first;
   return {

@@ -1,15 +1,21 @@
-/** What a master needs to know about the results of earlier runs. */
+/** The interface through which a master finds lost results of earlier runs. */
 import type { ItemState } from '../records/items/item.ts';
 
-/** A result lacks its record or a file. It is `freed` if `gc --files` has removed the file. */
+/**
+ * Describes a result whose record or files are missing. It is `freed` if `gc --files` removed the
+ * files.
+ */
 export interface Loss {
   readonly state: 'lost' | 'freed';
   readonly reason: string;
-  /** Its declared output is complete, but was edited, or is the result of another version of the input. */
+  /**
+   * Set if the declared output is complete, but was edited or was produced from another version of
+   * the input.
+   */
   readonly change?: 'edited' | 'other-version';
 }
 
-/** The verdict on each item. `name` is known if the record was read. */
+/** The lost result of each affected item. `name` is set if the result's record was read. */
 export type LostAttempts = ReadonlyMap<
   string,
   { readonly token: number; readonly loss: Loss; readonly name?: string | null | undefined }
@@ -20,27 +26,30 @@ export type ItemEntries = Iterable<readonly [string, ItemState]>;
 export interface FinishedItems {
   readonly failed: () => ItemEntries;
   readonly done: () => ItemEntries;
-  /** Changes whenever an item becomes done or ceases to be. */
+  /** A digest of the set of done items. */
   readonly digest: () => string;
 }
 
 export interface StorePort {
   findLosses(epoch: string, items: FinishedItems): Promise<LostAttempts>;
   /**
-   * Root calls this before any master of its view publishes. Afterwards, the `gc` that has announced
-   * `removal` in the log of requests can remove no further result.
+   * Root calls this before any master in its view publishes a result. It fences off the `gc` that
+   * announced `removal` in the request log, which can then remove no more results.
    */
   beginView(removal: string | undefined): Promise<void>;
 }
 
 /**
- * Begins the reason of an item that has failed because a file of an earlier step was not available.
- * The ledger stores only the reason, so this text and the next two are part of the stored format.
+ * The prefix of the failure reason when a file from an upstream step was unavailable. The ledger
+ * stores only the reason text, so this prefix and the next two are part of the stored format.
  */
 export const NOT_RUN = 'not run: ';
-/** Begins the reason of an attempt whose program could not be executed. */
+/** The prefix of the failure reason when the program could not be executed. */
 export const NOT_STARTED = 'could not be started: ';
-/** Begins the reason of an item whose command has read a cut file, or one that changed meanwhile. */
+/**
+ * The prefix of the failure reason when the command read a file that was truncated or changed while
+ * it ran.
+ */
 export const NOT_COUNTED = 'not counted: ';
-/** Stands in such a reason before the advice, which a report must not shorten. */
+/** Introduces the advice within a failure reason. Reports must not truncate the text after it. */
 export const TO_REMAKE = '; to remake it, ';

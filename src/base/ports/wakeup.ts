@@ -1,6 +1,6 @@
 /**
- * Signals that the registers may have changed. This is only a hint: an implementation may wake too
- * often or never, so callers poll and decide by what they read.
+ * Wakes a master when the registers (the masters' state files) may have changed. This is only a
+ * hint: an implementation may wake too often or never, so callers must still poll.
  */
 export interface Wakeup {
   /**
@@ -16,15 +16,22 @@ export interface Wakeup {
    */
   idle(untilMs: number, calmMs?: number): Promise<void>;
   /**
-   * From now on, counts the notifications about the registers of these masters. Unless `othersToo`, only
-   * they end a wait. A master that was followed before keeps its count.
+   * Starts counting change notifications for these masters' registers. Unless `othersToo` is set,
+   * changes to other registers no longer end a wait. A master that was already followed keeps its
+   * count.
    */
   follow?(incarnations: readonly string[], options: { readonly othersToo: boolean }): void;
-  /** How many writes of a followed register were notified. It stays 0 for a writer on another host. */
+  /**
+   * The number of change notifications for a followed register. It stays 0 for a writer on another
+   * host.
+   */
   notifications?(incarnation: string): number;
   /** Ends the current `wait` or `idle`, or the next one if there is none. */
   nudge(cause?: 'mail'): void;
-  /** Counts the nudges that were not for mail, and the notifications about files that are not followed. */
+  /**
+   * The number of wake-ups with other causes: nudges that were not for RPC messages ('mail'), and
+   * notifications for files that are not followed.
+   */
   otherWakeups?(): number;
   close(): void;
 }

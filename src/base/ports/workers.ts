@@ -1,7 +1,7 @@
 /**
- * Workers run commands, and each belongs to exactly one master. A worker cycles through READY ->
- * ASSIGNMENT -> RESULT -> READY and ends with STOP(token) -> ACK(token). schemas/worker-*.json
- * defines the messages.
+ * The interface between a master and its workers. Workers run commands, and each belongs to exactly
+ * one master. A worker cycles through READY -> ASSIGNMENT -> RESULT -> READY and ends with
+ * STOP(token) -> ACK(token). schemas/worker-*.json defines the messages.
  */
 import type { AttemptDependencies, Parameters, Usage } from '../records/items/item.ts';
 import type { FollowedMap, MapCall } from './map-calls.ts';
@@ -15,7 +15,7 @@ export interface Assignment {
   readonly name?: string | null;
   /** The program and its arguments, with placeholders replaced. */
   readonly argv: readonly string[];
-  /** The absolute working directory, which is made if absent. Default: that of the master. */
+  /** The absolute working directory, which is created if missing. Defaults to the master's. */
   readonly directory?: string;
   /** Extra environment (FLOCKSTEP_ITEM, FLOCKSTEP_TOKEN, FLOCKSTEP_INPUT, FLOCKSTEP_OUT). */
   readonly environment: Readonly<Record<string, string>>;
@@ -23,13 +23,13 @@ export interface Assignment {
   readonly timeoutMs: number;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number;
-  /** How many processors the command has, if items differ in that. Otherwise 0 or absent. */
+  /** The number of CPUs assigned to the command, if that varies by item. Otherwise 0 or absent. */
   readonly cpus?: number;
-  /** Above this resident memory, the command is named in a warning. */
+  /** A warning is logged if the command's resident memory exceeds this. */
   readonly reservedBytes?: number;
-  /** How many devices the command gets, if items differ in that. */
+  /** The number of GPUs assigned to the command, if that varies by item. */
   readonly gpus?: number;
-  /** With `gpus`: their positions among the devices of the master. */
+  /** Set together with `gpus`: the indexes of the assigned GPUs in the master's device list. */
   readonly devices?: readonly number[];
   /** Where to write output that is too long for the result. If omitted, that output is dropped. */
   readonly spool?: OutputSpool;
@@ -42,8 +42,8 @@ export interface OutputSpool {
   /** An absolute path on this host, created when needed. */
   readonly directory: string;
   /**
-   * How much of each stream's beginning is kept. Of the rest, only the end is kept
-   * (base/records/output-cut.ts).
+   * How many bytes to store from the start of each stream. Beyond this limit, only the stream's
+   * tail is stored (base/records/output-cut.ts).
    */
   readonly bytesMax: number;
 }
@@ -82,20 +82,23 @@ export interface CommandResult {
   readonly startedAt?: number;
   /** The size of each stream's spool file, or null if it has none. */
   readonly spooled?: { readonly stdout: number | null; readonly stderr: number | null };
-  /** A full disk, or a momentary error of the file system, that has cut a spool file short. */
+  /** The errno of a full disk or transient file system error that truncated a spool file. */
   readonly spoolErrno?: string;
   /** The reason that the worker gave for failing the item. */
   readonly failed?: string;
-  /** The attempt has failed because a program cannot run on this host, whatever the item is. */
+  /** The host is at fault, not the item: a required program cannot run on this host. */
   readonly isOfHost?: true;
   /** The worker returned the item without attempting it. */
   readonly released?: true;
   /**
-   * `killAll` interrupted the command. It has neither finished nor failed, whatever the other
-   * fields say.
+   * `killAll` interrupted the command. The attempt counts as neither success nor failure,
+   * regardless of the other fields.
    */
   readonly isStopped?: true;
-  /** With `isStopped`, in an exploration: the master has stopped before it had kept the children. */
+  /**
+   * Set together with `isStopped` in an exploration: the master stopped before storing the
+   * generated inputs.
+   */
   readonly hasLostChildren?: true;
   /**
    * The signal that was sent to the job's processes from outside while the command ran. The item is
@@ -105,19 +108,21 @@ export interface CommandResult {
   /** The command left processes running that outlasted the grace period and were killed. */
   readonly leftoversKilled?: true;
   /**
-   * The command's permit expired while it was in a system call or had a file open for writing. That
-   * write may reach the server although the command never resumed.
+   * The command's time allowance (`permitRunning`) expired while it was in a system call or had a
+   * file open for writing. The write may still reach the server, even though the command never
+   * resumed.
    */
   readonly mayWriteLate?: true;
-  /**
-   * The command was ended by SIGKILL just when the kernel's out-of-memory killer ended a process.
-   */
+  /** The command died of SIGKILL at the same time as the kernel's OOM killer killed a process. */
   readonly lackedMemory?: true;
-  /** Processor time and peak memory, as far as they could be measured. */
+  /** CPU time and peak memory, where measurable. */
   readonly usage?: Usage;
-  /** The master adds these when the command has ended. */
+  /**
+   * The versions of the programs and files that the attempt depended on. The master fills this in
+   * after the command exits.
+   */
   readonly versions?: AttemptDependencies;
-  /** The directories below {out}, which the master adds when it has listed them. */
+  /** The subdirectories of {out}. The master fills this in after listing {out}. */
   readonly directories?: OutputDirectory[];
 }
 
@@ -140,18 +145,22 @@ export type Brought =
 export type Settlement = 'published' | 'duplicate' | 'stale' | 'failed' | 'retried' | 'released';
 
 export interface WorkerEvents {
-  /** Takes back an idle worker until its next `ready`. False if an assignment is on its way. */
+  /**
+   * Withdraws an idle worker, which then gets no assignment until its next `ready`. Returns false
+   * if an assignment is already on its way.
+   */
   recall?(worker: number): boolean;
   /** The worker is idle and can take an assignment. */
   ready(worker: number): void;
   result(result: CommandResult): void;
   /**
-   * The worker host died, or `cause` keeps the workers from starting. This is fatal for the master.
+   * The worker host (the child process that starts commands) died, or `cause` prevents the workers
+   * from starting. This is fatal for the master.
    */
   died(reason: string, cause?: FlockstepError): void;
   /** Adds an input as an item, once per content. Rejects if the job ends first. */
   bring?(input: BroughtInput): Promise<Brought>;
-  /** Adds the calls of a map as items, for a pool that has `wants`. */
+  /** Adds the calls of a `Cluster.map` as items. Used by pools that implement `wants`. */
   follow?(calls: readonly MapCall[]): Promise<FollowedMap>;
 }
 
@@ -161,7 +170,7 @@ export interface SettledLease {
   readonly token: number;
   readonly name?: string | null;
   readonly parameters?: Parameters;
-  /** Its position in the present list of inputs, if that differs from the parameter "#". */
+  /** The item's position in the current input list, if it differs from the stored parameter "#". */
   readonly position?: number;
 }
 
@@ -174,15 +183,18 @@ export interface ShutdownOutcome {
   readonly elapsedMs: number;
 }
 
-/** Keeps the starts of commands apart. One lease at a time has the turn to start. */
+/**
+ * Enforces a delay between command starts. Leases take turns, and only the lease that holds the
+ * turn may start its command.
+ */
 export interface StartTurns {
-  /** The time after which to ask again, or 0 if `take` may succeed now. */
+  /** How long to wait before checking again, or 0 if `take` may succeed now. */
   waitMs(): number;
   /** Gives this lease the turn. Returns false if it is too early for that. */
   take(lease: Pick<Assignment, 'item' | 'token'>): boolean;
   /**
-   * Ends the lease's turn, if it has one, and begins the delay until the next turn. The pool calls this
-   * for each lease that it is assigned.
+   * Ends the lease's turn, if it holds one, and starts the delay until the next turn. The pool
+   * calls this for every lease assigned to it.
    */
   end(lease: Pick<Assignment, 'item' | 'token'>): void;
 }
@@ -191,32 +203,33 @@ export interface WorkerPool {
   /** Workers are numbered 1..size. */
   readonly size: number;
   /**
-   * The master calls `start` only once the job has an open item. So a run that has nothing to do
-   * calls `shutdown` alone, and any run may call it before `start` has resolved.
+   * If set, the master calls `start` only once the job has an unfinished item. The pool must
+   * therefore accept `shutdown` without a prior `start`, or before `start` has resolved.
    */
   readonly startsOnDemand?: boolean;
-  /** The master takes a turn before each `assign`. */
+  /** If present, the master must acquire a turn before each `assign`. */
   readonly turns?: StartTurns | undefined;
   /** Disables prefetching, because a worker that is ready now may never ask for another item. */
   readonly takesNoneAhead?: boolean;
   /**
-   * `assign` may be called for a worker that has been ready once and is busy now. The pool starts the
-   * assignment after the worker's earlier ones, or returns it as `released` if it waits too long.
+   * If set, `assign` may be called for a busy worker, provided that it has reported ready at least
+   * once. The pool queues the assignment behind the worker's earlier ones, and returns it as
+   * `released` if it waits too long.
    */
   readonly queuesAssignments?: boolean;
   /**
-   * The workers add inputs, so each run also selects those that they added in earlier runs [P-165].
-   * Default: true if the pool has `expectsInputs`.
+   * Whether workers submit inputs. If so, each run also selects the inputs submitted in earlier
+   * runs [P-165]. Defaults to true if the pool implements `expectsInputs`.
    */
   readonly bringsInputs?: boolean;
   /**
-   * True while the workers may submit more inputs. The job is then not over, whatever the ledger
-   * says.
+   * True while the workers may submit more inputs. The job stays open meanwhile, even if all its
+   * items are finished.
    */
   expectsInputs?(): boolean;
   /**
-   * Whether a ready worker would take this item. The master claims no others, but may assign one that
-   * was wanted when it was claimed. Default: every item.
+   * Whether a ready worker would accept this item. The master claims only accepted items, but may
+   * still assign an item if the answer changes after the claim. By default, every item is accepted.
    */
   wants?(item: string): boolean;
   /** Called with the outcome of each result, once that outcome is durable. */
@@ -235,14 +248,14 @@ export interface WorkerPool {
    */
   killAll(): void;
   /**
-   * Like `killAll`, for the command of one lease, if it has one. Without this, the command of a
-   * cancelled item runs to its end.
+   * Like `killAll`, but only for the given lease's command, if any. If the pool lacks this method,
+   * a cancelled item's command runs to completion.
    */
   kill?(lease: Pick<Assignment, 'item' | 'token'>): void;
   /**
-   * Lets the commands run for this much longer. When the time is up, the pool suspends them without the
-   * master's help, until the next call. It kills suspended commands without resuming them. There is no
-   * limit before the first call, which may precede `start`.
+   * Allows commands to run for another `forMs`. When that time expires, the pool itself suspends
+   * them until the next call. If suspended commands must be killed, they are not resumed first.
+   * There is no limit before the first call, which may precede `start`.
    */
   permitRunning?(forMs: number): void;
   /** With `queuesAssignments`: returns each assignment that has not started as `released`. */

@@ -1,4 +1,7 @@
-/** The first index below `length` that is not `isBefore`, or `length`. All that are must come first. */
+/**
+ * Returns the first index in [0, `length`) for which `isBefore` is false, or `length` if there is
+ * none. All indexes for which it is true must precede those for which it is false.
+ */
 export const firstNot = (length: number, isBefore: (index: number) => boolean): number => {
   let [low, high] = [0, length];
   while (low < high) {

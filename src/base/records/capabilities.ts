@@ -1,5 +1,6 @@
 /**
- * The additions to format 5 that this release understands (docs/reference/file-formats.md#capabilities).
+ * Capabilities are optional extensions to version 5 of the on-disk format. This release supports
+ * the following (docs/reference/file-formats.md#capabilities).
  */
 import type { Parameters } from './items/item.ts';
 import { inputFileOf, isLongValue } from './items/values.ts';
@@ -26,11 +27,14 @@ const CAPABILITIES = [
 
 export const isCapability = (name: string): boolean => CAPABILITIES.some((each) => each === name);
 
-/** The empty directory that a writer makes before the first file that needs the capability. */
+/**
+ * The name of the empty directory that marks a job as requiring a capability. Writers create it
+ * before the first file that uses the capability.
+ */
 export const capabilityMark = (name: (typeof CAPABILITIES)[number]): string =>
   `${layout.requiresPrefix}${name}`;
 
-/** The marks that a job needs before it stores items with these parameters. */
+/** The capability markers that must exist before items with these parameters are stored. */
 export const marksOfValues = (items: readonly { readonly parameters?: Parameters }[]): string[] => [
   ...(items.some(({ parameters }) => inputFileOf(parameters))
     ? [capabilityMark('file-values')]

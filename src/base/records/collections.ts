@@ -12,13 +12,13 @@ export const groupBy = <T, Key>(values: Iterable<T>, keyOf: (value: T) => Key): 
   return groups;
 };
 
-/** A missing value counts as 0. */
+/** Sums the property `key` over all rows. A missing value counts as 0. */
 export const total = <Key extends string>(
   rows: readonly Partial<Record<NoInfer<Key>, number>>[],
   key: Key,
 ): number => rows.reduce((sum, row) => sum + (row[key] ?? 0), 0);
 
-/** For a list with entries of the form `condition && value`. */
+/** Removes `false` entries, so that a list can be built from `condition && value` expressions. */
 export const compact = <T>(values: readonly (T | false)[]): T[] =>
   values.filter((value): value is T => value !== false);
 

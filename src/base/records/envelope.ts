@@ -1,16 +1,17 @@
 /**
- * Seals and opens records.
+ * Seals records (serializes them with a digest) and opens them (parses and verifies them).
  *
  * A record is one JSON object whose last key is `digest`: the SHA-256 of "flockstep-envelope-v1\0"
  * followed by the canonical text of the object without that key. Canonical text is what
  * JSON.stringify yields for the parsed object, so a duplicate key, -0, 2^53+1, white space or a
- * changed byte is refused.
+ * changed byte is rejected.
  *
- * A torn, truncated, partly stale or edited record never opens. The digest has no key, so it does
- * not prove authenticity.
+ * A torn, truncated, partly stale or edited record always fails verification. The digest is
+ * unkeyed, so it does not prove authenticity.
  *
- * Any record may list capabilities in `requires`, and may then have keys and values that its schema
- * lacks. A record that does not fit its schema for that reason is refused like an unknown version.
+ * A record may list format extensions (capabilities) in `requires`, and may then contain keys and
+ * values unknown to this release. If such a record fails schema validation, it is reported as an
+ * unknown version rather than as malformed.
  */
 import { createHash, hash } from 'node:crypto';
 import { invariant } from '../errors/assert.ts';
@@ -52,8 +53,8 @@ export const hasValidDigest = (record: Uint8Array): boolean => {
 };
 
 /**
- * The reason given for an empty file. It is distinct because some clients show a file's name before
- * its size.
+ * The rejection reason for an empty file. It is a separate case because on some clients a new
+ * file's name becomes visible before its size does.
  */
 export const EMPTY = 'empty';
 
@@ -71,12 +72,15 @@ export interface RecordKind<T> {
   readonly why: () => string;
 }
 
-/** For a record that this process has built, so that a mismatch is a programming error. */
+/**
+ * Asserts that a record built by this process matches its schema. A mismatch is a programming
+ * error.
+ */
 export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts record is T {
   invariant(kind.is(record), `the record fits its schema (${kind.why()})`);
 }
 
-/** The start of the reason given for a record of an unknown version. */
+/** The prefix of the rejection reason for a record with an unknown version. */
 export const UNKNOWN_VERSION = 'unknown version';
 
 const unknownVersion = (schema: unknown, kind: { readonly schema: string }): string => {
@@ -91,7 +95,10 @@ const unknownVersion = (schema: unknown, kind: { readonly schema: string }): str
 
 const LACKING = `${UNKNOWN_VERSION}: it requires `;
 
-/** The reason given for a job or a record that needs what this release cannot do. */
+/**
+ * The rejection reason for a job or record that requires capabilities this release does not
+ * support.
+ */
 export const lackingReason = (capabilities: readonly string[]): string =>
   `${LACKING}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
 
@@ -105,9 +112,9 @@ const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: stri
 };
 
 /**
- * Opens sealed text after checking its syntax, version, canonical form, schema and digest. Never
- * throws. A caller that has made `text` with JSON.stringify from a parsed value passes that value as
- * `source`, which saves parsing and serializing it again.
+ * Parses sealed text, verifying its syntax, version, canonical form, schema and digest. Never
+ * throws. If `text` was produced by JSON.stringify from a parsed value, pass that value as `source`
+ * to avoid parsing and serializing it again.
  */
 export const openText = <T extends { digest: string }>(
   text: string,

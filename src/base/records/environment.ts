@@ -1,4 +1,7 @@
-/** The variables of a process, passed as a value so that tests can supply those of any site. */
+/**
+ * A process's environment variables, passed as a value so that tests can simulate any cluster's
+ * environment.
+ */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export const withoutVariables = (environment: Environment, ...names: RegExp[]): Environment =>

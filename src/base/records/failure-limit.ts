@@ -1,17 +1,19 @@
-/** Decides when so many items have failed for good that the job stops. */
+/** Decides when enough items have failed permanently that the job must stop. */
 import type { LedgerCounts } from './items/item.ts';
 
-/** A number of items, or a percentage of those that have ended. */
+/** A number of items, or a percentage of the finished items. */
 export type MaxFailures = { readonly count: number } | { readonly percent: number };
 
-/** A percentage applies only after this many items have ended. */
+/** A percentage applies only after this many items have finished. */
 const ENDED_MIN = 20;
 
 type Ended = Pick<LedgerCounts, 'done' | 'failed' | 'failedBefore'>;
 
 export class FailureLimit {
   private readonly limit: MaxFailures;
-  /** The counts from before this run. They shrink when such items run again. */
+  /**
+   * The numbers of items that finished before this run. They decrease when those items are rerun.
+   */
   private before: Ended | null = null;
 
   constructor(limit: MaxFailures) {
@@ -30,7 +32,8 @@ export class FailureLimit {
   /** Returns why the job must stop, or ''. */
   check({ done, failedBefore = 0, ...counts }: Ended): string {
     const { limit } = this;
-    // Failures of earlier runs return to the counts while the inputs are listed, so subtract them.
+    // Items that failed in earlier runs are added back to `failed` as their inputs are listed.
+    // Exclude them.
     const failed = counts.failed - failedBefore;
     this.before = {
       done: Math.min(done, this.before?.done ?? done),

@@ -1,8 +1,9 @@
 import type { Environment } from './environment.ts';
 
 /**
- * The environment of a master's helper processes. It omits extra certificates, which take Node
- * longer to load than to start. The helpers open no connections.
+ * The environment for a master's helper processes. It omits NODE_EXTRA_CA_CERTS, because loading
+ * the certificates takes longer than the rest of Node's startup and the helpers open no network
+ * connections.
  */
 export const helperEnvironment = ({
   NODE_EXTRA_CA_CERTS,

@@ -1,6 +1,9 @@
 /** The formats of identifiers. None is derived from a host name, pid or time. */
 
-/** 32 bytes as 64 lowercase hex characters: epochs, digests, exchange tokens, item ids. */
+/**
+ * 32 bytes as 64 lowercase hex characters. Used for epochs, digests, item IDs and the tokens in
+ * lock proof messages.
+ */
 export type Token = string;
 /** 16 random bytes as 32 lowercase hex characters, which identify one master process. */
 export type Incarnation = string;

@@ -1,4 +1,7 @@
-/** The description that `inspect` gives of one file, and helpers that all kinds of record share. */
+/**
+ * Types for the description of a file that `inspect` prints, and formatting helpers shared by all
+ * record kinds.
+ */
 import { printable } from '../strings/words.ts';
 import type { Opened } from './envelope.ts';
 
@@ -9,7 +12,7 @@ export interface Fact {
 
 export type OptionalFact = Fact | null | false;
 
-/** The description of a record that could be opened. */
+/** The description of a record that was parsed and verified successfully. */
 export interface Description {
   /** A one-line summary. */
   readonly headline: string;
@@ -17,7 +20,10 @@ export interface Description {
   readonly facts?: readonly OptionalFact[];
   /** Violations, one line each. */
   readonly findings?: readonly string[];
-  /** For the record of a failure: the last line if there are no findings, in place of "holds". */
+  /**
+   * For a record that describes a failure: the closing line to print instead of "holds" when there
+   * are no violations.
+   */
   readonly verdict?: string;
 }
 
@@ -25,7 +31,10 @@ export interface Description {
 export interface InspectContext {
   /** Last component of its path; empty for standard input. */
   readonly name: string;
-  /** If null, verifiers are not checked. */
+  /**
+   * The key for checking the authentication codes (verifiers) of calls and replies. If null, they
+   * are not checked.
+   */
   readonly clusterKey: Uint8Array | null;
 }
 
@@ -41,7 +50,9 @@ export const describeOpened = <T>(
 /** Programs select facts by `name` in the output of `inspect --json`, so names must not change. */
 export const fact = (name: string, text: string): Fact => ({ name, text: printable(text) });
 
-/** The fact that a list of `count` entries was cut after `shown`. */
+/**
+ * A `more` fact with the number of omitted entries, if only `shown` of `count` entries are listed.
+ */
 export const moreFact = (count: number, shown: number, what: string): OptionalFact =>
   count > shown && fact('more', `${count - shown} ${what}`);
 

@@ -1,8 +1,12 @@
-/** Parses the names in the directories of a journal (base/ports/journal.ts). */
+/**
+ * Parses the file names of a journal (base/ports/journal.ts). Each time a journal is opened, it
+ * starts a new numbered generation (`life` in records), whose lines are stored in numbered segment
+ * files.
+ */
 const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
 const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
 
-/** In ascending order. */
+/** Returns the generation numbers in ascending order. */
 export const livesIn = (names: readonly string[]): number[] =>
   names
     .flatMap((name) => {
@@ -11,7 +15,7 @@ export const livesIn = (names: readonly string[]): number[] =>
     })
     .toSorted((a, b) => a - b);
 
-/** Sorted by life and index. */
+/** Returns the segments, sorted by generation and index. */
 export const segmentsIn = (names: readonly string[]): { life: number; index: number }[] =>
   names
     .flatMap((name) => {

@@ -1,9 +1,15 @@
-/** The names inside the coordination directory. All modules build their paths here. */
+/**
+ * The layout of the coordination directory. All modules build their paths here. An incarnation is
+ * the random ID of one master process, and a register is the file in which that master publishes
+ * its state.
+ */
 type SharedPath = string;
 
 export const layout = {
   marker: 'flockstep.json',
-  /** Begins the name of an empty directory for each capability that the job requires. */
+  /**
+   * Each format capability that the job requires is marked by an empty directory with this prefix.
+   */
   requiresPrefix: 'requires.',
   rosters: 'roster',
   roster: (run: string): SharedPath => `roster/${run}`,
@@ -11,7 +17,7 @@ export const layout = {
     `roster/${run}/${incarnation}.json`,
   registers: 'registers',
   register: (incarnation: string): SharedPath => `registers/${incarnation}.json`,
-  /** The frames of a register, each in a file of its own. */
+  /** Holds the successive writes (frames) of a register when each is stored as a separate file. */
   trail: (incarnation: string): SharedPath => `registers/${incarnation}.d`,
   trailFrame: (incarnation: string, sequence: number): SharedPath =>
     `registers/${incarnation}.d/${sequence}.json`,
@@ -20,11 +26,13 @@ export const layout = {
   aborts: 'aborts',
   abort: (view: number): SharedPath => `aborts/${view}.json`,
   payloads: 'payloads',
-  /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
+  /**
+   * `root` is the writer's incarnation, so the name is never reused after that master is evicted.
+   */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
   /**
-   * See runner/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
-   * none yet.
+   * See runner/steering/log.ts. Requests are stored outside `epochs/`, because a stop also applies
+   * to masters that have no epoch yet.
    */
   requests: 'requests',
   request: (position: number): SharedPath => `requests/${position}.json`,
@@ -33,19 +41,19 @@ export const layout = {
   submission: (number: number): SharedPath => `submissions/${number}`,
   /** An empty directory that keeps the number of a removed submission from being used again. */
   retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
-  /** See library/api/status/command-line.ts. `folder` is that of an epoch or of a submission. */
+  /** See library/api/status/command-line.ts. `directory` belongs to an epoch or a submission. */
   commandLine: (folder: SharedPath): SharedPath => `${folder}/command-line.json`,
   /** See jobs/batch/later-steps.ts. */
   laterSteps: 'submissions/later',
   /** See schemas/mpi-ranks.json. */
   mpiRanks: (master: number): SharedPath => `mpi/${master}.json`,
-  /** Unpublished temporary files of create-once. */
+  /** Temporary files that have not yet been linked to their final names. */
   temporary: 'tmp',
   epochs: 'epochs',
   /** Retired epochs, until they are removed. */
   retired: 'retired',
   retiredEpoch: (epoch: string): SharedPath => `retired/${epoch}`,
-  /** The state root of one epoch. */
+  /** The state root: the directory that holds all the state of one epoch. */
   state: (epoch: string): SharedPath => `epochs/${epoch}`,
   job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
   /** The job's progress, as the root master of this view sees it. */
@@ -68,7 +76,10 @@ export const layout = {
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
   /** See runner/ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
-  /** An empty directory for each selection, and another one once all its inputs are listed. */
+  /**
+   * Holds an empty marker directory for each selection, and a second marker once all its inputs are
+   * listed.
+   */
   selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
   selection: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}`,
@@ -112,19 +123,20 @@ export const layout = {
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,
   /**
-   * Names relative to the state root: the locks that a proof holds, and those that each master must
-   * be able to acquire meanwhile. They include the view, because a stopped master of an earlier
-   * view may hold its lock forever. A probation extends the view's number to a label of its own.
+   * Lock file names, relative to the state root. During a proof, a `clusterLock` is held while each
+   * master must still be able to acquire its `freeLock`. The names include the view, because a
+   * stalled master from an earlier view may hold its lock forever. The proof that admits a joiner
+   * passes a unique label derived from the view number.
    */
   clusterLock: (view: number | string, file: number): string => `cluster.${view}.${file}.lock`,
   freeLock: (view: number | string, rank: number): string => `cluster.${view}.free-${rank}.lock`,
-  /** A name that the masters contend for in one generation of a proof by names. */
+  /** A name that the masters race to create in one generation of a `--lock names` proof. */
   provedName: (view: number | string, generation: bigint, name: string): string =>
     `cluster.${view}.${generation}-${name}.lock`,
   evidences: (epoch: string): SharedPath => `epochs/${epoch}/evidence`,
   /** `name` includes the view, because generations restart at 0 in each. */
   evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
-  /** Its files have the names of the evidence. */
+  /** Each file here has the same name as the evidence record of the proof that it describes. */
   proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
@@ -142,7 +154,9 @@ export const layout = {
   ): SharedPath => `epochs/${epoch}/ledger/${place.shard}/${place.segment}/${number}.json`,
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
-  /** The deltas of a shard (runner/ledger/shard/deltas.ts). Their folder keeps its stored name. */
+  /**
+   * The deltas of a shard (runner/ledger/shard/deltas.ts), which are called `summaries` on disk.
+   */
   deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
   /** See runner/ledger/shard/images.ts. */
@@ -153,7 +167,10 @@ export const layout = {
     shard: number,
     { since, number }: { readonly since: number; readonly number: number },
   ): SharedPath => `epochs/${epoch}/derived/summaries/${shard}/${since}-${number}.jsonl`,
-  /** The endings of a retired segment, named after its first transaction. */
+  /**
+   * The completion records (`endings`) of the items that finished in a retired segment. The file is
+   * named after the segment's first transaction.
+   */
   endings: (epoch: string, shard: number, first: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/endings-${first}.json`,
   /** The coverage log of an exploration (runner/explore/log.ts). */
@@ -196,15 +213,15 @@ export const layout = {
   iterationValue: (epoch: string, key: string, file: string): SharedPath =>
     `epochs/${epoch}/iterations/${key}.${file}`,
   calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
-  /** The journal of a replier, if it is kept in the state root. */
+  /** The journal of an endpoint that answers calls, if it is stored in the state root. */
   callJournal: (epoch: string, endpoint: string): SharedPath =>
     `epochs/${epoch}/call-journals/${endpoint}`,
-  /** A requester's outboxes: one journal for each peer. */
+  /** The outgoing calls of an endpoint: one journal per peer. */
   callOutboxes: (epoch: string, endpoint: string): SharedPath =>
     `epochs/${epoch}/call-outboxes/${endpoint}`,
   callOutbox: (epoch: string, endpoint: string, peer: string): SharedPath =>
     `epochs/${epoch}/call-outboxes/${endpoint}/${peer}`,
-  /** A replier's mail: one folder for each requester. */
+  /** The calls addressed to an endpoint: one directory per caller. */
   callsTo: (epoch: string, replier: string): SharedPath => `epochs/${epoch}/calls/${replier}`,
   mailbox: (epoch: string, replier: string, requester: string): SharedPath =>
     `epochs/${epoch}/calls/${replier}/${requester}`,

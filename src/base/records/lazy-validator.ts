@@ -1,6 +1,7 @@
 /**
- * The generated validators are most of the program's code, and a command uses few of them. So each is
- * kept as text, and compiled at its first use. A file of its own could be gone by then, after an upgrade.
+ * Compiles schema validators on first use. The generated validators make up most of the program's
+ * code, but each command needs only a few. They are embedded as text rather than loaded from
+ * separate files, because an upgrade could remove those files while the program is running.
  */
 import { compileFunction } from 'node:vm';
 
@@ -9,7 +10,10 @@ interface Validator {
   readonly errors?: readonly { readonly instancePath: string; readonly message?: string }[] | null;
 }
 
-/** `code` is a CommonJS module that exports the validator. In a cached bundle it is a function. */
+/**
+ * `code` is the source of a CommonJS module that exports the validator. In a bundle that uses the
+ * code cache, it is already a function.
+ */
 export const lazyValidator = (code: string | ((module: object) => void)): (() => Validator) => {
   const module: { exports?: Validator } = {};
   return () => {

@@ -1,40 +1,51 @@
 /**
- * The limits of the protocol. Names include their unit. The relations between limits are checked at
- * load time.
+ * The protocol's limits. Each name includes its unit, and the relations between limits are checked
+ * at load time. A register is the file in which a master publishes its state, and a frame is one
+ * write to it.
  */
 import { check } from '../errors/assert.ts';
 
-/** A register line fills whole pages, so that a write never tears a page of the other line. */
+/**
+ * Each of a register's two lines is padded to whole pages, so writing one never tears a page of the
+ * other.
+ */
 export const REGISTER_PAGE_BYTES = 4096;
 /**
- * Each write changes the file's length, modulo this. Otherwise an NFSv3 reader could keep its
- * cached content.
+ * Each write changes the register's length, cycling through this many values. Otherwise an NFSv3
+ * reader could keep using its cached content.
  */
 export const REGISTER_TAIL_MODULUS = 32;
 /**
- * Frame files that are kept, so that a reader which has just listed them can still open the newest.
+ * How many frame files to retain, so that a reader that has just listed them can still open the
+ * newest.
  */
 export const FRAME_FILES_KEPT = 8;
-/** The most masters in one view. */
+/** The maximum number of masters in a view. */
 export const MASTERS_MAX = 1024;
 /**
- * A register holds a decision for at most this many masters. A larger decision goes into a payload
- * file.
+ * The root master's decision on a proof phase has an entry per master. Up to this many masters, it
+ * is stored in the register; beyond that, in a separate payload file.
  */
 export const MASTERS_INLINE_MAX = 16;
-/** The most ranks that root lists, so that its register fits one page for any number of members. */
+/**
+ * The maximum number of ranks that the root master lists, so that its register fits in one page for
+ * any number of members.
+ */
 export const RANKS_NAMED_MAX = 64;
-/** The most clients that hold a lock in one renewal of the proof. More clients take turns. */
+/**
+ * The maximum number of clients that hold a lock in one renewal of the proof. If there are more,
+ * they take turns.
+ */
 export const LOCK_HOLDERS_MAX = 64;
-/** Each shard costs one position (up to 17 bytes) in every frame. */
+/** Limited because every frame includes a log position (up to 17 bytes) for each shard. */
 export const SHARDS_MAX = 64;
 
 /**
- * The bytes of one register line, for any number of shards. The fixed part of a frame is below 1.6
- * KiB, and a position takes at most 17 bytes. Root's decision repeats one phase payload per master
- * (below 130 bytes without error texts), and so does the previous decision, which some master may
- * not have read yet. Larger decisions go into payload files, so the size is bounded for any number
- * of masters.
+ * The size of one register line, sufficient for any number of shards. The fixed part of a frame is
+ * under 1.6 KiB, and each shard position takes at most 17 bytes. The root master's frame also holds
+ * its current decision and the previous one, which some master may not have read yet. Each decision
+ * has one entry per master (under 130 bytes without error messages). Larger decisions go into
+ * payload files, so the size is bounded for any number of masters.
  */
 export const registerCapacityBytes = (masters: number, callRoomBytes = 0): number => {
   const inlined = Math.min(masters, MASTERS_INLINE_MAX);
@@ -59,18 +70,18 @@ export const shardsFor = (masters: number): number =>
 export const RECORD_BYTES_MAX = 1024 * 1024;
 /** The evidence of one generation takes up to 4 KiB per master. */
 export const EVIDENCE_BYTES_MAX = 16 * 1024 * 1024;
-/** The evidence records that an epoch keeps, besides its first. */
+/** How many proof evidence records a job retains, in addition to the first. */
 export const EVIDENCE_KEPT_MAX = 64;
 /** 4096 operations of at most 2 KiB each. */
 export const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024;
 export const TRANSACTION_OPERATIONS_MAX = 4096;
-/** Enough for about 12 million done items in a shard, or 2 million open ones. */
+/** Enough for about 12 million done items in a shard, or 2 million unfinished ones. */
 export const SNAPSHOT_BYTES_MAX = 1024 * 1024 * 1024;
 /** By default, a shard writes at least this many transactions between snapshots. */
 export const SNAPSHOT_EVERY_DEFAULT = 1024;
 /**
- * After this multiple of that interval a snapshot is written regardless of its cost, which bounds
- * the log.
+ * After this many snapshot intervals, a snapshot is written regardless of its cost. This bounds the
+ * length of the log.
  */
 export const SNAPSHOT_EVERY_FACTOR_MAX = 16;
 
@@ -87,30 +98,41 @@ export const VISIBILITY_DEADLINE_MS = 2_000;
  */
 export const VISIBILITY_TIMEOUT_MS = 15_000;
 /**
- * How long a name that this client has linked or listed may stay unreadable. Only SMB needs this,
- * for its lease of one second. It is short, because it delays the exit of a master that has lost
- * control.
+ * How long a file that this client has linked or listed may stay unreadable. Only SMB needs this,
+ * because of its one-second cache lease. The timeout is short because it delays a master's exit
+ * after a coordination failure.
  */
 export const OWN_NAME_TIMEOUT_MS = 2_000;
-/** How long an incomplete record may be a write in progress, before it counts as damaged. */
+/**
+ * How long an incomplete record is assumed to be a write in progress before it counts as damaged.
+ */
 export const DAMAGE_TIMEOUT_MS = 2_000;
 export const PROBE_TIMEOUT_MS_DEFAULT = 5_000;
 
-/** The size limit for a copied input or an adopted file. */
+/** The size limit for a copied input, or for an output file that becomes a new item. */
 export const ITEM_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 /** A larger input is identified by its size and time, unless its digest is needed. */
 export const HASHED_BYTES_MAX = 256 * 1024 * 1024;
 /** Files and directories that one execution may leave in {out}. */
 export const OUTPUT_FILES_MAX_DEFAULT = 100_000;
-/** The most that a user may allow, because one record lists them all (RESULT_BYTES_MAX). */
+/**
+ * The highest limit that a user may set, because one result record lists all the files
+ * (RESULT_BYTES_MAX).
+ */
 export const OUTPUT_FILES_MAX = 1_000_000;
-/** The bytes kept of each output stream of one execution, in the log and in a file of its own. */
+/**
+ * How many bytes of each output stream are stored per attempt, in the log and in the stream's own
+ * file.
+ */
 export const STREAM_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 /** The standard output kept in a published result. The digest always covers the whole stream. */
 export const STDOUT_KEPT_BYTES = 64 * 1024;
-/** The end of a longer stream that a worker reports, for the last line of a failure. */
+/**
+ * How many trailing bytes of a long stream a worker reports, so that a failed command's last line
+ * can be shown.
+ */
 export const RESULT_TAIL_BYTES = 4096;
-/** The refused inputs that a report lists by name. It counts all of them. */
+/** How many rejected inputs a report lists by name. The rest are only counted. */
 export const REFUSED_INPUTS_LISTED = 100;
 
 check(registerCapacityBytes(4) === REGISTER_PAGE_BYTES, 'small views use one page');
@@ -119,14 +141,19 @@ check(REGISTER_TAIL_MODULUS < REGISTER_PAGE_BYTES, 'tail is below a page');
 export const SOURCES_BYTES_MAX = 64 * 1024 * 1024;
 /** The limit for the record that lists the items of one `add`. */
 export const ADDITION_BYTES_MAX = 256 * 1024 * 1024;
-/** An entry of the log of requests. It holds the keys of a million cancelled items. */
+/**
+ * The size limit for an entry in the request log: enough for the keys of a million cancelled items.
+ */
 export const REQUEST_RECORD_BYTES_MAX = 80 * 1024 * 1024;
 
 /** The longest path and name that Linux accepts: PATH_MAX without its final NUL, and NAME_MAX. */
 export const HOST_PATH_BYTES_MAX = 4095;
 export const HOST_NAME_BYTES_MAX = 255;
 
-/** A directory that a command names is compared if it has at most this many names below it. */
+/**
+ * A directory named in a command is checked for changes only if its tree has at most this many
+ * entries.
+ */
 export const DIRECTORY_NAMES_MAX = 1000;
 
 /**

@@ -25,5 +25,5 @@ export const kindsToTry = (wishes: readonly LockOption[]): readonly LockKind[] =
   return named.length === 1 ? named : [];
 };
 
-/** Names the kind in a sentence, if it is known. */
+/** Returns a message suffix such as " with flock", or '' if the kind is unknown. */
 export const withKind = (kind?: LockKind): string => (kind === undefined ? '' : ` with ${kind}`);

@@ -6,7 +6,10 @@ export const LOCK_NAME_CHARACTERS_MAX = 1024;
 
 const SHOWN_CHARACTERS_MAX = 60;
 
-/** For example `lock "model"`. A long name keeps both ends, where paths and URLs differ. */
+/**
+ * Returns, for example, `lock "model"`. A long name is shortened in the middle, because paths and
+ * URLs usually differ at their ends.
+ */
 export const describeLock = (name: string): string => {
   const characters = Array.from(name);
   const half = SHOWN_CHARACTERS_MAX / 2;

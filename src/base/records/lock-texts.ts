@@ -1,8 +1,8 @@
 /**
- * The parts of a failed proof's text by which proof-failure.ts tells its causes apart.
+ * The message fragments that proof-failure.ts uses to classify a failed lock proof.
  *
- * They are part of the format and must not change: a peer reports its failure only as a text, that peer
- * may run another release, and `why` reads the text from stored evidence.
+ * They are part of the stored format and must not change: peers report failures only as text and
+ * may run a different release, and `why` reads the text from stored evidence.
  */
 import type { LockKind } from './lock-kinds.ts';
 
@@ -11,11 +11,11 @@ export const LOCK_TEXTS = {
   grantedToPeer: 'got the lock while another master held it',
   /** Two processes of one host held one lock. */
   grantedLocally: 'acquired a lock that is held',
-  /** Ends the failure of flock, if fcntl has failed as well. */
+  /** Appended to the flock failure message if fcntl failed too. */
   bothFailed: '; fcntl failed too: try --lock names',
-  /** Begins the names of the local probes that make a lock call. */
+  /** The name prefix of the single-host checks (probes) that make a lock call. */
   probe: 'advisory_lock',
-  /** Occurs in the name of each step on the lock file. */
+  /** Appears in the name of every proof step that operates on the lock file. */
   lockFile: 'cluster lock',
   taking: 'taking the cluster lock',
   wrongState: 'lock state was',
@@ -24,9 +24,9 @@ export const LOCK_TEXTS = {
   notReturned: 'did not return',
   serviceHangs: 'the lock service of the mount hangs',
   processEnded: 'the lock process ended',
-  /** Stands for the errno if the process that held the descriptors has ended. */
+  /** A pseudo-errno, used if the helper process that held the lock file descriptors has exited. */
   processGone: 'ELOCKGONE',
-  /** Begins the explanation that a master appends to a failure. */
+  /** The prefix of the explanation that a master appends to a failure message. */
   likelyCause: 'likely cause: ',
 } as const;
 

@@ -1,14 +1,15 @@
 /**
- * The index of a master's log, with which `logs` reads one item without the rest of the job.
+ * The index of a master's log, which lets `logs` read one item's output without scanning the whole
+ * log.
  *
- * Each line describes one write to the log. A reader must search the parts of the log that no
- * intact line covers, so an index may be late, damaged or missing without hiding a record.
+ * Each index line describes one write to the log. Readers must scan any part of the log that no
+ * intact index line covers, so a late, damaged or missing index never hides a record.
  */
 import { isLogIndex, type LogIndex } from './generated/log-index.ts';
 import type { LogRecord } from './generated/log-record.ts';
 import { parseJson } from '../strings/json.ts';
 
-/** Searching this much of a log costs less than a file for its index. */
+/** A log up to this size is cheaper to scan than to index in a separate file. */
 export const UNINDEXED_BYTES = 64 * 1024;
 
 export const indexPathOf = (logPath: string): string => `${logPath.replace(/\.ndjson$/, '')}.index`;
@@ -17,7 +18,7 @@ export const indexPathOf = (logPath: string): string => `${logPath.replace(/\.nd
 export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
   readonly name: string | null;
   readonly leftoversKilled: boolean;
-  /** With its newline. */
+  /** The line's length, including its newline. */
   readonly bytes: number;
 }
 
@@ -74,7 +75,10 @@ const PLAIN_LINE = new RegExp(
   String.raw`^\{"schema":"flockstep-log-index-v1","from":(\d+),"to":(\d+),"items":\[(?:${PLAIN_ITEM})+\]\}$`,
 );
 
-/** The line, perhaps without its items if none has `mention`. */
+/**
+ * Parses an index line. As an optimization, the items may be omitted if the line does not contain
+ * `mention`.
+ */
 const partOf = (text: string | null, mention: string): Omit<LogIndex, 'schema'> | null => {
   const plain = text === null || text.includes(mention) ? null : PLAIN_LINE.exec(text);
   return plain === null
@@ -82,9 +86,9 @@ const partOf = (text: string | null, mention: string): Omit<LogIndex, 'schema'> 
     : { from: Number(plain[1]), to: Number(plain[2]), items: [] };
 };
 
-/** Which entries of an index are kept. */
+/** Selects the index entries to return. */
 export interface IndexQuery {
-  /** A text in the key or the name of each. */
+  /** A substring of the key or name of every wanted item, used to skip lines quickly. */
   readonly mention: string;
   readonly isWanted: (item: string, name: string | null) => boolean;
 }

@@ -1,8 +1,10 @@
-/** What the writer and the readers of a member's published state share (`layout.memberState`). */
+/**
+ * Helpers shared by the writer and readers of a group member's state file (`layout.memberState`).
+ */
 
 const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 
-/** Null if the name is not that of a state's file. */
+/** Returns null if `name` is not the name of a state file. */
 export const stateFileOf = (
   name: string,
 ): { readonly id: string; readonly number: number } | null => {
@@ -10,6 +12,6 @@ export const stateFileOf = (
   return id === undefined ? null : { id, number: Number(number) };
 };
 
-/** Whether a wait is for a round, in which all members take part. */
+/** Whether the member is waiting for an operation that involves all members. */
 export const isRound = ({ type }: { readonly type: string }): boolean =>
   type === 'collective' || type === 'recover';

@@ -1,13 +1,13 @@
 /**
- * Output longer than --max-output is kept as its beginning, a marker line and its end. This module
- * defines the marker, and finds the last line of kept output.
+ * Output longer than --max-output is stored as its head, a marker line and its tail. This module
+ * defines the marker and finds the last line of such output.
  *
- * A line from the middle of a stream is never returned as its last line, even for results of
- * formats 1 and 2, which kept only the beginning.
+ * A line from the middle of a stream is never returned as its last line, even for results in
+ * formats 1 and 2, which stored only the head.
  */
 import { lastLine } from '../strings/error-text.ts';
 
-/** The kept end is as long as the kept beginning, within these bounds. */
+/** The stored tail is as long as the stored head, clamped to these bounds. */
 export const TAIL_BYTES_MIN = 512;
 export const TAIL_BYTES_MAX = 64 * 1024;
 export const MARKER_BYTES_MAX = 128;
@@ -18,8 +18,8 @@ export const cutMarker = (cutBytes: number, tailBytes: number): string =>
 const MARKER = /\n\[flockstep: \d+ bytes cut \(--max-output\); the last (\d+) bytes follow\]\n/g;
 
 /**
- * The kept end of a cut stream; null unless `kept` ends with a marker and exactly the bytes that it
- * announces.
+ * Returns the tail of a truncated stream, or null unless `kept` ends with a marker followed by
+ * exactly the number of bytes stated in the marker.
  */
 export const tailOf = (kept: Uint8Array): Uint8Array | null => {
   for (const match of Buffer.from(kept).toString('latin1').matchAll(MARKER)) {
@@ -30,15 +30,15 @@ export const tailOf = (kept: Uint8Array): Uint8Array | null => {
 };
 
 /**
- * The last line of a stream that ends with `tail`. A line that may have begun earlier starts with
- * '…'.
+ * The last line of a stream that ends with `tail`. It is prefixed with '…' if it may have started
+ * before `tail`.
  */
 export const lastLineOfTail = (tail: Uint8Array): string => {
   const text = Buffer.from(tail).toString('utf8').trimEnd();
   return lastLine(text === '' || /[\r\n]/.test(text) ? text : `…${text}`);
 };
 
-/** The last line of a cut stream; '' if its end was not kept. */
+/** The last line of a truncated stream, or '' if the tail was not stored. */
 export const lastLineOfCut = (kept: Uint8Array): string => {
   const tail = tailOf(kept);
   return tail === null ? '' : lastLineOfTail(tail);

@@ -1,20 +1,26 @@
-/** The names inside the output directory, which base/ports/results.ts describes. */
+/**
+ * The layout of the output directory, which base/ports/results.ts describes. A stage is the private
+ * staging directory of one attempt, and holds files such as {out} until the item finishes.
+ */
 export const STAGE_DIRECTORY = '.flockstep-stage';
 /** Holds output that waits for `--print`. */
 export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
-/** Holds the results that `--with` gives to commands, once for each master. */
+/** Holds the results that `--with` passes to commands, with a separate copy for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
 
 /**
- * Whether a name in the directory of stages is a folder that groups stages under one common mark. Only
- * some builds of version 0.1.0 created such folders, and `gc` still removes them.
+ * Whether an entry of STAGE_DIRECTORY is a legacy directory in which several stages share one
+ * marker file. Only some builds of version 0.1.0 created these, and `gc` still removes them.
  */
 export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
-/** An empty file that only a master makes, so a directory that someone has made again lacks it. */
+/**
+ * The path of an empty marker file that only masters create. Its absence reveals that something
+ * else deleted and recreated the directory.
+ */
 export const markIn = (directory: string): string => `${directory}/made`;
 
-/** Ends the name of a stored file that has lost its content. */
+/** The suffix given to a stored file whose content is damaged. */
 export const DAMAGED_ENDING = '.damaged';
 
 export const outputLayout = {
@@ -27,7 +33,7 @@ export const outputLayout = {
   unlisted: (item: string, { epoch, token }: { epoch: string; token: number }): string =>
     `failures/${item.slice(0, 2)}/${item}-${epoch.slice(0, 12)}-${token}.out`,
   history: 'history',
-  /** A replaced result, of an earlier token or of another job. */
+  /** A superseded result, from an earlier lease or from another job. */
   replaced: (item: string, { epoch, token }: { epoch: string; token: number }): string =>
     `history/${item.slice(0, 2)}/${item}-${epoch.slice(0, 12)}-${token}.json`,
   files: 'files',
@@ -36,22 +42,25 @@ export const outputLayout = {
   freed: '.flockstep-freed',
   /** Lists the results that were not current when their job was retired. */
   retired: '.flockstep-retired',
-  /** The directory through which one `gc` removes results (jobs/gc/removal.ts). */
+  /**
+   * The trash directory into which one `gc` run moves results before deleting them
+   * (jobs/gc/removal.ts).
+   */
   bin: (removal: string): string => `.flockstep-bin-${removal}`,
   /** The default of `--afl-sync`. */
   afl: 'afl',
 } as const;
 
-/** How a job appears in the name of a stage. */
+/** The epoch prefix that identifies a job in stage names. */
 export const stageOwnerOf = (epoch: string): string => epoch.slice(0, 12);
 
 /**
- * The stages of one job. Tokens restart with each job, and several jobs may share an output
- * directory, so only the epoch makes a name unique to one attempt. Stages of formats 1 to 4 lack it,
- * which the epoch '' stands for.
+ * The paths of one job's stages. Names include the epoch, because tokens restart with each job and
+ * several jobs may share an output directory. Formats 1 to 4 omit the epoch; pass '' to get their
+ * layout.
  *
- * The first `digits` of the item's key spread the stages over directories, because a client changes each
- * directory one request at a time.
+ * Stages are spread over subdirectories by the first `digits` characters of the item's key, because
+ * a client serializes the changes to each directory.
  */
 export class StageLayout {
   readonly owner: string;
@@ -78,7 +87,7 @@ export class StageLayout {
     return `${this.attempt(item, token)}/out`;
   }
 
-  /** The directory `{}` of a step. */
+  /** The input directory that a pipeline step's command receives as `{}`. */
   input(item: string, token: number): string {
     return `${this.attempt(item, token)}/in`;
   }
@@ -102,14 +111,17 @@ export class StageLayout {
 export const earlierStageLayouts = (epoch: string): StageLayout[] =>
   ['', epoch].map((owner) => new StageLayout(owner, 2));
 
-/** Every layout that a stage may have, in the order in which an upgrade moves it. */
+/**
+ * All layouts that a stage may have, oldest first. An upgrade moves stages in the same direction.
+ */
 export const stageLayouts = (epoch: string): StageLayout[] => [
   ...earlierStageLayouts(epoch),
   new StageLayout(epoch),
 ];
 
 /**
- * The long stream of an attempt without a record, which moves beside the logs when its stage is removed.
+ * The file name for a long output stream of an attempt that has no result record. The file is moved
+ * next to the logs when the stage is removed.
  */
 export const failedStreamName = (
   item: string,

@@ -21,9 +21,12 @@ export type FailureKind =
   /** The mount does not implement this type of lock. */
   | 'lock-unsupported'
   | 'no-lock-service'
-  /** The limit on processes and threads kept the lock process from starting. */
+  /**
+   * The process and thread limit prevented the lock process (the helper that makes lock calls) from
+   * starting.
+   */
   | 'task-limit'
-  /** The lock process exited, which says nothing about the mount. */
+  /** The lock process exited, which does not imply a problem with the mount. */
   | 'lock-process-lost'
   | 'full-disk'
   | 'other';
@@ -34,11 +37,14 @@ export interface ProofFailure {
   readonly origin: { readonly rank: number; readonly phase: string } | null;
   /** The text without its origin. */
   readonly detail: string;
-  /** It comes from a local probe that makes a lock call. */
+  /** The failure comes from a single-host check (probe) that makes a lock call. */
   readonly isFromLockProbe: boolean;
   /** Both flock and fcntl have failed. */
   readonly hasTriedBothLocks: boolean;
-  /** It involves a lock, data read under a lock, or a remount, so mount options may explain it. */
+  /**
+   * The failure involves a lock, data read under a lock, or a remount, so mount options may explain
+   * it.
+   */
   readonly concernsLocks: boolean;
   /** A master has already appended the likely cause. */
   readonly hasLikelyCause: boolean;
@@ -63,7 +69,10 @@ const isAtTaskLimit = (text: string): boolean => {
   return free !== undefined && (Number(free) < THREADS_OF_LOCK_PROCESS || text.includes('EAGAIN'));
 };
 
-/** Definite failures are tested first, so that a text with several causes never passes for a timeout. */
+/**
+ * Definite failures are tested first, so that a message with several causes is never mistaken for a
+ * timeout.
+ */
 const kindOf = (text: string): FailureKind => {
   const { grantedToPeer, grantedLocally, lockFile, serviceHangs, processEnded } = LOCK_TEXTS;
   if (includesAny(text, grantedToPeer, grantedLocally)) return 'granted-twice';
@@ -106,8 +115,8 @@ export const isUnanswered = (failure: ProofFailure): boolean =>
   isSlow(failure) || failure.kind === 'lock-call-hung' || failure.kind === 'disconnected';
 
 /**
- * Whether this type of lock is local or missing. A lock that hangs or fails in another way is a fault
- * of the mount, which another type would only hide.
+ * Whether this lock type is host-local or unavailable, so that another type is worth trying. A hang
+ * or any other failure indicates a broken mount, which switching types would only hide.
  */
 export const isLocalOrMissing = ({ kind }: ProofFailure): boolean =>
   kind === 'granted-twice' || kind === 'lock-unsupported' || kind === 'no-lock-service';

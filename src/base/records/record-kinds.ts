@@ -1,4 +1,7 @@
-/** The kinds of a job's sealed records. The build generates each from its schema. */
+/**
+ * Re-exports the types and validators of a job's digest-protected records. The build generates each
+ * from its schema.
+ */
 import type { RecordKind } from './envelope.ts';
 import { FRAME as WRITTEN_FRAME, type Frame as WrittenFrame } from './generated/frame.ts';
 import type { Revision } from './generated/revision.ts';
@@ -23,7 +26,10 @@ export { TRANSACTION, type Transaction } from './generated/transaction.ts';
 export { VIEW, type View } from './generated/view.ts';
 export { WANTED, type Wanted } from './generated/wanted.ts';
 
-/** A frame is valid whatever `calls` holds, because the calls layer validates that part itself. */
+/**
+ * A frame is one write to a master's state file (its register). `calls` is left unchecked here,
+ * because the RPC layer validates it.
+ */
 export type Frame = Omit<WrittenFrame, 'calls'> & { calls: unknown };
 export const FRAME: RecordKind<Frame> = WRITTEN_FRAME;
 

@@ -1,11 +1,13 @@
 /**
- * The published result of one execution: `results/<2 hex>/<item>.json` in the output directory.
+ * The published result of one attempt: `results/<2 hex>/<item>.json` in the output directory.
  *
- * A sealed record names everything that belongs to the result, with contents by digest. It holds no
- * host path except the name under which the input was listed.
+ * The record is sealed, meaning that it ends with its own digest. It lists everything that belongs
+ * to the result, and refers to file contents by digest. It holds no host path except the name under
+ * which the input was listed.
  *
  * The record holds the beginning of each output stream. `truncated` means that there was more, and
- * `file` says where more of it is kept. `bytes` and `sha256` cover the whole stream.
+ * `file` identifies a stored file with more of the stream. `bytes` and `sha256` cover the whole
+ * stream.
  */
 import { openRecord, sealedDigest, sealRecord, type Opened } from './envelope.ts';
 import type { AttemptResult, Lease } from './items/item.ts';
@@ -27,12 +29,15 @@ export const RESULT_BYTES_MAX = 320 * 1024 * 1024;
 /** The limit for all file names of one result, in JSON. */
 export const RESULT_NAMES_BYTES_MAX = 96 * 1024 * 1024;
 
-/** The largest table that readers accept. A writer starts a new file at a quarter of this size. */
+/**
+ * The largest `--results table` file that readers accept. Writers start a new file at a quarter of
+ * this size.
+ */
 export const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
 
 /**
- * What the record needs to know about an execution. A CommandResult (base/ports/workers.ts) satisfies
- * it.
+ * The details of an execution needed to build its record. CommandResult (base/ports/workers.ts)
+ * satisfies this interface.
  */
 export interface Execution {
   readonly exitStatus: number | null;
@@ -71,13 +76,19 @@ export const wholeCharacters = (bytes: Uint8Array): number => {
   return bytes.length;
 };
 
-/** Names a file of the content store, such as that of a stream which is too long for its record. */
+/**
+ * Identifies a file in the content-addressed store, such as a stream that is too long for its
+ * record.
+ */
 export interface ContentName {
   readonly sha256: string;
   readonly bytes: number;
 }
 
-/** Drops a character that the cut has split, so that truncated text is still stored as text. */
+/**
+ * Drops a trailing character that was split by truncation, so that the output can still be stored
+ * as text.
+ */
 const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
   const kept = Buffer.from(base64, 'base64');
   const isBeginning = isCut && tailOf(kept) === null;
@@ -93,9 +104,7 @@ const pick = <K extends keyof AttemptResult>(
   return picked as Pick<AttemptResult, K>;
 };
 
-/**
- * The keys of `attemptDetails` in schemas/shared.json, which an attempt and its result have alike.
- */
+/** The keys shared by an attempt and its result: `attemptDetails` in schemas/shared.json. */
 const DETAIL_KEYS = [
   'origin',
   'leftoversKilled',
@@ -124,7 +133,10 @@ export interface ResultParts {
 
 type ResultFile = Result['files'][number];
 
-/** Appends to `directory` the exact name of a file in {out}. Returns bytes unless it is UTF-8. */
+/**
+ * Joins `directory` and the exact name of a file in {out}. Returns a Buffer if the name is not
+ * valid UTF-8.
+ */
 export const pathOfFile = (
   directory: string,
   { name, nameBase64 }: Pick<ResultFile, 'name' | 'nameBase64'>,
@@ -133,7 +145,7 @@ export const pathOfFile = (
     ? `${directory}/${name}`
     : Buffer.concat([Buffer.from(`${directory}/`), Buffer.from(nameBase64, 'base64')]);
 
-/** The contents that a result names, with their paths in its attempt's stage. */
+/** The files that a result refers to, with their paths in the attempt's staging directory. */
 export const stagedOf = (
   result: Result,
   stages = new StageLayout(result.epoch),
@@ -154,7 +166,7 @@ export const stagedOf = (
   ];
 };
 
-/** A sealed record, and the value that opening it would give. */
+/** A serialized result record and its parsed form. */
 export interface BuiltResult {
   readonly record: Uint8Array;
   readonly value: Result;
@@ -211,7 +223,10 @@ export const sealResult = (parts: ResultParts): BuiltResult => {
   return { record, value: Object.assign(body, { digest: sealedDigest(record) }) };
 };
 
-/** The parts with which `sealResult` repeats the output of a result. */
+/**
+ * Converts a result back into arguments for `sealResult`, to build another record with the same
+ * output.
+ */
 export const partsOfResult = (record: Result): Omit<ResultParts, 'lease'> => {
   const { epoch, stdout, stderr, files } = record;
   const hasStderr = stderr.truncated !== undefined;
@@ -245,8 +260,8 @@ export function* linesOfTable(bytes: Uint8Array): Generator<Uint8Array> {
 }
 
 /**
- * Parses a result that a transaction holds, or returns null. The transaction's digest already
- * covers it.
+ * Parses a result stored inline in a ledger transaction, or returns null if it is invalid. Its
+ * digest is not checked, because the transaction's digest covers it.
  */
 export const parseInlineResult = (sealed: string): Result | null => {
   const value = parseJson(sealed);
@@ -264,7 +279,10 @@ export const summaryStreamOf = (result: Result): Result['stdout'] | Result['stde
 export const inlineBytesOf = ({ text, base64 }: Result['stdout' | 'stderr']): Buffer =>
   typeof text === 'string' ? Buffer.from(text) : Buffer.from(base64 ?? '', 'base64');
 
-/** The last line of that stream; '' if it is empty or the record does not hold its end. */
+/**
+ * The last line of `summaryStreamOf(result)`, or '' if the stream is empty or its end is not in the
+ * record.
+ */
 export const lastLineOfResult = (result: Result): string => {
   const { truncated = false, text, base64 } = summaryStreamOf(result);
   if (!truncated) return lastLine(text ?? Buffer.from(base64 ?? '', 'base64').toString('utf8'));

@@ -20,7 +20,7 @@ export const snapshotNumber = (name: string): number => {
 
 export const TRANSACTION_NAME = /^[1-9][0-9]{0,15}\.json$/;
 
-/** The highest number with which a name that matches `pattern` begins; 0 if no name matches. */
+/** The highest leading number among the names that match `pattern`, or 0 if none matches. */
 export const highestNumber = (names: readonly string[], pattern: RegExp): number =>
   names
     .filter((name) => pattern.test(name))

@@ -1,6 +1,6 @@
 /**
- * Records and keys refer to each `--with` by a name. One that the user has not named gets a name from
- * its path.
+ * Records and keys refer to each `--with` option by name. If the user gave no name, one is derived
+ * from the path.
  */
 import { hash } from 'node:crypto';
 import { tidy } from '../strings/paths.ts';

@@ -1,7 +1,7 @@
 /**
- * Carries any bytes in a string. A byte that is not part of a UTF-8 character, a raw byte, becomes
- * the lone surrogate U+DC00 plus its value, as in Python. No UTF-8 text decodes to such a
- * surrogate, and JSON preserves it.
+ * Represents arbitrary bytes in a string. A "raw" byte, which is not part of a valid UTF-8
+ * character, becomes the lone surrogate U+DC00 plus its value, as with Python's surrogateescape.
+ * Valid UTF-8 never decodes to such a surrogate, and JSON preserves it.
  */
 
 const SURROGATE_BASE = 0xdc00;

@@ -17,7 +17,10 @@ const distance = (a: string, b: string): number => {
   return previous[b.length] ?? 0;
 };
 
-/** The first of the words with the smallest edit distance. Null if there are none. */
+/**
+ * Returns the word with the smallest edit distance to `typed`, preferring the first on a tie, or
+ * null if `words` is empty.
+ */
 export const closestWord = (typed: string, words: Iterable<string>): string | null => {
   let closest: string | null = null;
   let least = Infinity;

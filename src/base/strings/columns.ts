@@ -1,5 +1,5 @@
-/** Measures and fits text in terminal columns, for any script. */
-// Version 7 creates an Intl.Segmenter as it loads, which slows every start.
+/** Measures text in terminal columns and fits it to a width, including non-Latin text. */
+// Avoid string-width 7: it creates an Intl.Segmenter on import, which slows down every startup.
 import stringWidth from 'string-width';
 import { beginningOf, shortNumber } from './numbers.ts';
 
@@ -7,7 +7,8 @@ import { beginningOf, shortNumber } from './numbers.ts';
 const WIDTH_MIN = 8;
 
 /**
- * The number of terminal cells that the text takes. The library knows only the combining marks of Latin.
+ * The number of terminal cells that the text occupies. Combining marks are stripped first, because
+ * string-width recognizes only the Latin ones.
  */
 export const widthOf = (text: string): number =>
   /^[ -~]*$/.test(text) ? text.length : stringWidth(text.replaceAll(/\p{Mn}/gu, ''));

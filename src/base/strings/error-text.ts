@@ -1,4 +1,4 @@
-/** Bounds the length of texts, so that an error that masters exchange fits into every record. */
+/** Formats and truncates error messages, so that they fit in any record that masters exchange. */
 export const TEXT_CHARACTERS_MAX = 512;
 
 /** NUL becomes '?', line breaks become a space, the rest is cut to 512 characters. */
@@ -26,7 +26,10 @@ export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): str
   return /[\uD800-\uDBFF]$/.test(cut) ? cut.slice(0, -1) : cut;
 };
 
-/** Joins `text` and `ending` within the bound. If they do not fit, only `text` is cut. */
+/**
+ * Appends `suffix` to `text`. If the result would exceed TEXT_CHARACTERS_MAX, `text` is truncated
+ * to make room.
+ */
 export const boundedWith = (text: string, ending: string): string => {
   const whole = boundedText(text) + ending;
   if (whole.length <= TEXT_CHARACTERS_MAX) return boundedText(whole);
@@ -39,8 +42,8 @@ const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(tex
 const ELLIPSIS = '…';
 
 /**
- * Cuts `text` to at most `bytesMax` bytes of JSON. Callers keep the end of a path, which is more
- * informative.
+ * Truncates `text` to at most `bytesMax` bytes when encoded as JSON. `kept` selects the part to
+ * preserve; for paths, the end is more informative.
  */
 export const shortened = (text: string, bytesMax: number, kept: 'beginning' | 'end'): string => {
   const clean = text.replaceAll('\0', '?');
@@ -70,7 +73,10 @@ export const timeText = (ms: number): string => {
   return unit === undefined ? `${ms / 1000}s` : `${ms / unit[1]}${unit[0]}`;
 };
 
-/** Ends the text about a batch job that has exceeded its memory. `why` shows it as the remedy. */
+/**
+ * The advice appended to the message about a batch job that exceeded its memory limit. `why` shows
+ * it as the remedy.
+ */
 export const MEMORY_REMEDY =
   'submit again with a --memory-per-item large enough for an item, or ' +
   'raise your own memory option if you passed one';

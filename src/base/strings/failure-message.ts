@@ -17,7 +17,7 @@ const RUNTIMES: readonly Runtime[] = [
     name: 'gfortran',
     closing: /^#\d+ +0x[\da-f]+|^\tat \S+:\d+$|^Error termination\. Backtrace:$/,
     messages: [
-      // `error stop 1` says nothing, so the message is what the program wrote before it.
+      // `error stop 1` is uninformative, so use the line that the program printed before it.
       /^(?!Note: The following)(.+)\n(?:Note: The following.*\n)?ERROR STOP[ \d]*\n+Error termination\. Backtrace:$/gm,
       /^(.+)\n+(?:Error termination\. Backtrace|Backtrace for this error):$/gm,
     ],
@@ -57,14 +57,20 @@ const RUNTIMES: readonly Runtime[] = [
   },
 ];
 
-/** A message that lies further back is not searched for. */
+/** Only this many characters at the end of the output are searched. */
 const SEARCHED_CHARACTERS = 64 * 1024;
 
-/** Whether output with this last line, which may be cut, can have a message further back. */
+/**
+ * Whether this last line (possibly truncated) is a runtime's closing line, so that the real message
+ * may precede it.
+ */
 export const isClosingLine = (line: string): boolean =>
   RUNTIMES.some(({ closing }) => closing.test(line));
 
-/** Null unless a runtime has closed the output, and the message before that is still in `output`. */
+/**
+ * Returns the message that precedes a runtime's backtrace or closing line, or null if `output` does
+ * not contain both.
+ */
 export const messageBeforeBacktrace = (output: string): string | null => {
   const text = withoutColours(output.slice(-SEARCHED_CHARACTERS)).trimEnd();
   const last = lastLine(text, Infinity);

@@ -10,7 +10,10 @@ export const parseJson = (text: string): unknown => {
   }
 };
 
-/** Null for nesting that JSON.parse has accepted, but that overflows the stack of JSON.stringify. */
+/**
+ * Serializes a parsed value. Returns null if it is nested so deeply that JSON.stringify overflows
+ * the stack, even though JSON.parse accepted it.
+ */
 export const jsonTextOf = (parsed: object): string | null => {
   try {
     return JSON.stringify(parsed);
@@ -20,7 +23,10 @@ export const jsonTextOf = (parsed: object): string | null => {
   }
 };
 
-/** `parseJson` of each line. The lines together may be too long for one string. */
+/**
+ * Yields `parseJson` of each line. Lines are decoded one at a time, because the buffer may exceed
+ * the maximum string length.
+ */
 export function* parseJsonLines(bytes: Buffer): Generator {
   for (let start = 0; start < bytes.length;) {
     const end = bytes.indexOf(0x0a, start) + 1 || bytes.length;

@@ -1,8 +1,14 @@
-/** Shortens numbers, whose magnitude a plain cut would change: 5.66e-13 is not 5.66…. */
+/**
+ * Shortens numbers without changing their magnitude. Plain truncation would turn 5.66e-13 into
+ * "5.66…".
+ */
 const NUMBER = /^([-+]?)(?=\.?\d)(\d*)\.?(\d*)(?:e([-+]?\d{1,4}))?$/i;
 const WITH_EXPONENT = /(?<![\w.])[-+]?\d+\.?\d*e[-+]?\d+(?!\w)/gi;
 
-/** At most `width` characters, with an exponent if need be. Null if `text` is no number. */
+/**
+ * Shortens a number to at most `width` characters, using an exponent if necessary. Returns null if
+ * `text` is not a number.
+ */
 export const shortNumber = (text: string, width: number): string | null => {
   const [number, sign = '', whole = '', fraction = '', power] = NUMBER.exec(text) ?? [];
   if (number === undefined) return null;
@@ -20,7 +26,10 @@ export const shortNumber = (text: string, width: number): string | null => {
   return /\d/.test(cut) ? `${cut}…${exponent}` : '…';
 };
 
-/** The first `length` characters of `text`, without a number that would lose its exponent. */
+/**
+ * The first `length` characters of `text`. If that would split a number with an exponent, the whole
+ * number is dropped.
+ */
 export const beginningOf = (text: string, length: number): string => {
   for (const { index, 0: number } of text.slice(0, 2 * length + 64).matchAll(WITH_EXPONENT))
     if (index < length && length < index + number.length) return text.slice(0, index);

@@ -7,10 +7,16 @@ export const isAtOrBelow = (path: string, directory: string): boolean =>
 /** The part after the last slash. */
 export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
-/** Returns '' for a name without a slash, or in the root. */
+/**
+ * The part before the last slash. Returns '' if there is no slash, or if the parent is the root
+ * directory.
+ */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 
-/** One spelling for a path. `..` stays, because it may follow a link. */
+/**
+ * Removes redundant slashes and `.` components. `..` is preserved, because the preceding component
+ * may be a symbolic link.
+ */
 export const tidy = (path: string): string =>
   path.replaceAll(/\/(?:\.?\/)+/g, '/').replaceAll(/^\.\/(?=.)|(?<=.)\/\.?$/g, '');
 

@@ -51,8 +51,8 @@ const COLON = 0x3a;
 const SPACES = /[ \t\r\n]*/y;
 
 /**
- * Returns a key that occurs twice in one object of valid JSON text, or null. Only text that need
- * not be canonical requires this check.
+ * Returns a key that occurs twice in one object of valid JSON text, or null. This check is
+ * unnecessary for text that is verified to round-trip through JSON.stringify.
  */
 export const repeatedKey = (text: string): string | null => {
   const objects: Set<string>[] = [];

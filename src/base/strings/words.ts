@@ -57,7 +57,10 @@ export const itemWord = (name: string | null, item: string): string =>
     ? item.slice(0, 12)
     : name;
 
-/** The items that are left. `isIncomplete` says that the job may have more than are counted. */
+/**
+ * Formats the number of remaining items. `isIncomplete` means that the job may have more items than
+ * `count`.
+ */
 export const openText = (count: number, isIncomplete = false): string => {
   if (!isIncomplete) return `${count} left`;
   return count === 0 ? 'more may come' : `at least ${count} left`;

@@ -1,6 +1,7 @@
 /**
- * In a command, `{/}` of `cases/a/` is empty, as in GNU parallel. The name of an item or of a
- * directory must not be, so there it is `a`.
+ * Handles trailing slashes for the basename placeholders. In a command, `{/}` expands to nothing
+ * for `cases/a/`, as in GNU parallel. Item and directory names must not be empty, so in those it
+ * expands to `a`.
  */
 import type { Parameters } from '../records/items/item.ts';
 
@@ -8,7 +9,10 @@ const BASE_NAME = /(?<!\/)\/\.?$/;
 
 const trimmed = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');
 
-/** The values from which to replace `{word}`. */
+/**
+ * Returns the values to use when expanding `{word}`, with trailing slashes removed if it is a
+ * basename placeholder.
+ */
 export const forBaseName = <Values extends { path: string; parameters?: Parameters }>(
   word: string,
   values: Values,

@@ -1,7 +1,7 @@
 /**
- * Gives a name of its own to each column whose heading is repeated or empty, and finds the lines that
- * use a repeated heading. Items store only the new names, so these also tell a later step what was
- * repeated. They are valid as variables if the heading is.
+ * Assigns unique names to columns whose heading is repeated or empty, and detects commands that
+ * refer to a repeated heading. Items store only the new names, so a downstream step also infers the
+ * repetition from them. A new name is a valid variable name if the heading is.
  */
 import { refuseUsage } from '../errors/errors.ts';
 import type { ItemNeeds } from '../records/items/needs.ts';
@@ -12,7 +12,10 @@ const numbered = (heading: string, number: number): string => `${heading}__${num
 /** The name of a column without a heading. `position` counts from 1. */
 export const nameByPosition = (position: number): string => `column_${position}`;
 
-/** No column keeps a repeated heading, so that no reader can take one of them for the only one. */
+/**
+ * Numbers every occurrence of a repeated heading, including the first, so that none can be mistaken
+ * for the only one.
+ */
 export const withRepeatsNumbered = (headings: readonly string[]): string[] => {
   const counts = new Map<string, number>();
   const numbers = headings.map((heading) => {
@@ -37,7 +40,10 @@ export const variablesReadBy = (command: readonly string[]): string[] =>
     return read.filter((name) => !own.includes(name));
   });
 
-/** The names by which a line may ask for columns. `--name` and `--group-by` check their own. */
+/**
+ * The names in a command configuration that may refer to columns. `--name` and `--group-by` are
+ * checked separately.
+ */
 export const namesUsedBy = (
   source: CommandSource & { readonly needs?: ItemNeeds | undefined },
 ): string[] => {
@@ -53,7 +59,10 @@ export const namesUsedBy = (
   return [...names].filter((name) => /[^#/.]/.test(name));
 };
 
-/** Null unless one of the `used` names is the heading of several `columns`. */
+/**
+ * Returns an error message if one of the `used` names is the heading of several `columns`, or null
+ * otherwise.
+ */
 export const whyAmbiguous = (
   used: readonly string[],
   columns: readonly string[],

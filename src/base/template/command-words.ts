@@ -14,7 +14,10 @@ import {
 } from './shell/script-commands.ts';
 import type { CommandSource } from './template.ts';
 
-/** Stands for the directories of an attempt, which are gone afterwards. */
+/**
+ * Substituted for an attempt's temporary directories, such as {out}, which no longer exist after
+ * the attempt.
+ */
 const OF_ATTEMPT = '/dev/null';
 
 export interface Word {
@@ -26,10 +29,10 @@ export interface Word {
 export interface CommandWords {
   readonly words: readonly Word[];
   readonly written: readonly string[];
-  /** Those of `written` to which the command does not append. */
+  /** The `written` paths that the command overwrites rather than appends to. */
   readonly replaced: readonly string[];
   readonly declared: readonly string[];
-  /** Those of `declared` that belong to no item. */
+  /** The `declared` paths that are common to all items. */
   readonly common: readonly string[];
 }
 
@@ -69,11 +72,17 @@ const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly 
   ];
 };
 
-/** A script that takes a lock or tests a condition may see to it that only one item writes a common file. */
+/**
+ * Commands that take a lock or test a condition. A script may use them to ensure that only one item
+ * writes a shared file.
+ */
 const GUARDS: ReadonlySet<string | undefined> = new Set(['flock', 'test', '[', '[[']);
 const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);
 
-/** Each word with its place, and the targets that the command writes. */
+/**
+ * Returns a function that lists an item's candidate paths, each with its position in the command,
+ * and the paths that the command writes.
+ */
 export const wordsFinder = (
   source: CommandSource,
   environment: Environment,
@@ -87,7 +96,8 @@ export const wordsFinder = (
     const expansion = expand(all);
     if ('refusal' in expansion || isResident(expansion.argv)) return null;
     const { argv, directory = '.' } = expansion;
-    // A copy of the environment for each item would cost more than the rest of this function.
+    // Inherit through the prototype, because copying the environment for each item would cost more
+    // than the rest of this function.
     const variables = Object.setPrototypeOf(
       {
         ...variablesOf(values.parameters),
@@ -100,8 +110,9 @@ export const wordsFinder = (
       inDirectory(directory, { words: argv, reads: [], writes: [] }),
       ...scriptCommands(argv, variables, directory),
     ];
-    // All values count, because a script can read any of them from its environment. In a later step the
-    // values are inherited from the earlier one, so only those in the command's arguments count.
+    // Every value is a candidate path, because a script can read any of them from its environment.
+    // A downstream step inherits its values from upstream, so there only the values that appear in
+    // the command's arguments count.
     const used = valuesOf(values.parameters)
       .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
       .filter((value) => !('origin' in value));

@@ -1,4 +1,7 @@
-/** `--makes`: expands the paths that an item's command is declared to write. */
+/**
+ * Implements `--makes`: expands the paths that an item's command is declared to write. The
+ * declarations are stored with each revision (version) of the job's command.
+ */
 import { dirname, resolve } from 'node:path';
 import type { AttemptResult, Declarations } from '../records/items/item.ts';
 import { replacementOf, textOf, withSource, type CommandValues } from './expansion.ts';
@@ -10,28 +13,32 @@ import { below } from './working-directory.ts';
 export interface DeclaredPath {
   /** The value of `--makes`. */
   readonly template: string;
-  /** Absolute, or relative to where the user stands. It has no final slash. */
+  /** Absolute, or relative to the user's working directory, without a trailing slash. */
   readonly path: string;
   /**
-   * `own`: the item must make it, and is lost without it. `out`: it must make it in `{out}`, which
-   * the job stores. `common`: all items may write it, and it is only exempt from comparison.
+   * How the path is treated:
+   * - `own`: the item must create it, and the result is lost if it disappears.
+   * - `out`: the item must create it in `{out}`, which the job stores.
+   * - `common`: any item may write it. The declaration only excludes it from change detection.
    */
   readonly kind: 'own' | 'out' | 'common';
   /** Why the item must not run. */
   readonly refusal?: string;
-  /** A value has led the path away from the place that the template has for it. */
+  /** A value such as '' or `..` moved the path out of the location that the template intends. */
   readonly isAstray?: true;
-  /** All its placeholders are empty, so that `data{suffix}` is `data`. */
+  /** All placeholders expanded to empty strings, as when `data{suffix}` becomes `data`. */
   readonly lacksValues?: true;
-  /** It has no placeholder, and is `own` only because the job has a single item. */
+  /**
+   * The template has no placeholder, and the path is `own` only because the job has a single item.
+   */
   readonly isFixed?: true;
 }
 
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
 
 /**
- * Makes a path relative again if only `{}` has made it absolute, so that its record stays valid when the
- * project moves.
+ * Normalizes a path. If it is absolute only because `{}` is, it is converted to a relative path, so
+ * that its record stays valid when the project moves.
  */
 const spelled = (text: string, template: string, here?: string): string => {
   const isMadeAbsolute =
@@ -59,9 +66,13 @@ const whyUnfit = (
 
 const countOfParents = (path: string): number => path.split('/').filter((it) => it === '..').length;
 
-/** With an empty value, `out/{}` is all of `out`, and with `../data` it is not in `out` at all. */
+/**
+ * Whether a value moves the path out of its intended location. For example, `out/{}` is the whole
+ * of `out` for an empty value, and is outside `out` for `../data`.
+ */
 const isAstray = (parts: Argument, values: CommandValues, template: string): boolean => {
-  // A NUL marks the components in which a value ends. A directory within the path may be `.`.
+  // Append a NUL to each value, to find the path components that end one. A dirname placeholder in
+  // the middle of the path may legitimately expand to `.`, so it is then left unmarked.
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const text = tidy(textOf([part], values));
@@ -112,7 +123,7 @@ export const declaredPathsOf = (
 
 type DeclaringOptions = Omit<CommandSource, 'command'> & Pick<Declarations, 'items' | 'input'>;
 
-/** What a revision stores of `--makes`. Undefined without that option. */
+/** The `--makes` settings to store in a revision, or undefined if the option was not given. */
 export const declarationsOf = (options: DeclaringOptions): Declarations | undefined => {
   const { makes = [], placeholder, shared, hasOneItem, inputPrefixes, items, input } = options;
   if (makes.length === 0) return undefined;
@@ -137,9 +148,9 @@ export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSourc
 export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 /**
- * Expands `--makes` for an item whose input is not open, so that the input's path has to be guessed. The
- * name `a.txt` in the list `lists/all` may mean `lists/a.txt` or `./a.txt`. A template that uses the
- * input's path therefore gives one path for each possibility, the likeliest first.
+ * Expands `--makes` for an item whose input has not been located, so the input's path must be
+ * guessed. For example, `a.txt` in the list `lists/all` may mean `lists/a.txt` or `./a.txt`. A
+ * template that uses the input's path therefore yields one path per possibility, most likely first.
  */
 export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
   const { input, items } = declared;
@@ -158,8 +169,9 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
 };
 
 /**
- * The declarations of the last revision. A run without input options does not know what kind of items the
- * job has, so this prefers the latest revision with the same `--makes` that knew it.
+ * The declarations of the latest revision. A run without input options cannot record the kind of
+ * items in the job, so this prefers the latest revision that has the same `--makes` and does record
+ * it.
  */
 export const presentDeclarations = (
   revisions: readonly { readonly declared?: Declarations }[],
@@ -173,7 +185,10 @@ export const presentDeclarations = (
   );
 };
 
-/** The paths that the last revision declares for the item of an attempt. Null if it has no `--makes`. */
+/**
+ * Returns a function that lists the paths that the latest revision declares for an attempt's item,
+ * or null if that revision has no `--makes`.
+ */
 export const declaredByAttempts = (
   revisions: readonly { readonly declared?: Declarations }[],
 ): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {

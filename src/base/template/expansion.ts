@@ -3,24 +3,26 @@
  *
  * Placeholders are replaced anywhere in any argument, including the program:
  *
- *   {}                  the path of the item's input, or its values
- *   {/} {//} {.} {/.}   base name, directory, without extension, base name without extension (as in GNU parallel)
- *   {rel} {rel.}        the path below its input directory, and that without extension
- *   {id} {out}          the SHA-256 of its content, the attempt's own output directory
- *   {x}                 parameter x: a column, {1} {2} … of lines and combinations, {#} the input position
- *                       or the path that --with calls x
- *   {x/} {x//} …        the same parts of that parameter
+ * - `{}`: the path of the item's input, or its values
+ * - `{/}` `{//}` `{.}` `{/.}`: base name, directory, path without extension, base name without
+ *   extension (as in GNU parallel)
+ * - `{rel}` `{rel.}`: the path relative to the input directory, with and without extension
+ * - `{id}`: the SHA-256 of the item's content
+ * - `{out}`: the attempt's own output directory
+ * - `{x}`: the column x, or the `--with` path named x. `{1}`, `{2}`, … are the values of lines and
+ *   combinations, and `{#}` is the input position.
+ * - `{x/}` `{x//}` …: the base name, directory, etc. of x
  *
- * If no placeholder occurs, `{}` is appended, as xargs does, and after a file its values. Several
- * values become separate arguments where `{}` is a whole argument, and are joined by a space inside a
- * longer one.
+ * If there is no placeholder, `{}` is appended, as xargs does, followed by any values combined with
+ * an input file. Multiple values become separate arguments if `{}` is a whole argument, and are
+ * otherwise joined by spaces.
  *
- * Anything else in braces passes unchanged, as do braces after a dollar sign. A command that needs a
- * literal `{}` chooses another placeholder (-I). Replaced text is not scanned again, so a file
- * called `{id}` is safe.
+ * Anything else in braces is left unchanged, as are braces after a dollar sign. A command that
+ * needs a literal `{}` can choose another placeholder with -I. Substituted text is not scanned
+ * again, so a file called `{id}` is safe.
  *
- * In the script of `sh -c`, a path is quoted for its place (`shell/`), and so is a value that
- * names an existing file. Other values are inserted as they are, because they may be lists of arguments.
+ * In an `sh -c` script, paths are quoted to suit their context (`shell/`), as are values that name
+ * an existing file. Other values are inserted verbatim, because they may be lists of arguments.
  *
  * host/workers/command/check.ts checks whether the program exists.
  */
@@ -54,7 +56,7 @@ import { refuseUsage } from '../errors/errors.ts';
 import { relativePathOf } from './relative-path.ts';
 
 export interface CommandValues {
-  /** The input's path on this host, or the text of an item of values. */
+  /** The input's path on this host. For an item that consists of values, those values as text. */
   readonly path: string;
   /** The file of which `path` is a copy. `{//}` and the like use it. */
   readonly original?: string;
@@ -63,19 +65,22 @@ export interface CommandValues {
   readonly out: string | null;
   readonly name?: string | null;
   readonly origin?: string | undefined;
-  /** Default: those of the command's source. */
+  /** Defaults to `CommandSource.inputPrefixes`. */
   readonly inputPrefixes?: CommandSource['inputPrefixes'];
   /**
    * If `adopted` or `stored` is set, `path` is a copy, so `{/}` and the like use the name instead.
    */
   readonly adopted?: boolean;
   readonly stored?: boolean;
-  /** Present for the item of a step. `path` is then a directory of copies, whatever its parameters. */
+  /**
+   * Set for items that come from an upstream job (`--from`). `path` is then a directory with copies
+   * of the upstream output, even if the item has values.
+   */
   readonly from?: readonly unknown[] | undefined;
   /** A fresh directory on this host's local disk, if the command asks for one. */
   readonly scratch?: string | null;
   readonly parameters?: Parameters;
-  /** Default: the paths of the command's source. */
+  /** Defaults to `CommandSource.shared`. */
   readonly shared?: CommandSource['shared'];
   /** The names of inherited environment variables. An item's values never replace them. */
   readonly inherited?: ReadonlySet<string> | undefined;
@@ -108,7 +113,10 @@ const textsOf = (values: CommandValues): readonly string[] => {
   return columns.length === 0 ? [values.path] : columns.map(({ value }) => value);
 };
 
-/** What a command without placeholders gets. A file is followed by its values. */
+/**
+ * The arguments appended to a command without placeholders: `{}`, then any values combined with the
+ * input file.
+ */
 const appendedOf = (values: CommandValues): readonly string[] => {
   const file = inputFileOf(values.parameters);
   const further =
@@ -130,7 +138,7 @@ export const checkSharedNames = (shared: readonly string[], columns: readonly st
   if (name !== undefined) refuseUsage(`--with ${name}: a column has that name, so choose another`);
 };
 
-/** Undefined for an item of values. */
+/** The replacement of `{rel}`, or undefined for an item that consists only of values. */
 const relativeOf = (values: CommandValues): string | undefined => {
   const { name = null, origin, inputPrefixes, from, parameters } = values;
   const file = inputFileOf(parameters);
@@ -189,8 +197,8 @@ const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
   command.some((argument) => variable.test(argument));
 
 /**
- * True if each attempt needs an output directory. With a chosen placeholder there is no `{out}`, so
- * the variable asks for the directory.
+ * True if each attempt needs an output directory. -I disables `{out}`, so in that case the command
+ * requests the directory by mentioning FLOCKSTEP_OUT.
  */
 export const usesOut = (source: CommandSource): boolean =>
   source.placeholder === undefined ? uses(source, 'out') : mentions(source, /\bFLOCKSTEP_OUT\b/);
@@ -202,7 +210,10 @@ export const usesId = (source: CommandSource): boolean =>
 /** No variable holds the input's position, so only the placeholder counts. */
 export const usesNumber = (source: CommandSource): boolean => uses(source, '#');
 
-/** True if the command takes the directory from its input's path, which a copy does not have. */
+/**
+ * True if the command uses the directory part of its input's path, which is not preserved when the
+ * input is copied.
+ */
 export const usesDirectory = (source: CommandSource): boolean =>
   uses(source, '//') || uses(source, '.');
 
@@ -212,12 +223,15 @@ export const usesScratch = (source: CommandSource): boolean =>
 
 /** These placeholders always mean directories, even if a column has the same name. */
 const DIRECTORIES: readonly string[] = ['out', 'scratch'];
-/** Sample sheets have names such as `comment[data file]`. */
+/**
+ * Matches text that could be a column name, including sample sheet headings such as
+ * `comment[data file]`.
+ */
 const NAME_LIKE = /^(?:[\p{L}_][\p{L}\p{N}_ .-]*(?:\[[\p{L} ]{2,}\](?:__\d+)?)?|\d+[/.]{0,2})$/u;
 
 /**
- * Finds likely mistakes in placeholders, given the parameter `names`. `unknown` match no parameter.
- * `hidden` match a parameter but mean a directory.
+ * Finds likely placeholder mistakes, given the parameter `names`. `unknown` lists the placeholders
+ * that match no parameter. `hidden` lists the parameters shadowed by `{out}` or `{scratch}`.
  */
 export const suspectPlaceholders = (
   command: readonly string[],
@@ -241,7 +255,7 @@ const safeForm = (placeholder: string): string =>
 
 /**
  * The program and its arguments for one item, or the reason why the item must not run. `directory`
- * is the expanded `--workdir`, which may be relative to where the user stands.
+ * is the expanded `--workdir`, which may be relative to the user's working directory.
  */
 export type Expansion =
   { readonly argv: string[]; readonly directory?: string } | { readonly refusal: string };
@@ -256,13 +270,19 @@ const isValue = ({ word }: Slot, values: CommandValues): boolean =>
 /** Whether a value is the path of an existing file. */
 export type NamesFile = (value: string) => boolean;
 
-/** The values of which `{word}` gives the whole or a part, in the order of its replacement. */
+/**
+ * The values behind `{word}` before a modifier such as `/.` is applied, in the same order as its
+ * replacements.
+ */
 const wholeValuesOf = (word: string, values: CommandValues): readonly string[] => {
   const whole = parameterOf(values, word) === undefined ? PART.exec(word)?.[1] : word;
   return replacementOf(whole ?? word, values) ?? [];
 };
 
-/** Joins the texts for a place in a script, with the paths quoted. Returns a limit that refuses one. */
+/**
+ * Joins the replacements of a placeholder in a shell script, quoting the paths. If a path cannot be
+ * inserted safely, returns the restriction that it violates.
+ */
 const inScript = (
   texts: readonly string[],
   slot: Slot,
@@ -272,7 +292,8 @@ const inScript = (
   const words: string[] = [];
   for (const [at, text] of texts.entries()) {
     const asPath = limitAgainst(text, context) ?? quoted(text, context) ?? slot.text;
-    // Most texts need no quotes, and so no request to the file server.
+    // `isPath` may query the file server, so skip it in the common case that the text needs no
+    // quotes.
     const word = asPath === text || isPath(at) ? asPath : text;
     if (typeof word !== 'string') return word;
     words.push(word);
@@ -280,7 +301,10 @@ const inScript = (
   return words.join(' ');
 };
 
-/** The values for a command that starts in another directory. */
+/**
+ * Converts relative paths among the values to absolute ones, for a command that runs in
+ * `--workdir`.
+ */
 export const withAbsolutePaths = (
   values: CommandValues,
   here: string,
@@ -304,7 +328,10 @@ export const textOf = (parts: Argument, values: CommandValues): string =>
     )
     .join('');
 
-/** Whether `{}` or a whole column occurs, so that the command needs no argument for its item. */
+/**
+ * Whether `parts` contains `{}` or an unmodified column, in which case the item need not be
+ * appended to the command.
+ */
 const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
   slotsIn([parts]).some(
     ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
@@ -319,7 +346,7 @@ const inDirectory = (
     ? { refusal: 'not run: its --workdir is empty' }
     : { argv: [program.includes('/') ? below(here, program) : program, ...rest], directory };
 
-/** Adds what is the same for all items. */
+/** Adds the job-wide `--with` paths and input prefixes to an item's values. */
 export const withSource = (
   values: CommandValues,
   { shared, inputPrefixes }: Omit<CommandSource, 'command'>,
@@ -338,7 +365,8 @@ export const commandExpander = (
   const { here = '.' } = source;
   const used = namesUsedBy(source);
   return (given) => {
-    // A run without input options, or a step that follows a running job, has not seen the columns.
+    // Check for each item, because the columns are not known in advance in a run without input
+    // options, or in a step whose upstream job is still running.
     const ambiguity = whyAmbiguous(used, given.parameters?.map(({ name }) => name) ?? []);
     if (ambiguity !== null) return { refusal: `not run: ${ambiguity}` };
     const typed = withSource(given, source);
@@ -380,7 +408,10 @@ const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
 const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
 
-/** Whether the script builds a file name from the slot at `at`, as `>{}`, `in/{}` and `{}.txt` do. */
+/**
+ * Whether the script builds a file name from the placeholder at index `at`, as in `>{}`, `in/{}`
+ * and `{}.txt`.
+ */
 const isInFileName = (parts: Argument, at: number): boolean => {
   const [before, after] = [parts[at - 1], parts[at + 1]];
   return (
@@ -446,7 +477,7 @@ const shellWord = (word: string): string => {
 /** Quotes a command as one shell line. */
 export const shellLine = (argv: readonly string[]): string => argv.map(shellWord).join(' ');
 
-/** Puts the change to a command's working directory before its shell line. */
+/** Prefixes a shell line with commands that create and enter its working directory. */
 export const lineIn = (directory: string | undefined, line: string): string => {
   if (directory === undefined) return line;
   const path = shellWord(directory);
@@ -484,8 +515,8 @@ const POINTER_BYTES = 8;
 const NUL_BYTES = 1;
 
 /**
- * Returns '' if the kernel can start `argv` in `environment`, and otherwise what exceeds which
- * limit.
+ * Returns '' if `argv` and `environment` fit the kernel's limits, and otherwise a message that
+ * names the exceeded limit.
  */
 export const whyTooLong = (
   argv: readonly string[],

@@ -1,4 +1,7 @@
-/** Says of each path that an item's line names whether an attempt must record it, and if not, why. */
+/**
+ * Lists the paths in an item's command line, and decides which of them an attempt must record for
+ * change detection. Each of the others gets the reason why it is exempt.
+ */
 import { resolve } from 'node:path';
 import type { Environment } from '../records/environment.ts';
 import { textOfValues } from '../records/items/values.ts';
@@ -10,9 +13,9 @@ import { patternsFor, type OutputPattern } from './output-patterns.ts';
 import { EXPANDED } from './shell/syntax.ts';
 import type { CommandSource } from './template.ts';
 
-/** These are regular files at times, but their sizes and times say nothing. */
+/** Kernel pseudo-files may look like regular files, but their sizes and mtimes are meaningless. */
 const OF_KERNEL = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
-/** These hold nothing that a user could edit. */
+/** Paths that have no content for a user to edit. */
 const OF_NO_CONTENT = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd)(?:\/|$))/;
 /**
  * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that begins with `./`
@@ -22,58 +25,69 @@ const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
 const ANY_VALUE = 'flockstep-value';
 const UNKNOWN_TEXT = new RegExp(`${ANY_VALUE}|${EXPANDED}`);
 
-/** Why the line alone shows that an attempt need not record a path. */
+/** A reason, evident from the command line alone, why an attempt need not record a path. */
 export type Exemption =
-  /** The item's input file, and what `--with` names, are compared by their content. */
+  /** The item's input file and the `--with` paths are already compared by content. */
   | 'input'
   | 'shared'
-  /** It is at or below a path of `--makes`, or the target of a redirection, `tee` or `mkdir`. */
+  /**
+   * The path is at or below a `--makes` path, or is the target of a redirection, `tee` or `mkdir`.
+   */
   | 'declared'
   | 'written'
-  /** It is a path of `--makes` without a placeholder. */
+  /** A `--makes` path without a placeholder. */
   | 'common'
   /** The working directory and its parents hold the job's own results. */
   | 'working-directory'
   | 'kernel'
   /** The script computes a part of the word. */
   | 'expanded'
-  /** It is a program in PATH, which differs from item to item. */
+  /** A program that is looked up in PATH and whose name varies by item. */
   | 'searched';
 
 export interface NamedPath {
-  /** Absolute, or relative to where the user stands. */
+  /** Absolute, or relative to the user's working directory. */
   readonly name: string;
-  /** The column or the position in the command. Absent if every item has this word. */
+  /**
+   * The column or command position that the path comes from. Absent if the path is the same for
+   * every item.
+   */
   readonly place?: string;
-  /** The word looks like a path. Only then is it recorded while no such file exists. */
+  /** The word looks like a path. A nonexistent file is recorded only if this is true. */
   readonly isLikePath: boolean;
-  /** The output that the command writes inside this directory, by paths relative to it. */
+  /** The outputs that the command writes inside this directory, relative to it. */
   readonly outputs: readonly string[];
-  /** For a directory with `outputs` that every item names: the outputs of all items. */
+  /**
+   * Patterns that match the outputs of all items. Set if this directory has `outputs` and appears
+   * in every item's command.
+   */
   readonly except?: readonly OutputPattern[];
   readonly exemption?: Exemption;
-  /** It is the item's input file, or follows `<`. */
+  /** The path is the item's input file, or follows `<`. */
   readonly isRead?: boolean;
-  /** It is one of the item's values, which may name an input or an output. */
+  /** The path is one of the item's values, so it could be either input or output. */
   readonly isValue?: boolean;
-  /** It is at or below the target of a redirection or of `tee`. */
+  /** The path is at or below the target of a redirection or of `tee`. */
   readonly isWritten?: boolean;
-  /** It is such a target, to which the command does not append. */
+  /** A redirection or `tee` overwrites the path, rather than appending to it. */
   readonly isReplaced?: boolean;
 }
 
-/** Null if the command does not run, or is a Python worker, which observes its files itself. */
+/**
+ * Lists an item's paths. Returns null if the command cannot be expanded, or is a Python worker,
+ * which tracks its own file accesses.
+ */
 export type FileWords = (values: ItemValues) => NamedPath[] | null;
 
 interface Line {
   readonly source: CommandSource;
   /** The working directory. */
   readonly here: string;
-  /** These count as words of every command. */
+  /** Extra words to treat as part of every command. */
   readonly further: readonly string[];
 }
 
-/** What the line has for an item whose values are all unknown. */
+/** The item-independent parts of the command line, found by expanding it with dummy values. */
 interface Template {
   readonly constants: ReadonlySet<string>;
   /** The absolute path of each word that all items share. */
@@ -84,7 +98,10 @@ interface Template {
 /** The absolute paths that one item writes. */
 type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string[]>>;
 
-/** Inputs and --workdir make paths absolute, but their records must move with the project. */
+/**
+ * The name under which a path is recorded. Input paths and --workdir yield absolute paths, which
+ * are converted back to relative ones so that the records survive moving the project.
+ */
 const nameOf = ({ source, here }: Line, word: string, isOfInput = false): string => {
   const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
   return tidy(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
@@ -193,7 +210,9 @@ const pathsOf = (
   return [...paths.values(), ...searched];
 };
 
-/** `here` is the working directory. `further` count as words of every command. */
+/**
+ * `here` is the working directory. `further` lists extra words to treat as part of every command.
+ */
 export const fileWordsOf = (
   source: CommandSource,
   { environment, here }: { readonly environment: Environment; readonly here: string },

@@ -1,7 +1,7 @@
-/** Finds the placeholders of GNU parallel that flockstep leaves as they are, so that users can be told. */
+/** Finds GNU parallel placeholders that flockstep does not expand, in order to warn the user. */
 import { possiblePlaceholders } from './other-languages.ts';
 
-/** The word of `{2}` or `{2/.}`. */
+/** Matches the text inside a positional placeholder such as `{2}` or `{2/.}`. */
 const POSITION = /^([1-9]\d?)(?:\/\/|\/\.|\/|\.)?$/;
 
 const SHELL_EDIT = `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`;
@@ -18,7 +18,7 @@ const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [/(?<!\$)\{[0#]#\}/, 'flockstep has only {#}, the position of the input'],
 ];
 
-/** The first placeholder of a position that an item with `count` values lacks. */
+/** The first positional placeholder that is out of range for an item with `count` values. */
 export const positionBeyond = (command: readonly string[], count: number): string | undefined => {
   const word = possiblePlaceholders(command).find(
     (each) => Number(POSITION.exec(each)?.[1]) > count,
@@ -34,7 +34,10 @@ const positionRemedy = (count: number, hasFile: boolean): string => {
     : `an item has ${count} values`;
 };
 
-/** `count` is the number of an item's values, or Infinity if only the inputs can tell. */
+/**
+ * Returns the warnings. `count` is the number of values per item, or Infinity if that is unknown
+ * until the inputs are read.
+ */
 export const foreignPlaceholders = (
   command: readonly string[],
   count: number,

@@ -16,7 +16,7 @@ const shown = (text: string): string => shortened(text, BYTES_SHOWN, 'beginning'
 export class ItemNames {
   private readonly template: string;
   private readonly parts: Argument;
-  /** The row that has taken each name. */
+  /** Maps each assigned name to its row, to detect duplicates. */
   private readonly rows = new Map<string, string>();
 
   constructor(template: string) {
@@ -25,8 +25,9 @@ export class ItemNames {
   }
 
   /**
-   * `{}` stands for `usual`: the values, or an earlier name. `row` tells the item from all others, also
-   * for the user. Throws E_USAGE.
+   * Expands the template for an item and reserves the name. `{}` expands to `defaultName`: the
+   * item's values or its previous name. `row` identifies the item uniquely, and appears in error
+   * messages. Throws E_USAGE.
    */
   take(usual: string, parameters: Parameters, row: string): string {
     const columns = valuesOf(parameters);

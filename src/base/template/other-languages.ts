@@ -1,9 +1,13 @@
 /**
- * Recognises braces that belong to another language, so that no notice calls them a mistaken
- * placeholder. This never decides what is replaced: braces around a column's name always are.
+ * Recognizes braces that belong to another language, such as awk or Perl, so that they are not
+ * reported as mistyped placeholders. This affects only warnings: a column name in braces is always
+ * expanded.
  */
 
-/** Each part that is given must match. A line break stands between two arguments. */
+/**
+ * All the patterns that are present must match. They are applied to the command's arguments, joined
+ * by newlines.
+ */
 interface Syntax {
   /** Occurs anywhere before the braces. */
   readonly program?: RegExp;
@@ -34,11 +38,11 @@ const SYNTAXES: readonly Syntax[] = [
     program: /awk\b|\bperl/,
     word: /^(?:printf?|say|next|nextfile|last|exit|getline|delete|break|continue|return|chomp)\b/,
   },
-  // A command of sed after its address.
+  // A sed command that follows an address.
   { program: /\bsed\b/, before: /[\s'";,](?:\/[^/]*\/|\d+) ?!?$/, word: /^[dDgGhHnNpPqQx]$/ },
-  // An object at the start of a filter of jq.
+  // An object constructor at the start of a jq filter.
   { program: /\b[jy]q\b/, before: /(?:q(?:\s-[\w-]+)*\s'?|[|([]\s*)$/, word: /^\D/ },
-  // A field of a Python f-string or of R's glue, and one of str.format.
+  // A field in a Python f-string or R's glue(), and (next entry) in str.format.
   { before: /(?:[(=,+[ ]r?fr?|\bglue\()(?:\\?"[^"\n]*|'[^'\n]*)$/, word: /^\D/ },
   { after: /^[^"'\n]*["']\.format\(/ },
   // A block in R or JavaScript.

@@ -1,15 +1,27 @@
-/** The names that the items of a job may write inside a directory which all of them name. */
+/**
+ * Wildcard patterns for the files that a job's items write into a directory that appears in every
+ * item's command.
+ */
 
-/** Its texts in order. Any text may stand between two of them, so `['fit-', '.txt']` is `fit-*.txt`. */
+/**
+ * The literal parts of a pattern, with an implicit wildcard between them: `['fit-', '.txt']` means
+ * `fit-*.txt`.
+ */
 export type OutputPattern = readonly string[];
 
-/** The limit of `except` in schemas/shared.json, for the patterns and for the texts of each. */
+/**
+ * The maximum number of patterns, and of parts per pattern. Matches `except` in
+ * schemas/shared.json.
+ */
 const PATTERNS_MAX = 64;
 const ALL: OutputPattern = ['', ''];
 
 const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
 
-/** Returns the test of whether a path is at or below one that fits a pattern. */
+/**
+ * Returns a predicate that tests whether a path, or one of its parent directories, matches any
+ * pattern.
+ */
 export const matcherOf = (patterns: readonly OutputPattern[] = []): ((path: string) => boolean) => {
   if (patterns.length === 0) return () => false;
   const sources = patterns.map((texts) => texts.map(escaped).join('.*'));
@@ -18,8 +30,9 @@ export const matcherOf = (patterns: readonly OutputPattern[] = []): ((path: stri
 };
 
 /**
- * `targets` are the absolute paths that the command writes, each split where it depends on the item.
- * `outputs` are those of one item inside `directory`, and each gets a pattern that it fits.
+ * Finds a pattern for each of `outputs`, the files that one item writes inside `directory`.
+ * `targets` are the absolute paths that the command writes, with wildcards for the item-dependent
+ * parts.
  */
 export const patternsFor = (
   directory: string,
@@ -27,7 +40,8 @@ export const patternsFor = (
   targets: readonly OutputPattern[],
 ): OutputPattern[] => {
   const inside: OutputPattern[] = [];
-  // A target such as `{}.out` lies in the directory only because the item does.
+  // For a target such as `{}.out`, the directory comes from the item's own path, so only the suffix
+  // is known.
   const endings: OutputPattern[] = [];
   for (const [first = '', ...rest] of targets.filter(({ length }) => length <= PATTERNS_MAX))
     if (first.startsWith(`${directory}/`))

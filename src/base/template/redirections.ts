@@ -19,13 +19,19 @@ const targetsOf = (item: ItemValues, wordsOf: FileWords): Target[] =>
       isNamedAgain: place !== 'output',
     }));
 
-/** Lists a target once for each item. If the first item has none, the other commands are not parsed. */
+/**
+ * Lists the redirection targets of all items, including duplicates. If the first item has none, the
+ * other commands are not parsed.
+ */
 export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): Target[] =>
   items.slice(0, 1).some((item) => targetsOf(item, wordsOf).length > 0)
     ? items.flatMap((item) => targetsOf(item, wordsOf))
     : [];
 
-/** The warning for a file that several items replace, or null. A run refuses such a path if it is declared. */
+/**
+ * Returns a warning if several items overwrite the same file, or null. Paths declared with
+ * `--makes` are skipped, because there such a conflict is already an error.
+ */
 export const sharedTargetText = (targets: readonly Target[]): string | null => {
   const seen = new Set<string>();
   for (const { name, isReplaced, isDeclared } of targets) {

@@ -2,15 +2,18 @@
 
 export interface NamedInput {
   readonly name: string;
-  /** Begins with the name of the input's directory (host/inputs/files/origins.ts). */
+  /**
+   * The input's identifying path, which starts with the name of its input directory
+   * (host/inputs/files/origins.ts).
+   */
   readonly origin?: string | undefined;
   /** See `CommandSource`. */
   readonly inputPrefixes?: readonly string[] | undefined;
 }
 
 /**
- * Removes the input directory from the name. A run without input options and a later step have no
- * `inputPrefixes`, so they find that directory in the input's origin.
+ * Strips the input directory from the name. Downstream steps and runs without input options have no
+ * `inputPrefixes`, so the directory is then derived from `origin`.
  */
 const belowDirectory = ({ name, origin = '', inputPrefixes }: NamedInput): string => {
   if (inputPrefixes !== undefined)
@@ -20,8 +23,8 @@ const belowDirectory = ({ name, origin = '', inputPrefixes }: NamedInput): strin
 };
 
 /**
- * A list may name any path. As in tar, `/data/a` and `../data/a` both become `data/a`, so that the
- * result never leads out of the directory to which a command appends it.
+ * An input list may contain any path. As in tar, `/data/a` and `../data/a` both become `data/a`, so
+ * the result cannot escape a directory to which the command appends it.
  */
 export const relativePathOf = (input: NamedInput): string =>
   belowDirectory(input).replace(/^(?:(?:.*\/)?\.\.\/)?(?:\.?\/)*/s, '');

@@ -1,9 +1,18 @@
-/** A command with this word runs in a lasting process (host/workers/command/resident-starter.ts). */
+/**
+ * This argument marks a command that runs in a persistent ("resident") process, which is reused
+ * across items (host/workers/command/resident-starter.ts).
+ */
 export const RESIDENT_MARK = '--flockstep-resident';
 
-/** The status of a command whose process has exited instead of answering, even with status 0. */
+/**
+ * The exit status reported for a command if the persistent process exits without replying, even if
+ * it exits with 0.
+ */
 export const RESIDENT_EXITED = 70;
 
-/** The script's name keeps an ordinary command from matching by a value of its item. */
+/**
+ * Also checks the script's name, so that an ordinary command does not match merely because an
+ * item's value equals the marker.
+ */
 export const isResident = (argv: readonly string[]): boolean =>
   argv.at(-3) === RESIDENT_MARK && argv.at(-5)?.endsWith('/_worker.py') === true;

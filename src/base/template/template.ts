@@ -9,29 +9,32 @@ import { SLOT } from './shell/syntax.ts';
 
 export interface CommandSource {
   readonly command: readonly string[];
-  /** Stands for `{}`. If it is given, braces have no meaning. */
+  /** The string given to -I, which replaces `{}`. If it is set, braces are not special. */
   readonly placeholder?: string | undefined;
   /** The absolute path for each name of `--with`. */
   readonly shared?: Readonly<Record<string, string>> | undefined;
   /** The directory in which the command starts, with placeholders. */
   readonly workdir?: string | undefined;
-  /** With `workdir`: where the user stands, as an absolute path. */
+  /** The user's working directory, as an absolute path. Set together with `workdir`. */
   readonly here?: string | undefined;
   /** The paths that the command writes, with placeholders. */
   readonly makes?: readonly string[] | undefined;
   /** The job cannot have a second item. */
   readonly hasOneItem?: boolean | undefined;
-  /** With several inputs, the name of each begins with one of these. Absent if they are not known. */
+  /**
+   * If several inputs were given, each item's name starts with one of these prefixes. Absent if
+   * unknown.
+   */
   readonly inputPrefixes?: readonly string[] | undefined;
 }
 
-/** Braces that are a placeholder if the item has a value for their word. */
+/** An expression in braces. It is substituted only if the item has a value for `word`. */
 export interface Slot {
-  /** As it stands in the argument. */
+  /** The placeholder as written in the argument. */
   readonly text: string;
   /** The text between the braces. */
   readonly word: string;
-  /** Null outside the script of a shell. */
+  /** The quoting context, or null if the placeholder is not in a shell script. */
   readonly context: ShellContext | null;
 }
 
@@ -39,7 +42,10 @@ export type Argument = readonly (string | Slot)[];
 
 /** Braces after a dollar sign belong to the shell. */
 const BRACES = /(?<!\$)(\{[^{}]*\})/;
-/** Other braces may hold a group of commands, whose quotes the scanner must see. */
+/**
+ * Matches brace contents that have no shell syntax. Other braces may enclose a command group, so
+ * they are left visible to the shell scanner.
+ */
 const WITHOUT_SYNTAX = /^(?:#|[^\s'"`\\$;&|<>()#][^\n'"`\\$;&|<>()#]*)?[/.]*$/;
 
 const split = (argument: string, placeholder: string | undefined): Argument => {
@@ -62,14 +68,14 @@ const split = (argument: string, placeholder: string | undefined): Argument => {
 const inScript = (parts: Argument, shell: string, { placeholder }: CommandSource): Argument => {
   const masked = parts.map((part) => {
     if (typeof part === 'string') return part;
-    // The shell makes several words of braces with a comma.
+    // Braces that contain a comma are a shell brace expansion.
     return WITHOUT_SYNTAX.test(part.word) && !part.word.includes(',') ? SLOT : part.text;
   });
   const contexts = contextsIn(masked.join(''), shell);
   return parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const context = (masked[at] === SLOT ? contexts.shift() : null) ?? null;
-    // A chosen placeholder such as % or @ is also an operator of ${…}.
+    // A -I placeholder such as % or @ is also an operator inside ${…}, so leave it alone there.
     const isShells =
       placeholder !== undefined && context?.limits.includes(LIMITS.parameter) === true;
     return isShells ? part.text : { ...part, context };
@@ -105,8 +111,8 @@ export const slotsIn = (parsed: readonly Argument[]): Slot[] =>
   parsed.flat().filter((part) => typeof part !== 'string');
 
 /**
- * The words that identify a command, for revisions and among masters. Without these options
- * they are the command itself, as stored jobs have it.
+ * The words used to compare commands between runs and between masters. Without -I or --workdir,
+ * they are just the command, which matches what existing jobs have stored.
  */
 export const commandIdentity = (source: CommandSource): readonly string[] => {
   const { command, placeholder, workdir } = source;

@@ -1,4 +1,7 @@
-/** Says what becomes of values that multiply other items, if the command has no placeholder for them. */
+/**
+ * Builds the notice shown when `:::` values are combined with other inputs, but the command has no
+ * placeholder for those values.
+ */
 import { FILE } from '../records/items/values.ts';
 import { commandExpander } from './expansion.ts';
 import { textsWithColumns, type CommandSource } from './template.ts';
@@ -7,20 +10,23 @@ export interface Multiplied {
   /** What the values are combined with. */
   readonly others: 'files' | 'results' | 'values';
   readonly columns: readonly string[];
-  /** Those among them that come from `:::`. */
+  /** The `columns` that come from `:::`. */
   readonly added: readonly string[];
 }
 
 export const HOW_TO_PASS =
   "to pass ::: on to the command, write the whole command as sh -c '… ::: …'";
 
-/** No argument has a NUL character. */
+/**
+ * A marker for tracing a column through expansion. It is unambiguous because arguments cannot
+ * contain NUL.
+ */
 const markOf = (column: string): string => `\0${column}\0`;
 
 const isNamed = (source: CommandSource, column: string, { others }: Multiplied): boolean => {
   const text = textsWithColumns(source).join(' ');
-  // A later step numbers its columns after those of the earlier job, which may not have begun yet. So
-  // any numbered placeholder counts.
+  // A downstream step continues the column numbering of its upstream job, which may not have
+  // started yet. So accept any numbered placeholder.
   if (others === 'results' && /^\d+$/.test(column)) return /\{\d+[/.]*\}/.test(text);
   const forms = ['', '/', '//', '.', '/.'].map((part) => `{${column}${part}}`);
   const variables = [...source.command.join(' ').matchAll(/\$\{?([A-Za-z_]\w*)/g)];
@@ -28,8 +34,8 @@ const isNamed = (source: CommandSource, column: string, { others }: Multiplied):
 };
 
 /**
- * The notice about a column of `:::` for which the command has no placeholder, or null if it has one for
- * each. `isPassed` says that the command gets the values nevertheless, for example through `{}`.
+ * Returns a notice about the first `:::` column that has no placeholder, or null if all have one.
+ * `isPassed` is true if the command receives the values anyway, for example through `{}`.
  */
 export const noticeOfUnnamed = (
   source: CommandSource,
@@ -55,7 +61,7 @@ export const noticeOfUnnamed = (
   const isNumbered = /^\d+$/.test(column);
   const missing = others === 'results' && isNumbered ? 'placeholder' : `{${column}}`;
   const lack = `the command has no ${missing} for the values of :::`;
-  // Such a line may be meant for a script that hands its arguments to GNU parallel.
+  // The `:::` may have been meant for a script that passes its arguments to GNU parallel.
   const other = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
   if (isPassed) {
     const before = others === 'files' ? 'the path' : 'the other values of the item';

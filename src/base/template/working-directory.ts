@@ -1,14 +1,17 @@
 /**
- * The paths of a command that starts in another directory (`--workdir`). Those that the user gave
- * from where they stand become absolute, so that they still lead to their files.
+ * Path handling for `--workdir`. Paths given relative to the user's working directory are converted
+ * to absolute paths, so that they still resolve when the command runs elsewhere.
  */
 import { isAbsolute } from 'node:path';
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
-/** Matches the ends of `data/` and `run_`, but not those of `-I` and `--in=`. */
+/** Matches text that ends in a partial path, such as `data/` or `run_`, but not `-I` or `--in=`. */
 const BEGUN_PATH = /(?:\/|(?<![\w.-])[\w.][\w.-]*)$/;
 
-/** Keeps `..` and a final slash, which `resolve` would remove: both can change what a path means. */
+/**
+ * Resolves `path` against `directory`. Unlike `resolve`, it preserves `..` and a trailing slash,
+ * both of which can affect the path's meaning.
+ */
 export const below = (directory: string, path: string): string =>
   isAbsolute(path) ? path : `${directory.replace(/\/+$/, '')}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
@@ -22,9 +25,9 @@ export const isRelativePath = (value: string, exists: (path: string) => boolean)
   const slash = value.indexOf('/');
   const isInDirectory = exists(slash < 0 ? `${value}/` : value.slice(0, slash + 1));
   if (slash < 0) return exists(value) && !isInDirectory;
-  // With a space, it may be a list of arguments.
+  // A value with whitespace may be a list of arguments, so require the whole path to exist.
   return /\s/.test(value) ? exists(value) : isInDirectory;
 };
 
-/** Whether a placeholder after this text continues a path that the user has begun. */
+/** Whether a placeholder that follows `before` is in the middle of a path. */
 export const continuesPath = (before: string): boolean => BEGUN_PATH.test(before);

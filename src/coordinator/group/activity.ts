@@ -1,9 +1,10 @@
 /**
- * Tells whether a member's program only waits, and for which operations.
+ * Tracks whether a member's program is idle, and which operations it is waiting for.
  *
- * An open operation does not show that, because a program may compute while a receive is open. The
- * program is idle while it has an open operation, begins and completes none, serves no call, and uses no
- * processor time. A receive that it repeats at once after each deadline counts as one wait.
+ * A pending operation does not prove that the program is idle, because it may compute while a
+ * receive is pending. The program is idle while it has a pending operation, starts and completes no
+ * others, serves no call and uses no CPU time. A receive that is retried immediately after each
+ * timeout counts as one continuous wait.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
@@ -13,23 +14,28 @@ export type GroupOperation = AgentRequestOf<
 >;
 
 export interface ProcessUse {
-  /** The processor time that the process has used so far. */
+  /** The CPU time that the process has used so far. */
   readonly usedMs: number;
   readonly isStopped: boolean;
 }
 
-/** What the agent knows of its program beyond the operations between members. */
+/**
+ * The signs of activity, other than group operations, that the agent can observe in its program.
+ */
 export interface ProgramWatch {
-  /** Whether the program has asked for an item, and holds none. */
+  /** Whether the program has requested an item and currently holds none. */
   readonly awaitsItem: () => boolean;
-  /** Whether the program runs a procedure for another member, or relays for other processes. */
+  /**
+   * Whether the program is running a procedure for another member, or relays messages for other
+   * processes.
+   */
   readonly isServing: () => boolean;
-  /** Null if the program's process cannot be seen. */
+  /** Returns null if the program's process cannot be inspected. */
   readonly processUse: () => ProcessUse | null;
 }
 
 interface HeldLocks {
-  /** Each has the id of the request that acquired it. */
+  /** Each lock is identified by the id of the request that acquired it. */
   readonly held: readonly { readonly id: number }[];
 }
 
@@ -40,9 +46,14 @@ export interface Lasting {
 
 /** A wait appears in the member's state file only once it has lasted this long. */
 export const LASTING_MS = 2_000;
-/** Above this share of a processor the program counts as computing. An idle client uses far less. */
+/**
+ * The program counts as computing above this fraction of one CPU. An idle program uses far less.
+ */
 const COMPUTING_SHARE = 0.05;
-/** A program that does any work between two receives takes longer than this. */
+/**
+ * A receive that starts within this time of an abandoned one counts as a retry. A program that does
+ * real work in between takes longer.
+ */
 const REPEAT_MS = 50;
 /** Polls that are further apart than this do not count as one wait. */
 const POLL_GAP_MS = 10_000;
@@ -53,12 +64,12 @@ const keyOf = ({ view, from, member, tag }: Poll): string => [view, member ?? fr
 
 export class Activity {
   isStopped = false;
-  /** Whether the process has used the processor between the last two samples. */
+  /** Whether the process used significant CPU time between the last two samples. */
   private isComputing = false;
   private readonly clock: Clock;
   private readonly program: ProgramWatch;
   private readonly locks: HeldLocks;
-  /** The start of each open operation, the oldest first. */
+  /** The start time of each pending operation, oldest first. */
   private readonly open = new Map<GroupOperation, number>();
   /** The messages that the program keeps polling for without success. */
   private readonly polls = new Map<string, Lasting & { readonly lastMs: number }>();
@@ -76,7 +87,7 @@ export class Activity {
     this.workedAtMs = this.activeAtMs;
   }
 
-  /** For how long the program has done nothing but wait. */
+  /** How long the program has been idle. */
   get idleMs(): number {
     const isWaiting = this.open.size > 0 || this.program.awaitsItem();
     const isBusy = this.isComputing || this.program.isServing() || this.hasWorkingHolder;
@@ -84,8 +95,9 @@ export class Activity {
   }
 
   /**
-   * Whether some tasks wait for locks while another one holds a lock and waits for no member. That task
-   * will release its lock, even if it uses no CPU meanwhile, as during a download.
+   * Whether some of the program's tasks are waiting for locks while another task holds a lock and
+   * is not blocked on a group operation. That task will eventually release its lock, even if it
+   * uses no CPU in the meantime (for example, during a download).
    */
   private get hasWorkingHolder(): boolean {
     const blocked = new Set<number>();
@@ -96,7 +108,7 @@ export class Activity {
     return this.locks.held.some(({ id }) => !blocked.has(id));
   }
 
-  /** For how long the program has done nothing but poll, as of its last poll. */
+  /** How long the program had done nothing but poll, at the time of its last poll. */
   get pollingMs(): number {
     let longestMs = 0;
     for (const { sinceMs, lastMs } of this.polls.values())
@@ -104,12 +116,15 @@ export class Activity {
     return longestMs;
   }
 
-  /** Since when the program has been idle with an open claim, or null. */
+  /** The time since which the program has been idle waiting for an item, or null. */
   get claimSinceMs(): number | null {
     return this.program.awaitsItem() && this.idleMs >= LASTING_MS ? this.activeAtMs : null;
   }
 
-  /** The operations and polls that have lasted for some seconds. A poll is given as a probe. */
+  /**
+   * The operations and polling loops that have lasted at least `LASTING_MS`. A polling loop is
+   * reported as a probe.
+   */
   get lasting(): Lasting[] {
     const nowMs = this.clock.now();
     const open = Array.from(this.open, ([request, sinceMs]) => ({ request, sinceMs }));
@@ -132,7 +147,10 @@ export class Activity {
     this.open.set(request, nowMs);
   }
 
-  /** `isInVain` says that a probe has found nothing, or that the program has given a receive up. */
+  /**
+   * Records the end of an operation. `isUnsuccessful` means that a probe found nothing, or that the
+   * program abandoned a receive.
+   */
   end(request: GroupOperation, isInVain: boolean): void {
     const nowMs = this.clock.now();
     const beganMs = this.open.get(request) ?? nowMs;

@@ -1,6 +1,7 @@
 /**
- * Tracks which calls a member has accepted. Callers keep sending until a view drops a departing member,
- * so it leaves this record behind to show them which of their unanswered calls never ran [P-260].
+ * Tracks which calls a member has accepted. Callers keep sending to a departing member until a new
+ * view drops it. The member therefore stores this record when it leaves, so that callers can
+ * determine which of their unanswered calls never ran [P-260].
  */
 import { addressOfMark, type CallContext, type SlotAddress } from '../rpc/index.ts';
 import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
@@ -20,7 +21,10 @@ export class CallAdmission {
     return true;
   }
 
-  /** A dropped caller never enters the view that drops this member, so it never reads the record. */
+  /**
+   * Forgets callers that have been dropped. They will never see the view that drops this member, so
+   * they will never read its record.
+   */
   retainCallers(members: readonly string[]): void {
     for (const id of this.lastCalls.keys()) if (!members.includes(id)) this.lastCalls.delete(id);
   }

@@ -1,7 +1,8 @@
 /**
- * Answers `flockstep.call`, which carries every call of a program's procedure. Its slot makes the call
- * run once. The procedure's own name, arguments and result are values within it, so they may have any
- * size and need not be objects.
+ * Serves `flockstep.call`, the RPC that wraps every call to a procedure defined by the program. The
+ * RPC slot table ensures that a retransmitted call runs only once. The procedure's name, arguments
+ * and result are nested inside the RPC, so the arguments and result may have any size and need not
+ * be objects.
  */
 import { setMaxListeners } from 'node:events';
 import { OWN_PREFIX, type CallContext, type CallResult, type Procedure } from '../rpc/index.ts';
@@ -15,7 +16,9 @@ import { KeptProcedures } from './stateful-procedures.ts';
 import type { Declared, Question, Response } from './served.ts';
 
 export const CALL = 'flockstep.call';
-/** Equals the number of times that a replier tries a procedure which misses its deadline. */
+/**
+ * How many times a procedure that misses its deadline is tried. Matches the limit in the RPC layer.
+ */
 const ATTEMPTS_MAX = 3;
 
 const failure = (outcome: MemberReply['outcome'], status: string, text: string): MemberReply => ({
@@ -41,7 +44,7 @@ export class Callee {
   constructor(context: GroupContext) {
     this.context = context;
     this.kept = new KeptProcedures(context);
-    // A throw would make the replier run the call again.
+    // Turn exceptions into error replies. Otherwise the RPC layer would run the call again.
     this.procedure = procedureOf(CALL, MEMBER_CALL, (call, callContext) =>
       this.answer(call, callContext).catch((error: unknown) =>
         failure('replied', 'SERVERFAULT', messageOf(error)),
@@ -60,7 +63,10 @@ export class Callee {
     return accepted;
   }
 
-  /** The drain must not wait for responses that cannot come. */
+  /**
+   * If the program disconnects during `drain`, cancels its uncommitted calls, because it can no
+   * longer respond to them.
+   */
   onClientGone(): void {
     if (this.admission.isClosed) this.context.agent.served.cancelUncommitted();
   }
@@ -104,7 +110,11 @@ export class Callee {
     return 'kind' in ended ? this.replyOfResult(ended) : this.replyOfResponse(ended);
   }
 
-  /** Null if the member leaves, or an `outside` procedure misses its deadline. Other misses throw. */
+  /**
+   * Asks the program to run a procedure. Returns null if the member is leaving, or if a procedure
+   * of effect class `outside` misses its deadline. Other procedures are retried, and this throws if
+   * every attempt misses the deadline.
+   */
   private async ask(
     { procedure, effect, deadlineMs }: Declared,
     question: Question,

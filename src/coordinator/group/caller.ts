@@ -1,4 +1,4 @@
-/** Makes the client's calls of other members' procedures. */
+/** Calls other members' procedures on behalf of the program. */
 import { PROGRAM_CALLS_MAX, type CallResult } from '../rpc/index.ts';
 import { deferred, limitTo, type Limit } from '../../base/async/queues.ts';
 import { messageOf, boundedText, hasCode } from '../../base/errors/errors.ts';
@@ -23,7 +23,10 @@ const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answ
 
 export class Caller {
   private readonly context: GroupContext;
-  /** Keeps the calls to each member from taking the slots that messages and collectives need. */
+  /**
+   * Limits the concurrent calls to each member, so that RPC slots remain free for messages and
+   * collectives.
+   */
   private readonly limits = new Map<string, Limit>();
 
   constructor(context: GroupContext) {
@@ -34,7 +37,10 @@ export class Caller {
     for (const id of this.limits.keys()) if (!this.context.rosters.has(id)) this.limits.delete(id);
   }
 
-  /** Throws E_USAGE if there is no such member. Every other failure is an answer. */
+  /**
+   * Throws E_USAGE if there is no such member. Every other failure is reported in the returned
+   * answer.
+   */
   async call(request: Call, signal: AbortSignal): Promise<Answer> {
     const { rosters, store } = this.context;
     const { id, peer, procedure, toldView: notifiedView } = request;
@@ -49,9 +55,10 @@ export class Caller {
     }
     const args = { procedure, value: await store.carry(given) };
     const result = await this.sendInTurn(member, args, request, signal);
-    // After `unknown`, the procedure may yet read its arguments.
+    // If the outcome is `unknown`, keep the arguments, because the callee may still read them.
     if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
-    // A guarded call may have run under another address, in an earlier session.
+    // This check does not apply to a guarded call, which may have been resent after running in a
+    // slot of an earlier session.
     if (request.guarded !== true && this.cameTooLate(member, result))
       return failedAnswer(id, CALLEE_LEFT);
     if (result.kind !== 'replied' || !result.ok) return failedAnswer(id, result);
@@ -78,7 +85,10 @@ export class Caller {
     return accepted !== null && !wasAccepted(accepted, result.known);
   }
 
-  /** The deadline and the signal also end a call that waits for its turn. */
+  /**
+   * Sends the call once the member's concurrency limit allows. The deadline and the signal also
+   * apply while the call is queued.
+   */
   private sendInTurn(
     member: string,
     args: object,

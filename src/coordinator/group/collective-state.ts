@@ -1,15 +1,19 @@
 /**
- * Whether a member may contribute to the next round, as a pure state machine [P-290 to P-294].
+ * A pure state machine that determines whether a member may contribute to the next collective
+ * [P-290 to P-294]. A fault is a failure that blocks collectives until all members call `recover`.
  *
- *   from            event       to          cause
- *   ready           failed      unreported  an operation has failed on this member alone
- *   ready           diverged    unreported  a recovery shows that only some members got a result
- *   any             reported    broken      this member reports its fault, or root replies with one
- *   any             recovered   ready       this member learns the outcome of a recovery
+ *   from    event      to          cause
+ *   ready   failed     unreported  an operation failed on this member only
+ *   ready   diverged   unreported  a recovery showed that only some members got a result
+ *   any     reported   broken      this member reported its fault, or root replied with one
+ *   any     recovered  ready       this member received the outcome of a recovery
  *
- * Only a member that is `ready` contributes. In the other states each collective is rejected with the
- * fault, which `failed` keeps and `diverged` replaces. A new root learns the fault only in `broken`.
- * A round that fails because the members have changed is no event, since it fails for every survivor.
+ * Only a `ready` member contributes. In the other states, every collective is rejected with the
+ * current fault. A further `failed` event leaves that fault unchanged, whereas `diverged` replaces
+ * it. The fault is passed to a new root only in the `broken` state.
+ *
+ * A collective that fails because of a membership change causes no event, since it fails for every
+ * surviving member.
  */
 import type { Fault } from './round-keeper.ts';
 

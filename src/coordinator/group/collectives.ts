@@ -1,10 +1,12 @@
 /**
- * A member's side of the collectives [P-290 to P-294]. They run one at a time, in the order of the
- * requests, and each is one round.
+ * A member's side of the collectives [P-290 to P-294]. Collectives run one at a time, in request
+ * order. Each is one round: every member sends a contribution to root, which replies with a common
+ * outcome.
  *
- * A round that fails because the members have changed fails for every survivor, so the next one may
- * follow at once. After any other failure the members no longer agree on where they are, and this
- * member contributes to no round until all have recovered. collective-state.ts has the table of states.
+ * A round that fails because of a membership change fails for every survivor, so the next round may
+ * start immediately. Any other failure is a fault: the members no longer agree on which round is
+ * next, and this member stops contributing until all of them have recovered. See
+ * collective-state.ts for the state table.
  */
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
 import { boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
@@ -29,30 +31,35 @@ type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
 type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
 
-/** How far this member has come in the sequence of rounds. Root pairs the contributions by it. */
+/** This member's position in the sequence of rounds. Root uses it to match up contributions. */
 interface Progress {
-  /** The newest outcome that this member knows. */
+  /** The latest outcome that this member has received. */
   last: Outcome | null;
-  /** How many rounds have failed with `view` since `last`. Null until a round has ended. */
+  /**
+   * How many rounds have failed because of a view change since `last`. Null until a round has
+   * ended.
+   */
   attempt: number | null;
   /** Whether the program has missed a value that the others got. Null before the first outcome. */
   hasMissed: boolean | null;
 }
 
-/** What the program knows of the members. A round fails with `view` unless they are the current ones. */
+/**
+ * The membership that the program expects. If it is out of date, a round fails with reason `view`.
+ */
 interface Expectation {
   /** The view that the program expected in its first operation. It is set once, by that operation. */
   firstView: number | null;
-  /** The last view of which a failure or a recovery has notified the program, or 0. */
+  /** The latest view that a failure or recovery has reported to the program, or 0. */
   notifiedView: number;
-  /** The members with which the program has last completed an operation. */
+  /** The membership at the time of the program's last completed operation. */
   agreed: Roster | null;
 }
 
 /**
- * How long a member waits before it tells the others that its own operation has failed, unless it
- * begins another operation. If its program ends meanwhile, the others see only that a member has
- * left, and can recover from that and repeat their collective.
+ * How long a member waits before it reports a local failure to the others. Starting another
+ * operation ends the wait early. If the program exits during the wait, the others see only that a
+ * member has left, so they can recover and repeat their collective.
  */
 const LINGER_MS = 2_000;
 export const RECOVER = 'all members must call recover() before the next collective';
@@ -63,7 +70,7 @@ const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineVal
     packed: share.packed,
   }));
 
-/** Throws E_USAGE. */
+/** Validates the root rank and the number of scatter values. Throws E_USAGE. */
 const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
   if (root === undefined) return;
   if (!['broadcast', 'gather', 'scatter'].includes(kind)) refuseUsage(`${kind} has no root`);
@@ -85,13 +92,13 @@ export class Collectives {
   private state = READY;
   /** How many operations wait behind the running one. */
   private queued = 0;
-  /** The wait of a round that is delivered even if its deadline passes. */
+  /** Identifies the round, if any, whose result must be delivered even if its deadline passes. */
   private committed: Wait | null = null;
   /** Grows with each request to root, which ignores all but a member's newest request. */
   private serial = 0;
   /**
-   * A recovery that the others completed just as this program gave it up. The program's next `recover`
-   * gets it as its answer.
+   * A recovery that completed just as this program abandoned it. The program's next `recover`
+   * returns it.
    */
   private undeliveredRecovery: Meeting | null = null;
 
@@ -101,7 +108,7 @@ export class Collectives {
     this.delivery = delivery;
   }
 
-  /** The last outcome and the reported fault, for which a new root asks every member. */
+  /** The last outcome and the reported fault. A new root collects these from every member. */
   get knowledge(): Known {
     const { stage, fault } = this.state;
     return { state: 'known', last: this.progress.last, fault: stage === 'broken' ? fault : null };
@@ -124,8 +131,9 @@ export class Collectives {
   }
 
   /**
-   * Sets `firstView` if this is the first operation, and returns it. The program then expects the members
-   * that had joined in the `view` that it has seen, and that none of them is gone.
+   * Returns `firstView`, setting it if this is the first operation. `view` is the latest view that
+   * the program has seen. The program expects every member that had joined by then to be still
+   * present.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;
@@ -134,7 +142,10 @@ export class Collectives {
     return this.expectation.firstView;
   }
 
-  /** The task may go on after its answer, and the next one waits for it. */
+  /**
+   * Queues a task. It may keep running after it has settled `answer`, and the next task starts only
+   * when it ends.
+   */
   private enqueue<T>(wait: Wait, task: (answer: Deferred<T>) => Promise<void>): Promise<T> {
     const answer = deferred<T>();
     const giveUp = (): void => {
@@ -150,7 +161,7 @@ export class Collectives {
         await task(answer);
       } catch (error) {
         answer.reject(error);
-        // The others learn of the fault at the latest when this member recovers or leaves.
+        // A failed report can be ignored: the others find out when this member recovers or leaves.
         await this.giveUp(error).catch(ignoreRefusal);
       }
     });
@@ -159,7 +170,10 @@ export class Collectives {
 
   // --- Rounds ---
 
-  /** An error that this throws becomes this member's fault. One that it passes to `answer` does not. */
+  /**
+   * Runs one collective. A thrown error becomes this member's fault and requires a recovery,
+   * whereas merely rejecting `answer` does not.
+   */
   private async runRound(
     request: Exchange,
     expectedView: number,
@@ -245,7 +259,7 @@ export class Collectives {
     return this.root.ask(give, signal);
   }
 
-  /** Passes the values on, and waits until the client has read them. */
+  /** Delivers the round's values to the program, and waits until it has read them. */
   private async deliver(
     id: number,
     outcome: Outcome,
@@ -268,7 +282,10 @@ export class Collectives {
     this.expectation.agreed = roster;
   }
 
-  /** Root has written the JSON, and the digest of the envelope or the file was checked. */
+  /**
+   * The JSON needs no validation: root wrote it, and the digest of its envelope or file has been
+   * verified.
+   */
   private async readOutcome({ value }: Outcome, readers: number): Promise<unknown> {
     const { store } = this.context;
     const json = await store.readJson(value);
@@ -316,7 +333,8 @@ export class Collectives {
       if (reply.state !== 'done') continue;
       const { outcome } = reply;
       this.learn(outcome);
-      // Any other outcome is a round that has completed after this member's call for it had failed.
+      // An outcome other than a recovery belongs to a round that completed after this member's call
+      // had failed, so the program missed its result.
       this.progress.hasMissed = outcome.kind !== 'recovery';
       if (this.progress.hasMissed) continue;
       const size = rosters.at(outcome.view).ids.length;
@@ -366,7 +384,10 @@ export class Collectives {
     await this.withdraw(fault);
   }
 
-  /** Resolves to false if this member is leaving, so that the others need not learn of its failure. */
+  /**
+   * Waits up to `LINGER_MS` for another operation. Returns false if this member is leaving, in
+   * which case its failure need not be reported.
+   */
   private async lingers(): Promise<boolean> {
     if (this.queued === 0) await this.asked.waitUpTo(this.context.clock, LINGER_MS);
     return this.queued > 0 || !this.context.agent.isLeaving();

@@ -1,4 +1,4 @@
-/** What the collectives, messages and calls of one agent share. */
+/** State and helpers shared by an agent's collectives, messages and calls. */
 import type { RecordKind } from '../../base/records/envelope.ts';
 import type { CallContext, ReadingProcedure, CallResult } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
@@ -10,16 +10,16 @@ import type { ValueStore, ClientTraits } from './value-store.ts';
 import type { Served } from './served.ts';
 import type { Activity, ProgramWatch } from './activity.ts';
 
-/** What a group needs of its agent. */
+/** The services that an agent provides to its group. */
 export interface AgentHooks {
   readonly clock: Clock;
   readonly served: Served;
   readonly client: ClientTraits;
   readonly isLeaving: () => boolean;
-  /** Calls one of the procedures that every master serves, on this master. */
+  /** Calls a built-in procedure on this master. */
   readonly callBuiltIn: (procedure: string, args: object) => Promise<CallResult>;
   readonly program: ProgramWatch;
-  /** Tells the user from which state a computation goes on. */
+  /** Shows the user a notice, such as the round from which `iterate` resumes. */
   readonly notify: (text: string) => void;
   readonly leave: () => void;
 }
@@ -48,9 +48,9 @@ export const procedureOf = <Arguments>(
 });
 
 /**
- * Calls a procedure that is safe to repeat. Resolves to null if the member is gone or `signal` aborts.
- * Any other failure throws E_EXCHANGE. If this member ends first, the promise stays pending, and the
- * agent refuses the request.
+ * Calls a procedure that is safe to repeat. Resolves to null if the callee is gone or `signal`
+ * aborts. Any other failure throws E_EXCHANGE. If this member shuts down first, the promise never
+ * settles, and the agent rejects the program's request instead.
  */
 export const callMember = async (
   { link, rosters }: GroupContext,

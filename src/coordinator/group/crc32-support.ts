@@ -1,6 +1,7 @@
 /**
- * Tracks which agents accept a CRC-32 in an envelope; those before 0.4.0 require a SHA-256. An agent
- * announces support with an empty file in `payloads/`. A missed announcement costs only time.
+ * Tracks which agents accept a CRC-32 in an envelope; releases before 0.4.0 require a SHA-256. An
+ * agent announces support by creating an empty file in `payloads/`. Missing an announcement is
+ * harmless: the slower SHA-256 is used.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -29,7 +30,7 @@ export class Crc32Support {
       .catch(ignoreFailure);
   }
 
-  /** `gc` removes the file of an agent that was killed. */
+  /** Removes this agent's announcement. If the agent is killed first, `gc` removes it. */
   async withdraw(): Promise<void> {
     await this.announced;
     await this.directory.remove(this.ownPath).catch(ignoreFailure);

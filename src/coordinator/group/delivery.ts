@@ -1,4 +1,6 @@
-/** Passes the values of a completed round on to the client, and releases their files. */
+/**
+ * Delivers the values of a completed collective (a round) to the program, and releases their files.
+ */
 import type { AgentMessageOf } from '../wire/messages.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 import type { GroupContext } from './context.ts';
@@ -32,8 +34,8 @@ const valueFor = (parts: readonly Part[], reader: number, writer: number): Carri
 };
 
 /**
- * The files that a member must release, with their numbers of readers: those it reads, and its own
- * unread ones.
+ * The files that a member must release, each with its number of readers: the files that the member
+ * reads, and any that it wrote but nobody reads.
  */
 const filesToRelease = (
   parts: readonly Part[],
@@ -58,7 +60,10 @@ export class Delivery {
     this.reductions = reductions;
   }
 
-  /** Resolves when the client has read the values. Rejects if it could not, or has given the round up. */
+  /**
+   * Resolves when the program has read the values. Rejects if the program could not read them or
+   * abandoned the round.
+   */
   async deliver(completed: CompletedRound): Promise<void> {
     const { rosters, store } = this.context;
     const { parts, roster, signal } = completed;
@@ -92,7 +97,10 @@ export class Delivery {
     }
   }
 
-  /** The round is complete, so a deadline ends only the wait for rank 0, and does not fail it. */
+  /**
+   * Delivers the reduction that rank 0 computes. The round is already complete, so a deadline does
+   * not fail it: this member stops waiting for rank 0 and delivers the unreduced inputs instead.
+   */
   private async deliverResult(completed: CompletedRound): Promise<void> {
     const { parts, roster, signal, answer } = completed;
     let result: Carried | null = null;

@@ -1,7 +1,7 @@
 /**
- * Tells a member that has done its part from one whose program has crashed. Both leave the view in the
- * same way, so the first leaves a file in `payloads/` before. If it served procedures, the file lists the
- * calls that it accepted.
+ * Distinguishes members that left cleanly from members whose programs crashed. Both disappear from
+ * the view in the same way, so a member that leaves cleanly first creates a file in `payloads/`. If
+ * the member served procedures, the file lists the calls that it accepted.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -16,9 +16,12 @@ import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
- * - `finished`: the program has said that it has done its part.
- * - `left`: it has ended in order without saying so, as at the end of an `await using` block.
- * - `lost`: anything else. A file error counts too, which fails a receive instead of letting it wait.
+ * How a member left the group:
+ * - `finished`: the program declared that its work was complete.
+ * - `left`: the program left cleanly without declaring that, as at the end of an `await using`
+ *   block.
+ * - `lost`: anything else. This includes an I/O error on the departure file, so that a receive
+ *   fails instead of hanging.
  */
 export type Departure = 'finished' | 'left' | 'lost';
 
@@ -53,7 +56,10 @@ export class Departures {
     await this.directory.createOnce(pathOf(id, departure), bytes, options).catch(ignoreFailure);
   }
 
-  /** Whether a member that is no longer in the view has finished or is lost. A loss takes seconds to confirm. */
+  /**
+   * Determines how a member that is no longer in the view left. Confirming `lost` takes several
+   * seconds.
+   */
   of(id: string): Promise<Departure> {
     const verdict = this.verdicts.get(id) ?? this.find(id);
     this.verdicts.set(id, verdict);
@@ -67,15 +73,19 @@ export class Departures {
   }
 
   /**
-   * Only the wording of an error depends on this answer. So it lists the directory once for each member,
-   * without retries, and is false if this host does not see a member's file yet.
+   * A best-effort check, which affects only the wording of an error. Lists the directory at most
+   * once per member, without retries, and returns false if a member's file is not yet visible on
+   * this host.
    */
   haveFinished(ids: readonly string[]): boolean {
     this.listOnceFor(ids);
     return ids.every((id) => this.known.get(id) === 'finished');
   }
 
-  /** Null unless this host sees the member's whole record. Waiting for it would delay the news of a crash. */
+  /**
+   * Returns null unless the member's complete record is visible on this host. Waiting for the
+   * record would delay the reporting of crashes.
+   */
   acceptedCallsOf(id: string): AcceptedCalls | null {
     this.listOnceFor([id]);
     const departure = this.known.get(id);
@@ -94,7 +104,10 @@ export class Departures {
       this.note(unlessFailing(() => this.directory.listFresh(layout.payloads)));
   }
 
-  /** This host may see the file later than the view that has dropped its writer. */
+  /**
+   * Polls for the member's file, which may become visible on this host later than the view that
+   * dropped the member.
+   */
   private async find(id: string): Promise<Departure> {
     const untilMs = this.clock.now() + VISIBILITY_DEADLINE_MS;
     if (!this.known.has(id)) await this.list();
@@ -105,7 +118,10 @@ export class Departures {
     return this.known.get(id) ?? 'lost';
   }
 
-  /** Thousands of receives may ask at once, and share one listing. */
+  /**
+   * Concurrent callers share one directory listing, because thousands of receives may need it at
+   * once.
+   */
   private list(): Promise<void> {
     this.listing ??= this.read().finally(() => (this.listing = null));
     return this.listing;

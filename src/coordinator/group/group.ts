@@ -1,4 +1,7 @@
-/** Everything that one agent has with the other members: collectives, messages, calls and locks. */
+/**
+ * Wires together an agent's communication with the other members: collectives, messages, calls and
+ * locks.
+ */
 import type { Procedure } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -40,7 +43,7 @@ export class Group implements GroupContext {
   readonly idle: IdleMembers;
   readonly activity: Activity;
   readonly iterations: Iterations;
-  /** What this agent serves to the others. */
+  /** The procedures that other members can call on this agent. */
   readonly procedures: readonly Procedure[];
   readonly collectives: Collectives;
   private readonly keeper: RoundKeeper;

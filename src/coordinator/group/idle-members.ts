@@ -1,13 +1,14 @@
 /**
- * Finds out whether all members do nothing but wait, so that none of them can send a message [P-301].
- * It asks them, because their published states are not of one moment.
+ * Detects that all members are idle, in which case none of them will ever send a message [P-301].
+ * The members are queried directly, because their state files are written at different times and do
+ * not form a consistent snapshot.
  */
 import type { Procedure } from '../rpc/index.ts';
 import { ignoreRefusal } from '../wire/wait.ts';
 import { callMember, procedureOf, type GroupContext } from './context.ts';
 
 const IDLE = 'flockstep.idle';
-/** For how long all members must have been idle together. */
+/** How long all members must have been idle simultaneously. */
 export const ALL_IDLE_MS = 5_000;
 /** The interval at which a waiting member asks the others whether they are idle. */
 export const IDLE_CHECK_MS = 1_000;
@@ -19,7 +20,10 @@ const NO_ARGUMENTS = { is: isEmpty, why: () => 'it has no arguments' };
 export class IdleMembers {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
-  /** The member that was busy the last time. While it still is, no other one need be asked. */
+  /**
+   * A member that was busy at the last check. As long as it stays busy, the others need not be
+   * queried.
+   */
   private busy: string | undefined;
 
   constructor(context: GroupContext) {
@@ -36,7 +40,10 @@ export class IdleMembers {
     while (!(await this.includeAll(() => false)));
   }
 
-  /** `isPollIdle` says whether a member counts as idle while it does nothing but poll. */
+  /**
+   * Checks whether all members are idle. `isPollIdle` decides whether a member that only polls for
+   * messages counts as idle.
+   */
   async includeAll(isPollIdle: (id: string) => boolean): Promise<boolean> {
     const { rosters, clock, activity } = this.context;
     const { current, ownId } = rosters;
@@ -52,7 +59,10 @@ export class IdleMembers {
     return this.busy === undefined && activity.idleMs >= leastMs && current === rosters.current;
   }
 
-  /** An agent before 0.2.0 cannot answer. It counts as idle, so that no receive waits for ever. */
+  /**
+   * Returns how long a member has been idle. Agents before 0.2.0 lack this procedure. They count as
+   * idle, so that a receive cannot wait forever.
+   */
   private async ask(id: string, isPollIdle: boolean): Promise<number> {
     try {
       const result = await callMember(this.context, id, IDLE, {});

@@ -1,13 +1,14 @@
 /**
- * Receives point-to-point messages. The sender calls `flockstep.message`, which puts the message into the
- * receiver's inbox. `receive` selects from it by sender and tag.
+ * Receives point-to-point messages. The sender calls `flockstep.message`, which puts the message
+ * into the receiver's inbox. `receive` selects from the inbox by sender and tag.
  *
- * Messages from one sender to one receiver arrive in order, each at most once. They are kept by the
- * sender's id, so they stay when anybody joins or leaves, the sender included. Each sender has room of its
- * own, and waits while that is full.
+ * Messages from one sender to one receiver arrive in order, each at most once. They are stored
+ * under the sender's id, so they survive membership changes, even the sender's departure. Each
+ * sender has its own quota in the inbox, and blocks while that quota is used up.
  *
- * A recovery separates messages, as a new communicator does in MPI: a program that repeats a round must not
- * take what was sent for the failed one. Only a communicator from before the recovery still gets those.
+ * A recovery isolates messages, as a new communicator does in MPI: a program that repeats a round
+ * must not receive messages sent for the failed round. These old messages are delivered only to
+ * communicators created before the recovery.
  */
 import type { Procedure } from '../rpc/index.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
@@ -27,7 +28,10 @@ export const MESSAGE = 'flockstep.message';
 export const MESSAGES = 'flockstep.messages';
 /** How much the inbox holds for each sender. The files of large values do not count. */
 const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
-/** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
+/**
+ * The longest that a call blocks on a full inbox. The limit frees the RPC slot of a sender that has
+ * given up.
+ */
 const HELD_MS_MAX = 1_000;
 const UNRECEIVED_SHOWN = 3;
 
@@ -38,9 +42,9 @@ interface Stored {
   readonly tag: number;
   /** Null if it was dropped to make room. */
   value: Carried | null;
-  /** The sender's last recovery. */
+  /** The number of the last recovery that the sender took part in. */
   readonly recovery: number;
-  /** The recovery that has made the message old, or Infinity. */
+  /** The number of the recovery that made this message old, or Infinity. */
   oldSince: number;
 }
 
@@ -48,7 +52,7 @@ interface Filter extends Wanted {
   readonly recovery: number;
 }
 
-/** What the inbox knows of one sender. */
+/** The inbox's bookkeeping for one sender. */
 interface SenderState {
   /** The highest sequence number that has arrived. */
   sequence: number;
@@ -56,7 +60,10 @@ interface SenderState {
   bytes: number;
 }
 
-/** The sender of a call, as it was when the call arrived. It may leave while the call is held. */
+/**
+ * A snapshot of the sender, taken when its call arrives, because the sender may leave while the
+ * call is blocked.
+ */
 interface Origin extends Pick<Stored, 'sender' | 'rank'> {
   readonly state: SenderState;
 }
@@ -97,7 +104,7 @@ export class Inbox {
     ];
   }
 
-  /** The first messages that the program has not received, by sender and tag. */
+  /** The number of unreceived messages for each of the first few combinations of sender and tag. */
   get unreceived(): MemberState['unreceived'] {
     const kinds = new Map<string, MemberState['unreceived'][number]>();
     for (const { sender, tag, oldSince } of this.stored) {
@@ -122,8 +129,8 @@ export class Inbox {
   }
 
   /**
-   * Marks a message that was sent before the last recovery. A member that has joined since then has
-   * taken part in no recovery, so the number in its messages is low although they are new.
+   * Marks a message as old if it was sent before the last recovery. Messages from members that
+   * joined after that recovery are exempt: they are new, although they carry a low recovery number.
    */
   private markIfOld(message: Stored): void {
     const { recoveries, rosters } = this.context;
@@ -182,9 +189,9 @@ export class Inbox {
   }
 
   /**
-   * The sender's rank in the receiver's roster, or null if the sender has joined after that roster was
-   * made. A sender that had left before gets its last rank if the roster has no such rank, and otherwise
-   * -1.
+   * The sender's rank in the member list (roster) that the receive uses, or null if the sender
+   * joined later. A sender that has left and is not in the roster keeps its last rank, or gets -1
+   * if another member now has that rank.
    */
   private rankOf({ sender, rank }: Stored, { roster }: Filter): number | null {
     const known = roster.ids.indexOf(sender);
@@ -288,9 +295,9 @@ export class Inbox {
   }
 
   /**
-   * Drops the values of messages from before a recovery, which would fill the sender's room if the program
-   * never received them. Their entries stay, so that an older communicator learns of the loss instead of
-   * waiting.
+   * Drops the values of messages from before a recovery, which would use up the sender's quota if
+   * the program never received them. Their entries remain, so that a receive on an older
+   * communicator reports the loss instead of hanging.
    */
   private dropOld(sender: string): void {
     for (const message of this.stored) {
@@ -302,7 +309,7 @@ export class Inbox {
     }
   }
 
-  /** False if the sender's room is full and no receive waits for this message. */
+  /** Returns false if the sender's quota is used up and no receive is waiting for this message. */
   private tryPlace(message: Stored & { readonly value: Carried }, state: SenderState): boolean {
     this.markIfOld(message);
     for (const [filter, arrival] of this.receivers) {

@@ -1,4 +1,7 @@
-/** What connects an agent to its master beyond items: calls that outlive views, and the views. */
+/**
+ * Gives an agent's group operations access to the underlying master: notification of view changes,
+ * and calls that survive them.
+ */
 import {
   KeptState,
   MemberCallService,
@@ -13,23 +16,23 @@ import type { MemberPorts } from '../../base/ports/master.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 
 export interface MemberLink {
-  /** The master's incarnation. */
+  /** The master's random id (its incarnation). */
   readonly id: string;
   readonly epoch: string;
   readonly directory: SharedDirectory;
   readonly calls: MemberCalls;
-  /** True if the loss or departure of one master ends all. */
+  /** True if the loss or departure of any master terminates the whole group. */
   readonly isFailFast: boolean;
-  /** Opens what the persistent procedures of a rank have stored. */
+  /** Opens the stored state of a rank's stateful procedures. */
   readonly openKept: (rank: number, apply: ApplyEffect) => KeptState;
 }
 
 export interface MemberHooks {
-  /** Called once, when the master has met the others. Returns the procedures that it serves. */
+  /** Called once, when the master enters its first view. Returns the procedures to serve. */
   readonly onJoined: (link: MemberLink, view: View) => readonly Procedure[];
-  /** Called for each later view, before the calls to dropped members end. */
+  /** Called for each later view, before pending calls to dropped members are failed. */
   readonly onView: (view: View) => void;
-  /** Whether this master ends because a program has asked to leave. */
+  /** Whether this master is shutting down because a program asked to leave. */
   readonly hasLeft: () => Promise<boolean>;
 }
 
@@ -38,7 +41,7 @@ type Start = ViewMembership & {
   readonly control: { readonly member?: MemberHooks };
 };
 
-/** Null if no agent drives this master. */
+/** Sets up the link. Returns null if this master is not an agent. */
 export const linkMember = (
   start: Start,
   shared: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'>,

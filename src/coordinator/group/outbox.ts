@@ -1,4 +1,6 @@
-/** Sends point-to-point messages. inbox.ts is the receiver's side, and has the rules. */
+/**
+ * Sends point-to-point messages. See inbox.ts for the receiving side and the delivery guarantees.
+ */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
@@ -13,7 +15,7 @@ const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
 export class Outbox {
   private readonly context: GroupContext;
   private readonly senders: Senders;
-  /** By the receiver's id. */
+  /** One queue per receiver, keyed by member id. */
   private readonly queues = new Map<string, SendQueue>();
 
   constructor(context: GroupContext, senders: Senders) {
@@ -39,7 +41,8 @@ export class Outbox {
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
-      // The member may have left before, or may be yet to join.
+      // Without a fixed view, an unknown rank is reported as a membership change: the member may
+      // have left or not yet joined.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }
     this.senders.noteSent(id);

@@ -1,29 +1,31 @@
 /**
- * What messages need to know of recoveries: which one the program has completed last, and which members
- * wait in one. A member that waits there sends nothing, so waiting for it would never end.
+ * Tracks `recover` calls for point-to-point messaging: the last recovery that the program
+ * completed, and the members that are blocked in the current one. A blocked member sends nothing,
+ * so waiting for its message would deadlock.
  */
 export class Recoveries {
-  /** The outcome's number and the members of the last recovery. The number is 0 before the first. */
+  /**
+   * The sequence number and members of the last recovery. The number is 0 before the first
+   * recovery.
+   */
   last: { readonly number: number; readonly members: readonly string[] } = {
     number: 0,
     members: [],
   };
   onChange = (): void => {};
   private waiting: readonly string[] = [];
-  /**
-   * The number of the last outcome. A notice that was sent before it belongs to a recovery that is over.
-   */
+  /** The number of the last recovery's outcome. Notices sent before that outcome are obsolete. */
   private overBelow = 0;
   private ownRequests = 0;
 
-  /** Whether this member keeps the member `id` waiting in a recovery. */
+  /** Whether member `id` is blocked in a recovery that this member has not yet joined. */
   isAwaitedBy(id: string): boolean {
     return this.ownRequests === 0 && this.waiting.includes(id);
   }
 
   noteWaiting({ after, members }: { readonly after: number; readonly members: string[] }): void {
     if (after < this.overBelow) return;
-    // Notices may overtake each other.
+    // Merge the lists, because notices may arrive out of order.
     this.waiting = [...new Set([...this.waiting, ...members])];
     this.onChange();
   }
@@ -33,7 +35,7 @@ export class Recoveries {
     this.waiting = [];
   }
 
-  /** The program goes on from this recovery. */
+  /** Records that the program has received the result of this recovery. */
   complete(number: number, members: readonly string[]): void {
     this.last = { number, members };
     this.onChange();

@@ -1,8 +1,9 @@
 /**
- * Lets rank 0 reduce the values of a large allreduce for all members [P-307].
+ * Lets rank 0 reduce the values of a large allreduce once, on behalf of all members [P-307].
  *
- * The round is complete before, and its values stay until every member is done. So a member that gets
- * no result reduces them itself, and the round still completes for all survivors or for none.
+ * This is only an optimization. The collective has already completed, and its inputs are retained
+ * until every member is done. A member that gets no result from rank 0 reduces the inputs itself,
+ * so the collective still completes for all survivors or for none.
  */
 import type { Procedure } from '../rpc/index.ts';
 import {
@@ -22,7 +23,10 @@ const MEMBERS_MIN = 3;
 /** How long a member waits for rank 0, whose program may be computing something else. */
 const TIMEOUT = { leastMs: 5_000, bytesPerMs: 10_000 };
 
-/** The second value of a contribution to an allreduce. Agents before 0.2.0 ignore it. */
+/**
+ * Encodes the digest of the reduce function, which is sent as the second value of an allreduce
+ * contribution. Agents before 0.2.0 ignore it.
+ */
 export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify(digest) });
 
 const reducerOf = ({ values: [, reducer] }: Part): string | null =>
@@ -31,7 +35,10 @@ const reducerOf = ({ values: [, reducer] }: Part): string | null =>
 export const inputsOf = (parts: readonly Part[]): Carried[] =>
   parts.flatMap(({ values }) => values.slice(0, 1));
 
-/** Every member finds the same answer, because it depends only on the outcome. */
+/**
+ * Whether rank 0 reduces for everyone. All members agree on this, because it depends only on the
+ * collective's shared outcome.
+ */
 export const isReducedOnce = (parts: readonly Part[]): boolean => {
   const reducers = new Set(parts.map(reducerOf));
   return (
@@ -43,7 +50,10 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
   );
 };
 
-/** The digests are most of the outcome of a small allreduce, where no member needs them. */
+/**
+ * Strips the reducer digests when they are not needed. They would make up most of a small
+ * allreduce's outcome.
+ */
 export const withoutUnusedReducers = (parts: readonly Part[]): readonly Part[] =>
   parts[0]?.kind === 'allreduce' && !isReducedOnce(parts)
     ? parts.map((part) => ({ ...part, values: part.values.slice(0, 1) }))
@@ -53,7 +63,10 @@ export class Reductions {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
   private readonly published = new Condition();
-  /** The newest result. No member needs an older one, because all have contributed to a later round. */
+  /**
+   * The latest result. Older results are no longer needed, because every member has since
+   * contributed to a later collective.
+   */
   private last: GroupReduction = { round: 0 };
 
   constructor(context: GroupContext) {
@@ -64,7 +77,7 @@ export class Reductions {
     });
   }
 
-  /** On rank 0. Null tells the others to reduce the values themselves. */
+  /** Publishes rank 0's result. A null value makes the others reduce the inputs themselves. */
   publish(round: number, value: Carried | null): void {
     // The previous result's file is still there if its last reader reduced the values itself.
     if (this.last.value !== undefined) void this.context.store.release(this.last.value);
@@ -72,7 +85,10 @@ export class Reductions {
     this.published.notifyAll();
   }
 
-  /** Asks the member `id` for the result. Null if it has none, is gone or is late, and on abort. */
+  /**
+   * Fetches the result from member `id`. Returns null if that member has no result, is gone or
+   * times out, or if `signal` aborts.
+   */
   async fetch(
     id: string,
     { round, parts }: { readonly round: number; readonly parts: readonly Part[] },

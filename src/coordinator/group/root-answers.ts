@@ -1,6 +1,8 @@
 /**
- * Root's end of the requests for rounds [P-314]. It passes the request in each member's bulletin to the
- * round keeper once, and shows the answers in its own bulletin while their requests are shown.
+ * Root's side of the transport for collectives [P-314]. Each member posts its request as a
+ * bulletin: a value in its register, the state file that other masters poll. Root passes each
+ * request to the `RoundCoordinator` once, and keeps the answer in its own bulletin for as long as
+ * the request stays posted.
  */
 import { Condition } from '../../base/async/waiting.ts';
 import type { GroupAnswers } from '../../base/records/generated/group-answers.ts';
@@ -10,10 +12,10 @@ import type { GroupContext } from './context.ts';
 import { answersOf, type Answered } from './round-answers.ts';
 import type { RoundKeeper, ToRoot } from './round-keeper.ts';
 
-/** It tells the members that this root reads their bulletins. */
+/** An empty bulletin, which signals to the members that this root supports bulletins. */
 const NO_ANSWERS: GroupAnswers = { outcome: null, replies: [] };
 
-/** The newest request that a member has shown. */
+/** The latest request that a member has posted. */
 interface Entry {
   readonly from: string;
   readonly request: ToRoot;
@@ -53,7 +55,10 @@ export class RootAnswers {
     if (rosters.rank === 0 && this.published === null) this.clear();
   }
 
-  /** Root's own request needs no bulletin. Like the others, it waits while root may not act [P-295]. */
+  /**
+   * Answers root's own request directly, without a bulletin. Like all requests, it waits while root
+   * is suspended [P-295].
+   */
   async answerOwn(request: ToRoot): Promise<GroupReply> {
     const { link, rosters } = this.context;
     while (!link.calls.mayAnswer || link.calls.isClosed) await this.resumed.wait();
@@ -62,7 +67,7 @@ export class RootAnswers {
     return reply;
   }
 
-  /** Takes the requests from the frames that have been read. Returns true if they have changed. */
+  /** Collects the requests from the latest register reads. Returns true if they have changed. */
   collect(): boolean {
     const { link, rosters } = this.context;
     if (this.published === null || !link.calls.mayAnswer) return false;
@@ -92,7 +97,10 @@ export class RootAnswers {
     return true;
   }
 
-  /** The keeper answers all requests of a round in one turn, and they share one bulletin. */
+  /**
+   * Defers publication to a microtask, so that all the answers to one collective go into a single
+   * bulletin.
+   */
   private publishSoon(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;

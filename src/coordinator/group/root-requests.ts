@@ -1,6 +1,7 @@
 /**
- * A member's end of the requests for rounds [P-314]. It shows one request at a time in its bulletin, and
- * finds the answer in root's. Where that is not possible, it makes the same request as a call.
+ * A member's side of the transport for collectives [P-314]. The member posts one request at a time
+ * as a bulletin: a value in its register, the state file that other masters poll. It reads the
+ * answer from root's bulletin. If a bulletin cannot be used, it falls back to an RPC.
  */
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { GROUP_ANSWERS } from '../../base/records/generated/group-answers.ts';
@@ -14,7 +15,7 @@ type AnswerOwn = (request: ToRoot) => Promise<GroupReply>;
 interface Pending {
   readonly root: string;
   readonly request: ToRoot;
-  /** Null if no answer will come this way. */
+  /** Resolves to null if no answer will arrive by bulletin. */
   readonly answer: Deferred<object | null>;
 }
 
@@ -33,8 +34,9 @@ export class RootRequests {
   }
 
   /**
-   * Asks each root in turn until one answers. Null if `signal` aborts first. Each call of `request` must
-   * give a higher serial, so that root drops the request before it.
+   * Sends a request to root, retrying across changes of root until it is answered. Returns null if
+   * `signal` aborts first. Each call of `request` must return a higher serial number, so that root
+   * discards the previous request.
    */
   async ask(request: () => ToRoot, signal?: AbortSignal): Promise<GroupReply | null> {
     const { context } = this;
@@ -50,13 +52,17 @@ export class RootRequests {
     return null;
   }
 
-  /** Looks for the answer in the frames that have been read. Returns true if the wait has ended. */
+  /**
+   * Checks the latest read of root's register for the answer. Returns true if the wait has ended.
+   */
   collect(): boolean {
     const { link, rosters } = this.context;
     if (this.pending === null || this.pending.root === rosters.ownId) return false;
     const { root, request, answer } = this.pending;
     const answers = link.calls.bulletins.read(root, GROUP_ANSWERS);
-    // A root that is leaving answers no call, and removes the file once the request is gone.
+    // Keep waiting while root's bulletin is in a separate file that is not yet visible. An RPC is
+    // no substitute: a departing root answers no calls, and deletes that file once the request is
+    // withdrawn.
     if (link.calls.bulletins.mayAppear(root)) return false;
     const reply = answers && replyIn(answers, request, rosters);
     if (answers !== null && reply === null) return false;
@@ -86,12 +92,15 @@ export class RootRequests {
       signal?.removeEventListener('abort', giveUp);
       this.pending = null;
       calls.answeredAfter(clock.now() - beganMs);
-      // A member that has become root already shows its answers in place of the request.
+      // Clear the request, unless this member has become root and its bulletin now holds answers.
       if (rosters.rank !== 0) calls.bulletins.note(null);
     }
   }
 
-  /** A root before 0.3.0 shows no bulletin, and reads none. */
+  /**
+   * Returns false if the request cannot be posted. A root without a bulletin of its own predates
+   * 0.3.0, and does not read bulletins.
+   */
   private post(root: string, request: ToRoot): boolean {
     const { bulletins, isClosed } = this.context.link.calls;
     return (

@@ -1,8 +1,9 @@
 /**
- * The members of each view that this agent has seen, and what a rank means to its program.
+ * Records the member list (roster) of each view that this agent has seen, and resolves the ranks
+ * that its program uses.
  *
- * Ranks shift when a member is gone. Until a failure with the reason `view` or a recovery has told the
- * program so, a rank never reaches another member than before.
+ * Ranks shift when a member leaves. A rank is never redirected to a different member until the
+ * program is notified of the view change, either by a failure with reason `view` or by a recovery.
  */
 import { rankOfEndpoint } from '../rpc/index.ts';
 import { contentDigest } from '../../base/records/content.ts';
@@ -15,11 +16,14 @@ import type { Departures } from './departures.ts';
 export interface Roster {
   /** The first view in which this agent saw these members. */
   readonly view: number;
-  /** By rank. */
+  /** The member ids, indexed by rank. */
   readonly ids: readonly string[];
   readonly hosts: readonly string[];
   readonly digest: string;
-  /** Shared by the rosters that only add members to each other, and so agree on their ranks. */
+  /**
+   * Shared by consecutive rosters that differ only by added members, and therefore agree on all
+   * existing ranks.
+   */
   readonly growth: { latest?: Roster };
 }
 
@@ -42,7 +46,7 @@ const rankOf = (peer: number | string): number | string => {
 export class Rosters {
   readonly ownId: string;
   readonly first: Roster;
-  /** Whether this member is one of those that began the run. */
+  /** Whether this member was in the run's initial view. */
   readonly isFounder: boolean;
   readonly departures: Departures;
   readonly changed = new Condition();
@@ -98,15 +102,19 @@ export class Rosters {
   }
 
   /**
-   * The ranks that the program knows. `clientView` is the last view that the client had heard of when it
-   * sent its request, which may be older than the last one that this agent has told it.
+   * The latest roster that is consistent with the ranks the program knows. `clientView` is the last
+   * view that the program had been notified of when it sent its request; a newer notification may
+   * still be in transit.
    */
   known(clientView = Infinity): Roster {
     const roster = this.at(Math.min(this.notifiedView, clientView));
     return roster.growth.latest ?? roster;
   }
 
-  /** The ranks of a communicator's view, or else those that the program knows. */
+  /**
+   * The roster that a request's ranks refer to: that of its communicator's view, if given, and
+   * otherwise `known()`.
+   */
   meant(view: number | undefined): Roster {
     return view === undefined ? this.known() : this.at(view);
   }
@@ -117,19 +125,22 @@ export class Rosters {
     return typeof rank === 'number' ? roster.ids[rank] : rank;
   }
 
-  /** From now on, ranks are those of this view. */
+  /** Records that the program was notified of this view, whose ranks apply from now on. */
   markNotified(view = this.view): void {
     this.notifiedView = view;
   }
 
-  /** The words for how these members have left the view, such as "has finished" or "are gone". */
+  /** A phrase that describes how these members left, such as "has finished" or "are gone". */
   departureOf(...ids: string[]): string {
     const isOne = ids.length === 1;
     if (this.departures.haveFinished(ids)) return isOne ? 'has finished' : 'have finished';
     return isOne ? 'is gone' : 'are gone';
   }
 
-  /** Tells the program the current ranks, and returns the failure that says how they came about. */
+  /**
+   * Builds the error that describes a membership change, and marks the program as notified of the
+   * new ranks.
+   */
   viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
     this.markNotified();
     const gone = known.ids.filter((id) => !this.has(id));
@@ -158,7 +169,7 @@ export class Rosters {
     );
   }
 
-  /** The members that have gone, and of whose loss the program has been notified. */
+  /** The departed members that the program has been notified of. */
   get knownLosses(): string[] {
     return this.lossesUpTo(this.notifiedView);
   }
@@ -170,8 +181,9 @@ export class Rosters {
   }
 
   /**
-   * The id of the member that a message or call is for. `ranks.view` fixes the meaning of a rank.
-   * Throws E_EXCHANGE if that member is gone or the rank is ambiguous, and E_USAGE if there is none.
+   * Resolves the recipient of a message or call to a member id. If `ranks.view` is set, a rank
+   * refers to that view. Throws E_EXCHANGE if the member is gone or the rank is ambiguous, and
+   * E_USAGE if there is no such rank.
    */
   recipient(
     what: string,

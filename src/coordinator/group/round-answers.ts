@@ -1,4 +1,7 @@
-/** How root's bulletin answers the requests of all members, and how a member finds its answer [P-315]. */
+/**
+ * Packs root's answers to all members' collective requests into one broadcast value (root's
+ * bulletin), and extracts a single member's answer from it [P-315].
+ */
 import type { GroupAnswers } from '../../base/records/generated/group-answers.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { isNewsTo, type Outcome, type ToRoot } from './round-keeper.ts';
@@ -9,7 +12,10 @@ export interface Answered {
   readonly reply: GroupReply;
 }
 
-/** A withdrawal may carry a fault, so its member must learn that root has read it. */
+/**
+ * Whether the shared outcome can serve as the reply. A withdrawal needs an individual reply,
+ * because it may report a failure that root must acknowledge.
+ */
 const takesOutcome = (request: ToRoot): boolean => request.type !== 'withdraw';
 
 export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
@@ -28,7 +34,10 @@ export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
   return { outcome, replies: [...replies.values()] };
 };
 
-/** The reply to a member's request, or null if there is none yet. `view` is the last that it has entered. */
+/**
+ * The reply to a member's request, or null if there is none yet. `view` is the member's current
+ * view.
+ */
 export const replyIn = (
   { outcome, replies }: GroupAnswers,
   request: ToRoot,
@@ -36,7 +45,8 @@ export const replyIn = (
 ): object | null => {
   const listed = replies.find(({ to }) => to[ownId] === request.position.serial);
   if (listed !== undefined) return listed.reply;
-  // A later view may have dropped this member, and its rounds then lack this member's contribution.
+  // Ignore an outcome from a later view. That view may have dropped this member, in which case the
+  // outcome lacks its contribution.
   if (outcome === null || outcome.view > view) return null;
   return takesOutcome(request) && isNewsTo(request.position, outcome)
     ? { state: 'done', outcome }

@@ -1,11 +1,12 @@
 /**
- * Root's side of the collectives: it collects one contribution from every member, and decides each
- * round [P-290 to P-294].
+ * Root's side of the collectives [P-290 to P-294]. For each collective (a round), root gathers one
+ * contribution from every member and decides the outcome.
  *
- * A round has an outcome only if all members of root's view have contributed to it, expecting exactly
- * these members, after the same number of failed rounds. No member contributes before it knows the
- * last outcome, so root keeps only that one. A new root first asks all members for theirs, which is
- * why a round that one survivor has completed completes for all.
+ * A round completes only if every member of root's view has contributed, and all contributions
+ * agree on the membership and on the number of failed rounds so far. No member contributes before
+ * it has received the previous outcome, so root retains only the latest one. A new root first
+ * collects every member's last outcome, so a round that completed for one survivor completes for
+ * all.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
@@ -19,7 +20,10 @@ import { nameIn, type Roster } from './rosters.ts';
 
 export const GROUP = 'flockstep.group';
 const RETRY_MS = 1_000;
-/** A recovery that is complete within this time needs no notices. */
+/**
+ * How long root waits before it notifies the remaining members that a recovery is in progress.
+ * Quick recoveries need no notice.
+ */
 const NOTICE_MS = 200;
 
 export type Outcome = Extract<GroupReply, { state: 'done' }>['outcome'];
@@ -37,7 +41,7 @@ interface Survivor {
 
 /** The value of a recovery's outcome. */
 export interface Regrouping {
-  /** By rank. */
+  /** Indexed by rank. */
   readonly survivors: readonly Survivor[];
   /** The members before the recovery, as root's program knew them. A member without a completed round uses these. */
   readonly former: Pick<Roster, 'ids' | 'hosts'>;
@@ -50,8 +54,9 @@ interface OwnSide {
 }
 
 /**
- * The contribution to a barrier without a payload. Agents before 0.2.0 read it as null, and never give it.
- * If all members give it, the outcome lists no parts, so that its size does not grow with the group.
+ * The contribution to a barrier without a payload. Agents before 0.2.0 read it as null, and never
+ * send it. If all members send it, the outcome omits the contributions, so that its size does not
+ * grow with the group.
  */
 export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 
@@ -62,18 +67,18 @@ export const replyOf = (result: object): GroupReply => {
   return result;
 };
 
-/** Whether the member has contributed to this outcome, and does not know it yet. */
+/** Whether the member took part in this outcome but has not yet received it. */
 export const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
 
 const describe = ({ kind, root }: Part): string =>
   root === null ? kind : `${kind} with root ${root}`;
 
-/** A client of version 0.1.0 may name no root, which matches every root. */
+/** Client libraries of release 0.1.0 may omit the root rank. An omitted root matches any other. */
 const areAlike = (a: Part, b: Part): boolean =>
   a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
 
-/** Why these contributions cannot be one round, or null. */
+/** Returns the reason why these contributions are incompatible, or null if they match. */
 const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null => {
   const parts = [...gives].map(([id, { part }]) => ({ id, part }));
   const refusing = parts.find(({ part }) => part.refused !== undefined);
@@ -98,17 +103,26 @@ export class RoundKeeper {
   private readonly changed = new Condition();
   private readonly gives = new Map<string, Give>();
   private readonly recoveries = new Map<string, Recover>();
-  /** The newest request of each member. Its older ones, which may still be held, count no more. */
+  /**
+   * The serial number of each member's latest request. It supersedes any older request that is
+   * still blocked in `answer`.
+   */
   private readonly serials = new Map<string, number>();
-  /** The members that were in the first view of a member whose round has failed. They do not count as newcomers. */
+  /**
+   * Members that were already present when a round failed. They are not treated as newcomers, which
+   * would be exempt from that failure.
+   */
   private readonly expected = new Set<string>();
   private roster: Roster;
   private last: Outcome | null = null;
   private fault: Fault | null = null;
-  /** The most rounds that a member has failed since the last outcome. */
+  /** The highest number of failed rounds that any member has reported since the last outcome. */
   private attempt = 0;
   private hasTakenOver: boolean;
-  /** True while the takeover or an outcome is under way. Nothing else is decided meanwhile. */
+  /**
+   * True while root is taking over or storing an outcome. No other decision is made in the
+   * meantime.
+   */
   private isBusy = false;
   private isNoticeDue = false;
 
@@ -131,7 +145,7 @@ export class RoundKeeper {
     this.changed.notifyAll();
   }
 
-  /** Holds the request until its reply is decided, a newer request of the member replaces it, or `signal` aborts. */
+  /** Blocks until the reply is decided, the member sends a newer request, or `signal` aborts. */
   async answer(request: GroupRequest, from: string, signal?: AbortSignal): Promise<GroupReply> {
     const { rosters } = this.context;
     if (request.type === 'recovering') {
@@ -139,13 +153,15 @@ export class RoundKeeper {
       return { state: 'again' };
     }
     if (request.type === 'ask') {
-      // From that view on, this member takes no outcome from the former root.
+      // Enter the new root's view before answering. After that, this member accepts no more
+      // outcomes from the previous root.
       await rosters.reach(request.view, signal);
       return signal?.aborted === true ? { state: 'again' } : this.own.knowledge;
     }
     const { serial, view } = request.position;
     if (serial > (this.serials.get(from) ?? 0)) this.serials.set(from, serial);
-    // Only a withdrawal or a recovery can follow a request that is still held.
+    // Wake up any request that this one supersedes. Only a withdrawal or recovery can arrive while
+    // an earlier request is still blocked.
     if (request.type !== 'give') this.changed.notifyAll();
     while (this.serials.get(from) === serial) {
       if (rosters.rank === 0 && rosters.view >= view && !this.isBusy) {
@@ -159,7 +175,10 @@ export class RoundKeeper {
     return { state: 'again' };
   }
 
-  /** Null while the request must wait. It is called again with the same request after each change. */
+  /**
+   * Returns the reply, or null if the request must wait. Called again with the same request after
+   * every state change.
+   */
   private decide(request: ToRoot, from: string): GroupReply | null {
     const { position } = request;
     if (request.type === 'withdraw') {
@@ -200,7 +219,10 @@ export class RoundKeeper {
     return null;
   }
 
-  /** The failed round was also the first one of these members, so it must fail for them too. */
+  /**
+   * Called when a member reports a failed round. The members of its first view were expected in
+   * that round, so it must also fail for those that have not yet completed any round.
+   */
   private noteExpected({ firstView }: Position): void {
     for (const id of this.context.rosters.at(firstView).ids) {
       this.expected.add(id);
@@ -267,7 +289,7 @@ export class RoundKeeper {
     void task()
       .catch(async (error: unknown) => {
         this.fail({ reason: 'broken', text: boundedText(`root failed: ${messageOf(error)}`) });
-        // A recovery or the takeover is tried again.
+        // Pause before the recovery or takeover is retried.
         await this.context.clock.sleep(RETRY_MS);
       })
       .finally(() => {
@@ -281,8 +303,8 @@ export class RoundKeeper {
     const known = answers.filter((answer) => answer !== null);
     for (const { last } of known)
       if (last !== null && last.number > (this.last?.number ?? 0)) this.last = last;
-    // Ignore the fault of a member that has not yet learnt of the last recovery, which has ended that
-    // fault.
+    // A recovery clears all faults, so ignore a fault reported by a member that has not yet
+    // received the last recovery.
     const counts = ({ last }: Known): boolean =>
       this.last?.kind !== 'recovery' || last?.number === this.last.number;
     this.fault ??= known.find((each) => each.fault !== null && counts(each))?.fault ?? null;

@@ -1,6 +1,6 @@
 /**
- * The messages that wait for one receiver. One call is under way at a time, which keeps their order, and
- * it carries all that wait, up to a limit [P-308].
+ * Queues the outgoing messages for one receiver [P-308]. Only one call is in flight at a time,
+ * which preserves their order. Each call carries all queued messages, up to a size limit.
  */
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { GroupMessage } from '../../base/records/generated/group-message.ts';
@@ -10,7 +10,9 @@ import { callMember, type GroupContext } from './context.ts';
 import { MESSAGE, MESSAGES } from './inbox.ts';
 import { carriedBytes } from './value-store.ts';
 
-/** With the other fields of its messages, a batch stays below the 256 KiB that a request may have. */
+/**
+ * These limits keep a batch, including message headers, below the maximum request size of 256 KiB.
+ */
 const BATCH = { messages: 256, valueBytes: 192 * 1024 };
 
 export interface Outgoing extends Pick<GroupMessage, 'recovery' | 'tag'> {
@@ -19,7 +21,9 @@ export interface Outgoing extends Pick<GroupMessage, 'recovery' | 'tag'> {
 }
 
 /**
- * - `recovering`: the receiver's inbox is full, and it waits for this member in a recovery.
+ * The outcome of a send, if not `accepted`:
+ * - `recovering`: the receiver's inbox is full, and the receiver is waiting for this member to join
+ *   a recovery.
  * - `dropped`: the receiver is gone, or the signal has aborted.
  */
 export type SendEnd = 'accepted' | 'recovering' | 'dropped';
@@ -31,7 +35,10 @@ interface Waiting extends Outgoing {
 interface Numbered extends Waiting {
   readonly message: GroupMessage;
   readonly bytes: number;
-  /** True once a call with it has ended without an answer. Its file then belongs to the receiver. */
+  /**
+   * True once a call that carried this message has ended without an answer. The receiver then owns
+   * the message's file.
+   */
   mayHaveArrived?: boolean;
 }
 
@@ -39,7 +46,10 @@ export class SendQueue {
   private readonly context: GroupContext;
   private readonly id: string;
   private readonly waiting: Waiting[] = [];
-  /** The oldest messages. They keep their numbers when they are sent again. */
+  /**
+   * The messages at the head of the queue, which have been given sequence numbers. A resent message
+   * keeps its number.
+   */
   private numbered: Numbered[] = [];
   private lastSequence = 0;
   private isSending = false;
@@ -78,8 +88,8 @@ export class SendQueue {
       const { recovery, tag, given, end } = next;
       try {
         const value = await this.context.store.carry(given);
-        // The number is used up even if the outcome stays unknown, so that the receiver drops a
-        // delayed message which a later one has overtaken.
+        // Never reuse a sequence number, even after an unknown outcome. The receiver can then
+        // discard a delayed message that a later one has overtaken.
         this.lastSequence += 1;
         const message = { sequence: this.lastSequence, recovery, tag, value };
         this.numbered.push({ ...next, message, bytes: carriedBytes(value) });
@@ -101,8 +111,9 @@ export class SendQueue {
   }
 
   /**
-   * Resolves to false if the first of the remaining messages must go alone. The receiver answers a batch
-   * at once, so a message that is given up while an inbox is full does not arrive later with a batch.
+   * Returns false if the next message must be sent on its own. The receiver never blocks a batch on
+   * a full inbox, so a message that is cancelled while the inbox is full cannot arrive later as
+   * part of a batch.
    */
   private async sendBatch(batch: readonly Numbered[]): Promise<boolean> {
     const args = { messages: batch.map(({ message }) => message) };
@@ -112,7 +123,7 @@ export class SendQueue {
       this.settle(batch.slice(0, accepted), 'accepted');
       return accepted === batch.length;
     } catch (error) {
-      // The receiver drops each message that it has already got, so they can be sent again one by one.
+      // The receiver discards duplicates, so it is safe to resend the messages one by one.
       ignoreRefusal(error);
       this.takesBatches = false;
       for (const each of batch) each.mayHaveArrived = true;
@@ -120,7 +131,10 @@ export class SendQueue {
     }
   }
 
-  /** The receiver holds this call for a while if its inbox is full. */
+  /**
+   * Sends the first message on its own. This call blocks for a while if the receiver's inbox is
+   * full.
+   */
   private async sendFirst(): Promise<void> {
     this.dropHopeless();
     const [first] = this.numbered;

@@ -1,9 +1,10 @@
 /**
- * Decides whether a message that is not in the inbox can still come [P-301].
+ * Decides whether a message that is not in the inbox can still arrive [P-301].
  *
- * A member that has finished is no failure, so a receive from anybody goes on waiting for the others. But
- * one that has not answered this member's last message may have left from a `finally` block, with its task
- * undone. The receive then fails once all members do nothing but wait.
+ * It is not an error for a member to finish, so a receive from any sender keeps waiting for the
+ * remaining members. However, a member that finished without answering this member's last message
+ * may have left from a `finally` block without completing its task. In that case, the receive fails
+ * once all members are idle.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { groupFailure, noSuchRank } from '../wire/wait.ts';
@@ -12,7 +13,7 @@ import type { Departure } from './departures.ts';
 import { ALL_IDLE_MS } from './idle-members.ts';
 import { nameIn, type Roster } from './rosters.ts';
 
-/** The messages for which a receive or a probe asks. */
+/** The criteria by which a receive or probe selects messages. */
 export interface Wanted {
   /** The members to which the program's ranks refer. */
   readonly roster: Roster;
@@ -22,7 +23,10 @@ export interface Wanted {
   readonly tag: number | undefined;
 }
 
-/** Creates the error lazily, because creating a failure with the reason `view` switches the program to new ranks. */
+/**
+ * Creates an error lazily, because creating an error with reason `view` has a side effect: it
+ * switches the program to the new ranks.
+ */
 export type Failure = () => Error;
 
 const NEW_COMMUNICATOR = 'a new communicator has the current members';
@@ -32,9 +36,9 @@ export const recoveringFailure = (what: string, roster: Roster, id: string): Err
 
 export class Senders {
   private readonly context: GroupContext;
-  /** The members to which this member has sent a message, and from which it has received none since. */
+  /** The members that have not replied since this member last sent them a message. */
   private readonly owing = new Set<string>();
-  /** The probes for members that have left, since the program last looked for a message that can come. */
+  /** The departed senders (with tags) that the program has probed since the last `forgetProbes`. */
   private readonly probesForDeparted = new Set<string>();
 
   constructor(context: GroupContext) {
@@ -53,12 +57,12 @@ export class Senders {
     this.owing.delete(id);
   }
 
-  /** Call this when the program has got a message, or has probed for one that may yet come. */
+  /** Called when the program receives a message, or probes for one that may still arrive. */
   forgetProbes(): void {
     this.probesForDeparted.clear();
   }
 
-  /** Why a receive must not wait, or null. */
+  /** Returns the error with which a receive must fail, or null if it may keep waiting. */
   async failureOfReceive(wanted: Wanted): Promise<Failure | null> {
     const { rosters } = this.context;
     const { roster, from } = wanted;
@@ -75,9 +79,10 @@ export class Senders {
   }
 
   /**
-   * Why a probe must not say that there is no message yet, or null. A program may poll each worker in
-   * turn, or take the last messages of one, after that worker has left in order. So such a probe fails only
-   * if the program repeats it without having looked for any message that can come.
+   * Returns the error with which a probe must fail, or null if it may report "no message yet".
+   * Probing a member that has left cleanly is legitimate: a program may poll each worker in turn,
+   * or collect a worker's last messages. Such a probe therefore fails only if the program repeats
+   * it without checking any live sender in between.
    */
   async failureOfProbe(wanted: Wanted): Promise<Failure | null> {
     const { rosters } = this.context;
@@ -94,11 +99,14 @@ export class Senders {
       const loss = await this.lossIn('probe', wanted, ['lost']);
       return loss ?? this.recoveryAmong('probe', roster, roster.ids);
     }
-    // Without a communicator, the member may be yet to join.
+    // Without a communicator, an unknown rank may belong to a member that has not joined yet.
     return id === undefined && !isFixed ? null : this.failureOfOne('probe', wanted, from);
   }
 
-  /** The failure of a receive from anybody if all members are idle; null if it may wait even then. */
+  /**
+   * The error for a receive from any sender once all members are idle, or null if it may keep
+   * waiting even then.
+   */
   failureIfAllIdle({ roster, from }: Wanted): Failure | null {
     if (from !== undefined) return null;
     const owing = this.goneFrom(roster).find((id) => this.owing.has(id));

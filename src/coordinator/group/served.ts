@@ -1,6 +1,7 @@
 /**
- * The procedures that the client serves, and its open requests. Each request is forwarded to the client
- * once and answered once. At most REQUESTS_MAX are open; further ones fail with a text that says so.
+ * Tracks the procedures that the program serves, and the requests that it has yet to answer. Each
+ * request is forwarded to the program once and answered once. If `REQUESTS_MAX` requests are
+ * pending, further ones are rejected.
  */
 import { CONTROL_STEPS, OWN_PREFIX } from '../rpc/index.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
@@ -32,7 +33,7 @@ export class Served {
     this.send = send;
   }
 
-  /** Whether the client owes a response. */
+  /** Whether the program has unanswered requests. */
   get isAwaited(): boolean {
     return this.openRequests.size > 0;
   }
@@ -68,7 +69,10 @@ export class Served {
     }
   }
 
-  /** Resolves the requests that precede a commit to null. Their calls have had no effect. */
+  /**
+   * Cancels the requests that have not reached their commit step, by resolving them to null. Those
+   * calls have had no effect.
+   */
   cancelUncommitted(): void {
     for (const { step, response } of this.openRequests.values())
       if (step === 'decide' || step === 'prepare') response.resolve(null);

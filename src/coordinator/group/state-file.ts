@@ -1,11 +1,11 @@
 /**
- * Publishes what a member's program does, for `status`, `top` and `why` [P-302]. It samples once a second,
- * and writes only after a change, so a quick operation costs no file call.
+ * Publishes the activity of a member's program for `status`, `top` and `why` [P-302]. The state is
+ * sampled once a second and written only when it changes, so quick operations cause no file I/O.
  *
- * Each state is a new file, because not every file system shows another host a rewritten one in time. The
- * last file stays unless the program has ended in good order, or another one has learnt of its loss, or
- * joined after it, and has then ended in good order. So the files that a run leaves say that its group was
- * interrupted.
+ * Each state goes into a new file, because some file systems are slow to show a rewritten file to
+ * other hosts. A member that exits cleanly removes its own file. It also removes the files of lost
+ * members, if its program was notified of the loss or joined afterwards. Files left over after a
+ * run therefore indicate that the group was interrupted.
  */
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
@@ -20,10 +20,13 @@ import type { NamedLocks } from './locks/named-locks.ts';
 import type { Rosters } from './rosters.ts';
 
 const SAMPLE_MS = 1_000;
-/** A state lists this many held locks, and as many awaited ones. */
+/** The maximum number of held locks in a state file. The same limit applies to awaited locks. */
 const LOCKS_LISTED_MAX = 32;
 
-/** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
+/**
+ * A pending wait. It records `sinceMs` instead of `waitedMs`, so that the passage of time does not
+ * count as a state change.
+ */
 type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
 type State = Omit<MemberState, 'schema' | 'at' | 'waits' | 'locks'> & {
   readonly waits: readonly OpenWait[];
@@ -55,7 +58,10 @@ const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
   };
 };
 
-/** One entry for waits of the same type. It keeps a name or a tag only if all have it. */
+/**
+ * Merges waits of the same type into one entry. The name and tag are kept only if all the waits
+ * share them.
+ */
 const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
   const { name, tag, ...rest } = first;
   return {
@@ -70,7 +76,7 @@ const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
 const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
-    // Rounds run one at a time, so only the first one waits for other members.
+    // Collectives run one at a time, so only the oldest is actually waiting for other members.
     const key = isRound(wait) ? 'round' : `${wait.type} ${wait.lock ?? wait.members.length}`;
     const known = alike.get(key);
     if (known === undefined) alike.set(key, { first: wait, others: [] });
@@ -100,7 +106,10 @@ export class StateFile {
     this.running = this.run();
   }
 
-  /** Stops the updates, so that the file shows the program's last waits and not their cancellation at its end. */
+  /**
+   * Stops updating, so that the file shows what the program was last waiting for, even though its
+   * exit cancels those waits.
+   */
   freeze(): void {
     this.closed.abort('closed');
   }
@@ -112,7 +121,7 @@ export class StateFile {
     if (this.written !== null) await this.remove(this.written.path);
     const { rosters } = this.context;
     const predecessors = this.earlierMembers.filter((id) => !rosters.hasSeen(id));
-    // A program that acquires a lock takes over from the members that were lost until then.
+    // Acquiring a lock counts as taking over from all members that were lost before then.
     const replaced = rosters.lossesUpTo(this.context.locks.lastGrantView);
     const lost = [...predecessors, ...replaced, ...rosters.knownLosses];
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
@@ -133,7 +142,8 @@ export class StateFile {
   private async run(): Promise<void> {
     const { rosters, clock } = this.context;
     await this.update();
-    // A listing at exit could also show members that joined after this one's last view.
+    // List the earlier members now. A listing at exit could include members that joined after this
+    // member's last view.
     if (!rosters.isFounder) this.earlierMembers = this.listStates().map(({ id }) => id);
     else if (rosters.rank === 0) await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {
@@ -143,7 +153,7 @@ export class StateFile {
     }
   }
 
-  /** The next update tries again after a file error, and no operation depends on this file. */
+  /** I/O errors are ignored: the next update retries, and no operation depends on this file. */
   private update(): Promise<void> {
     this.context.activity.sample();
     return this.publish().catch(ignoreFailure);

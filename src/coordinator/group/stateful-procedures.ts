@@ -1,6 +1,7 @@
 /**
- * Runs the client's procedures of the classes `journal` and `marked`. The client computes the outcome
- * and the effect, and the reply waits until the effect is durable in the journal of this member's rank.
+ * Runs the program's procedures of the effect classes `journal` and `marked`. The program computes
+ * the result and the effect. The reply is sent only after the effect is durable in the journal of
+ * this member's rank.
  */
 import type { CallResult, KeptState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
@@ -9,15 +10,18 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
 import type { Declared, Question, Response } from './served.ts';
 
-/** Limit on a state or an effect, as a text within JSON. It leaves room for the envelope in 1 MiB. */
+/**
+ * The maximum size of a state or effect, encoded as a JSON string. Together with its envelope, it
+ * must fit in 1 MiB.
+ */
 const KEPT_BYTES_MAX = 1_000_000;
 /** How long a leaving member waits for running calls, so that their callers learn the outcome. */
 const DRAIN_MS = 5_000;
 
 type Ask = (more: Partial<Question>) => Promise<Response | null>;
 /**
- * The client's response, or the result of a commit that has not succeeded. Null if the call was aborted
- * before its commit, and so had no effect.
+ * The program's response, or the result of a failed commit. Null if the call was aborted before its
+ * commit, and so had no effect.
  */
 type Ended = Response | CallResult | null;
 
@@ -29,7 +33,10 @@ interface Tenure {
 
 export class KeptProcedures {
   private readonly context: GroupContext;
-  /** A `journal` procedure decides on the state that the call before it has left. */
+  /**
+   * Serializes the calls to each `journal` procedure, because each call reads the state that the
+   * previous one wrote.
+   */
   private readonly byName = new SerialQueue();
   private readonly closing = new AbortController();
   private tenure: Tenure | null = null;
@@ -63,7 +70,10 @@ export class KeptProcedures {
     await this.tenure?.state.close();
   }
 
-  /** The calls that have begun under an earlier rank end in that rank's journal. */
+  /**
+   * Returns the stored state for this member's current rank. Calls that started under a previous
+   * rank still commit to that rank's journal.
+   */
   private currentTenure(): Tenure {
     const { link, rosters } = this.context;
     const before = this.tenure;

@@ -1,9 +1,12 @@
 /**
- * Converts values between the client's lines and envelopes, and keeps the files of large ones.
+ * Converts values between the form used by the client (the program's library, which talks to the
+ * agent in JSON lines) and the form sent between masters in envelopes. Also manages the files of
+ * large values.
  *
- * A value that does not fit an envelope is a file in `payloads/`, which the envelope names with its
- * checksum. Clients write and read such files themselves, so that large arrays never pass through the
- * agent. The last reader removes a file. `gc` removes those whose readers have died.
+ * A value that is too large for an envelope is stored in `payloads/`, and the envelope carries its
+ * file name and checksum. Clients read and write these files directly, so that large arrays never
+ * pass through the agent. The last reader removes a file; `gc` removes files whose readers have
+ * died.
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -33,9 +36,15 @@ type HashedFile = Extract<Carried, { sha256: string }>;
 /** The forms of a value that the client can read. */
 export type ClientTraits = Pick<AgentRequestOf<'hello'>, 'readsPacked' | 'readsCrc32'>;
 
-/** Limit on a value within an envelope, so that every reply fits its slot's cache. */
+/**
+ * The largest value that is sent inline in an envelope. The limit ensures that every reply fits in
+ * its RPC slot's cache.
+ */
 export const CARRIED_BYTES_MAX = 48 * 1024;
-/** The largest file that the agent unpacks for a client that cannot. */
+/**
+ * The largest file that the agent decodes on behalf of a client that is too old to read value
+ * files.
+ */
 const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
 /** The agent hashes a file in parts of this size, so that its heartbeat continues. */
 const HASHED_PART_BYTES = 1024 * 1024;
@@ -50,7 +59,7 @@ const refuseOldClient = (what: string): never =>
   refuseUsage(`received ${what}, but this client is too old; upgrade it to 0.2.0 or later`);
 
 export class ValueStore {
-  /** The beginning of the paths that the client writes. */
+  /** The path prefix of the value files that the client writes. */
   readonly prefix: string;
   readonly crc32Support: Crc32Support;
   private readonly directory: SharedDirectory;
@@ -74,7 +83,10 @@ export class ValueStore {
     this.prefix = directory.hostPath(pathOf(`${id}.`));
   }
 
-  /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */
+  /**
+   * Converts a client's value for sending, and writes it to a file if it is too large. Throws
+   * E_USAGE if the value refers to a file that is not the client's.
+   */
   async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
     if (packed !== undefined && 'path' in packed) {
       const file = this.fileOf(packed);
@@ -108,8 +120,9 @@ export class ValueStore {
   }
 
   /**
-   * Describes a file by its SHA-256 alone. A missing SHA-256 is computed from the same bytes that pass
-   * the CRC-32, so it never vouches for a damaged file. Throws E_RECORD.
+   * Returns the file's descriptor with a SHA-256 as its only checksum. If the SHA-256 has to be
+   * computed, the CRC-32 is verified in the same pass, so that a damaged file never gets a valid
+   * digest. Throws E_RECORD if the file is damaged.
    */
   async withSha256(value: ValueFile, pathFor = pathOf): Promise<HashedFile> {
     const { file, bytes } = value;
@@ -128,7 +141,10 @@ export class ValueStore {
     return { file, bytes, sha256: hash.digest('hex') };
   }
 
-  /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
+  /**
+   * Like `deliver`, for a value that has only one reader. Releases the value once it has been read
+   * or the read has failed.
+   */
   async deliverOnce(value: Carried): Promise<{ json: unknown; packed?: Packed; receipt?: number }> {
     try {
       const { json, packed } = await this.deliver(value);
@@ -177,7 +193,10 @@ export class ValueStore {
     this.receipts.delete(read.receipt);
   }
 
-  /** Takes the result of an allreduce from the client. Null if it has given none that can be stored. */
+  /**
+   * Converts the client's allreduce result for sending. Returns null if there is no result or it
+   * cannot be stored.
+   */
   async carryResult({ result }: Receipt): Promise<Carried | null> {
     if (!result) return null;
     return this.carry({ json: result.payload, packed: result.packed }).catch(onFailure(null));
@@ -195,7 +214,10 @@ export class ValueStore {
     return this.releaseTogether([value], readers);
   }
 
-  /** Like `release`, for values with the same readers. Each must name the same file first. */
+  /**
+   * Like `release`, for several values with the same readers. Readers are counted on the first
+   * file, so all of them must list the same file first.
+   */
   releaseTogether(values: readonly Carried[], readers: number): Promise<void> {
     const files = values.flatMap((value) => ('file' in value ? value.file : []));
     const [file] = files;
@@ -209,7 +231,7 @@ export class ValueStore {
           [...files, ...markers].map((name) => this.directory.remove(pathOf(name))),
         );
       } catch (error) {
-        // A file that stays is harmless, and `gc` removes it.
+        // A leftover file is harmless, and `gc` removes it.
         ignoreFailure(error);
       }
     }, file);
@@ -221,8 +243,9 @@ export class ValueStore {
   }
 
   /**
-   * Takes the next free number beside a file, and returns it. Only the server can count the readers: in
-   * a listing, each of the last two may miss the other.
+   * Counts this reader by exclusively creating the next numbered marker for the file, and returns
+   * that number. A directory listing alone would not be enough, because the last two readers could
+   * each miss the other's marker.
    */
   private async addMarker(file: string): Promise<number> {
     const { directory, id } = this;
@@ -271,7 +294,10 @@ export class ValueStore {
     );
   }
 
-  /** This host may see a file, or its end, later than the envelope that names it. */
+  /**
+   * Waits until the whole file is visible on this host, which may happen after the envelope that
+   * refers to it has arrived.
+   */
   private async awaitWhole(path: string, bytes: number): Promise<void> {
     const { directory, clock } = this;
     const sinceMs = clock.now();
@@ -285,7 +311,7 @@ export class ValueStore {
           `a value is ${end ? 'cut short' : 'missing'}: ${directory.hostPath(path)}`,
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
-      // A fresh listing clears a cached absence.
+      // Listing the directory invalidates a cached "file not found" result.
       await withRetry(directory, () => directory.listFresh(parentOf(path)));
     }
   }

@@ -1,4 +1,4 @@
-/** What a member works with in one view, and how its owner controls it. */
+/** A member's context within one view, and the controls available to the program that embeds it. */
 import type { ViewMembership, MemberControl } from '../members/membership.ts';
 import type { MembershipOptions } from '../members/options.ts';
 import type { MasterCounters } from './counters.ts';
@@ -10,7 +10,10 @@ export interface MemberContext extends ViewMembership {
   readonly options: MembershipOptions & { readonly shutdownGraceMs: number };
   readonly ports: MemberPorts;
   readonly control: LifecycleControl;
-  /** An earlier incarnation of this master had the job open, so its run has begun [P-198]. */
+  /**
+   * True if this master is rejoining after being dropped, and already had the job open. Its run has
+   * therefore already started [P-198].
+   */
   readonly isReturning?: boolean;
 }
 
@@ -27,9 +30,9 @@ export interface LifecycleControl extends MemberControl {
   /** @internal Connects an agent, whose calls outlive views. */
   readonly member?: MemberHooks;
   /**
-   * Called before this master starts a run alone. If false, it exits as if asked to stop, so a
-   * master that arrives at the end of a run does not start another. If it throws, the master ends
-   * with that error.
+   * Called before this master starts a run on its own. If it returns false, the master exits as if
+   * asked to stop, so a master that arrives at the end of a run does not start another. If it
+   * throws, the master exits with that error.
    */
   readonly mayFound?: () => boolean;
 }

@@ -20,7 +20,7 @@ export interface RenewalCounters {
   readonly lastFailure: string;
 }
 
-/** What `onCounters` reads. */
+/** The counters available through `onCounters`. */
 export interface MasterCounters {
   /** Null while there has been nothing to renew, as on one client. */
   readonly renewals: RenewalCounters | null;

@@ -1,6 +1,7 @@
 /**
- * Turns a fresh process into a member of a view: runs the local probes, creates the register, meets
- * the other masters and starts the heartbeat. The caller supplies what runs in the view.
+ * Turns a new process into a member of a view. Probes the local mount, creates the master's
+ * register (the state file that its peers poll), finds the other masters and starts the heartbeat.
+ * The caller supplies the code to run in the view.
  *
  * Guarantee: `enterView` never rejects, and leaves no descriptor open and no timer pending. A
  * master killed by SIGKILL has no outcome; its peers see its register stop advancing [P-84].
@@ -47,7 +48,10 @@ export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly configuration: string;
   /** Fingerprint of the cluster key, or '' without one. */
   readonly clusterKey: string;
-  /** Error code for a rendezvous timeout that the mount explains. Default: E_RENDEZVOUS. */
+  /**
+   * The error code to use if waiting for the other masters times out and the mount is the likely
+   * cause. Default: E_RENDEZVOUS.
+   */
   readonly isolatedCode?: ErrorCode;
   /** See `MemberContext`. */
   readonly isReturning?: boolean;
@@ -123,7 +127,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     return await run(membership, failure);
   } catch (thrown) {
     const error = failure.set(thrown);
-    // The peers that wait for this master report the cause.
+    // Publish the error, so that peers waiting for this master can report the cause.
     if (own !== null) publishFailure(own, error, '0', 'failed');
     return { ...failedOutcome(error, control), rank: null, summary: null };
   } finally {
@@ -133,7 +137,10 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
   }
 };
 
-/** The peers of a view. Those that are `known` keep their register readers and timers. */
+/**
+ * Creates the register readers for a view's peers. Peers in `known` keep their existing readers and
+ * timers.
+ */
 export const followPeers = (
   { directory, clock, incarnation }: ControlPorts,
   { carrierControl }: OwnRegister,
@@ -178,7 +185,10 @@ const withMountHint = (
 export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean =>
   drain.aborted || now.aborted || leave?.aborted === true;
 
-/** Probes normally finish and clean up before a stop takes effect, but an outage may last too long. */
+/**
+ * Waits for the probes. A stop request normally lets them finish and clean up, but takes effect
+ * immediately during a file server outage, which could block them indefinitely.
+ */
 const unlessStoppedInOutage = async (
   { ports, control }: Entry,
   probing: Promise<LocalLock>,
@@ -191,21 +201,25 @@ const unlessStoppedInOutage = async (
   }
 };
 
-/** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
+/**
+ * Probes the local mount. A master that is starting a run continues after a failed probe, so that
+ * the lock proof reports the cause to its peers.
+ */
 const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   const { options, ports, control } = entry;
   const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
   const local = await unlessStoppedInOutage(entry, probing);
-  // A signal to the process group may have killed the probe processes, which says nothing about
-  // the mount.
+  // A signal sent to the process group may have killed the probe processes. That must not be
+  // reported as a problem with the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
-  // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
+  // A joiner whose lock probe failed still attempts its trial proof with root (probation), so that
+  // the members find out about the failure.
   if (!decodeFailure(local.observation.localError).isFromLockProbe)
     checkFitToJoin(options, local.observation);
   return local;
 };
 
-/** Whether this master wants to join, and the latest view locks by names. */
+/** Whether this master is a joiner and the latest view uses `--lock names`. */
 const joinsByNames = async ({ options, ports }: Entry): Promise<boolean> => {
   if (options.join === undefined) return false;
   const view = await latestView(ports);
@@ -213,14 +227,18 @@ const joinsByNames = async ({ options, ports }: Entry): Promise<boolean> => {
 };
 
 /**
- * A joining master whose local probes failed must enter no view, because it would fail its proof.
+ * A joiner whose local probes failed must not enter a view, because it would make that view's proof
+ * fail.
  */
 const checkFitToJoin = (options: MembershipOptions, observation: LocalObservation): void => {
   if (options.join === undefined || observation.localError === '') return;
   throw new FlockstepError(observation.localCode ?? 'E_NOT_QUALIFIED', observation.localError);
 };
 
-/** Created by every master at its start, so that no master looks up an absent name [P-2]. */
+/**
+ * Every master creates these at startup, so that it never looks one up while it is missing and
+ * caches that result [P-2].
+ */
 const FIXED_DIRECTORIES = [
   layout.registers,
   layout.rosters,

@@ -6,10 +6,16 @@ import { paceOf } from '../members/pace.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { largeViewBeatMs } from '../members/rules/pace.ts';
 
-/** Lifecycle states in which no exchange waits for this master, so the slow heartbeat suffices. */
+/**
+ * The states in which no peer is waiting for a message from this master, so the slow heartbeat is
+ * enough.
+ */
 const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
 
-/** True during a first proof, unless the choice of the carrier needs further frames [P-16]. */
+/**
+ * Whether the heartbeat may slow down. True during a view's first proof, unless the masters need
+ * more writes to agree on a write mode (`carrier`) [P-16].
+ */
 const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
   if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;
   const next = carrierControl?.next() ?? current.carrier;
@@ -17,8 +23,9 @@ const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
 };
 
 /**
- * During a first proof, a quick heartbeat serves only to repeat a message whose write has failed or
- * was missed. So the intervals after each message double, up to the slow heartbeat.
+ * Writes heartbeats until `signal` aborts. During a view's first proof, fast heartbeats serve only
+ * to resend a message whose write failed or was missed. The interval after each message therefore
+ * doubles until it reaches the slow heartbeat interval.
  */
 export const runHeartbeat = async (
   { options, ports, own, view }: ViewMembership,

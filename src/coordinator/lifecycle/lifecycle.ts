@@ -1,9 +1,11 @@
 /**
- * Runs the state machine of rules/lifecycle.ts for the lifetime of a master: applies its effects,
- * publishes its state in the register and owns everything that outlives a view.
+ * Runs the state machine in rules/lifecycle.ts for the lifetime of a master. Applies its effects,
+ * publishes its state in the master's register (the state file that peers poll), and owns
+ * everything that outlives a view.
  *
  * Guarantee: a result is published only under a valid proof, and a command starts only while this
- * master cannot have been evicted. Both waits are bounded only by the outage timeout.
+ * master cannot have been evicted. Waiting for either condition is bounded only by the outage
+ * timeout.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -46,7 +48,7 @@ const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
 export class MasterLifecycle {
   readonly failure: FirstError;
   readonly work: MemberWork;
-  /** True once a view has opened. */
+  /** True once this master has proved the lock and opened the job in any view. */
   hasBegun = false;
   readonly past = new PastMembers();
   readonly callTally = new CallTally();
@@ -54,17 +56,23 @@ export class MasterLifecycle {
   readonly partners: Partners | null;
   /** Null unless this master is an agent. */
   readonly memberCalls: MemberCallService | null;
-  /** Identities of the state root and lock files, which must not change between proofs. */
+  /**
+   * The identities of the coordination directory and the lock files, which must not change between
+   * proofs.
+   */
   readonly proved: ProvedFiles = noFiles();
   private readonly firstMembership: MemberContext;
   private current: MasterState;
-  /** That of the view under whose proof the master currently works. */
+  /** The prover of the most recently proved view. */
   private prover: Prover | null = null;
   /** Null unless a proof has gone unanswered since the last successful one. */
   private retries: ProofRetries | null = null;
-  /** Why this master may have been evicted. Null once a later view has been proved. */
+  /**
+   * Set when this master has missed heartbeats for so long that it may have been evicted. Cleared
+   * once a later view is proved.
+   */
   private silence: { readonly cause: FlockstepError; isBetweenViews: boolean } | null = null;
-  /** Until when the commands may run, on this master's clock. */
+  /** The time until which commands may run, on this master's clock. */
   private permittedUntilMs = Number.POSITIVE_INFINITY;
   private readonly changed = new Condition();
 
@@ -101,7 +109,8 @@ export class MasterLifecycle {
   private renewRunPermit(safeForMs: number): void {
     if (this.silence !== null) return;
     const nowMs = this.firstMembership.ports.clock.now();
-    // A master that is exiting no longer checks its membership.
+    // An exiting master no longer checks its membership, so it must not renew a permit that has
+    // expired.
     if (isEnding(this.current) && nowMs > this.permittedUntilMs) return;
     this.permittedUntilMs = nowMs + safeForMs;
     this.work.permitRunning?.(safeForMs);
@@ -155,7 +164,8 @@ export class MasterLifecycle {
     this.dispatch({ kind: 'entered' });
     const { silence } = this;
     if (silence?.isBetweenViews !== true || !ridesOutOutages(this.firstMembership.options)) return;
-    // This view was read before the silence, so it does not show that the master is still a member.
+    // This view was read before the master missed its heartbeats, so it does not prove that the
+    // master is still a member.
     silence.isBetweenViews = false;
     this.suspend(silence.cause);
   }
@@ -220,7 +230,10 @@ export class MasterLifecycle {
       throw new FlockstepError('E_INTERRUPTED', 'stopped while waiting for the file server');
   }
 
-  /** True if a stop is immediate, or has no result to wait for. */
+  /**
+   * True if a stop was requested, and either it is immediate or no results are waiting to be
+   * published.
+   */
   private get mayStopWithoutProof(): boolean {
     const { control, options } = this.firstMembership;
     const { stopRequest } = this.current;
@@ -249,7 +262,8 @@ export class MasterLifecycle {
   /** Resolves when a result may be published. Rejects if this master has failed. */
   awaitValidProof(beforeCheck: () => void): Promise<void> {
     return this.waitUntil(beforeCheck, () => {
-      // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
+      // Check this first. If the proof expires just afterwards, the code below suspends the master,
+      // and the end of the suspension wakes this waiter.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', 'the lock proof expired'));

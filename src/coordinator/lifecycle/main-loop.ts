@@ -1,6 +1,7 @@
 /**
- * The main loop of a master whose job is open. Each iteration polls the peers, applies stop
- * requests, advances the work and the ballot, and renews the proof.
+ * The main loop of a master whose job is open. Each iteration polls the peers' registers (their
+ * state files), applies stop requests, advances the work and renews the lock proof. It also
+ * advances the ballot, in which the masters vote on whether all work is finished (quiescence).
  */
 import { elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
@@ -23,15 +24,24 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Tolerance for a timer that fires early. */
 const EARLY_MS = 10;
-/** Root's longest sleep, which bounds how long candidates and wake-up files go unnoticed. */
+/**
+ * Root's longest sleep. It bounds how long root takes to notice join requests, and the wake-up
+ * files with which members ask for its attention.
+ */
 const LISTING_MS = 1_500;
-/** Minimum time between wake-ups during calls, each of which rewrites a register. */
+/**
+ * The minimum time between wake-ups while calls are in progress. Every call rewrites a register,
+ * which could otherwise wake the loop continuously.
+ */
 const CALL_TURN_MS_MIN = 5;
-/** For this long after an iteration, a wake-up that brings only mail does not start the next. */
+/**
+ * For this long after an iteration, a wake-up caused only by RPC traffic does not start another
+ * iteration.
+ */
 const MAIL_ONLY_MS = 100;
 /**
- * How long root waits for the votes of the last ballot. Masters that predate `--makes` never
- * vote in a stop.
+ * How long root waits for the votes of the last ballot. A limit is needed because masters that
+ * predate `--makes` never vote while stopping.
  */
 const LAST_BALLOT_MS = 2_000;
 
@@ -63,9 +73,12 @@ export class MainLoop {
   private readonly backoff = new PollBackoff();
   /** True if a wake-up, not the timer, started this iteration. */
   private isWoken = true;
-  /** What this iteration has seen. Null for a master without calls. */
+  /**
+   * Detects changes since this iteration read the registers. Null for a master that does not use
+   * calls.
+   */
   private news: NewsCheck | null = null;
-  /** The creation of this member's latest wake-up file. */
+  /** Settles once this member's latest wake-up file has been created. */
   private waking: Promise<void> | null = null;
 
   constructor(context: LoopContext) {
@@ -75,7 +88,7 @@ export class MainLoop {
     this.quiescence = new Quiescence({ ...membership, ...work.ballot, idle: () => this.isIdle });
   }
 
-  /** True if candidates may be admitted: no ballot is open and the job is not stopping [P-191]. */
+  /** True if joiners may be admitted: no ballot is open and the job is not stopping [P-191]. */
   get mayJoin(): boolean {
     return !this.quiescence.prepared && stopOf(this.context.lifecycle.state) === null;
   }
@@ -127,7 +140,8 @@ export class MainLoop {
     const { peers, options, rank } = membership;
     const mostMs = rank === 0 ? LISTING_MS : paceOf(membership).pollMs;
     const expectedMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
-    // Idle mail polls once per heartbeat. This loop wakes just after that, and need not poll again.
+    // When idle, the RPC layer polls once per heartbeat. Wake just after that poll, so that this
+    // loop can reuse its result.
     const polledAt = lifecycle.partners?.unnotified.map((register) => register.polledAt) ?? [];
     expectedMs.push(Math.min(...polledAt) + HEARTBEAT_MS + EARLY_MS);
     const untilMs = Math.min(
@@ -152,7 +166,9 @@ export class MainLoop {
     return monitor.check();
   }
 
-  /** True if this master, one of its workers or a caller is waiting for news from the peers. */
+  /**
+   * True if this master, one of its workers or a caller is waiting for an update from the peers.
+   */
   private get isWaitingForPeers(): boolean {
     const { membership, lifecycle, hasCalls, change } = this.context;
     return (
@@ -191,7 +207,8 @@ export class MainLoop {
     const { peers, ports, options } = membership;
     const now = ports.clock.now();
     this.updateBackoff(now);
-    // Each call of this master to itself wakes the loop, and is no reason to ask a server.
+    // Calls from this master to itself also wake the loop, and should not trigger extra reads from
+    // the file server.
     const isEarlyPoll =
       this.isWoken &&
       this.isWaitingForPeers &&
@@ -201,7 +218,7 @@ export class MainLoop {
     const all = lifecycle.state.stage !== 'working';
     const { partners } = lifecycle;
     if (partners !== null) {
-      // The mail polls the same registers, and its frames serve this loop too.
+      // The RPC layer polls the same registers, so skip those that it has read recently.
       const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
       await partners.readDue(sinceMs, (register) => register.poll());
       this.news = new NewsCheck(partners, ports.wakeup);
@@ -242,7 +259,7 @@ export class MainLoop {
       this.waking = wakeRoot(ports.directory, view.run, incarnation).catch(ignoreFailure);
   }
 
-  /** Root may no longer be there to remove it. */
+  /** Removes this member's wake-up file, because root may have exited without removing it. */
   async removeWakeupFile(): Promise<void> {
     if (this.waking === null) return;
     await this.waking;
@@ -271,7 +288,8 @@ export class MainLoop {
     if (this.quiescence.prepared || renewal?.inFlight === true) return false;
     if (membership.rank !== 0) {
       const root = peers.frame(0);
-      // A root that ends without a stop request ends alone; the others stop in the next view.
+      // If root exits without a stop request, the other members do not follow it. They stop in the
+      // next view instead.
       return root?.lifecycle === 'stopping' && root.stop !== null;
     }
     return peers.ranks.every((rank) => {
@@ -332,7 +350,8 @@ export class MainLoop {
     const stops = peers.ranks.map((rank) => peers.get(rank).frame?.stop?.kind);
     if (stops.includes('now')) return 'now';
     const leaves = control.leave?.aborted === true;
-    // Leaving stops the job if membership is fixed or all members leave [P-179].
+    // A request to leave stops the whole job if membership is fixed or all members are leaving
+    // [P-179].
     const isEnd =
       leaves &&
       (change === null ||

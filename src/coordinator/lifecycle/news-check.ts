@@ -1,6 +1,7 @@
 /**
- * Tells the wake-ups that need an iteration of the main loop from those that only bring mail. It compares
- * the present with the moment of its construction, at which the loop has read the registers.
+ * Distinguishes wake-ups that need an iteration of the main loop from those caused only by RPC
+ * traffic. The loop creates an instance just after reading the peers' registers (their state
+ * files), and the instance compares later reads with that snapshot.
  */
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
@@ -15,7 +16,10 @@ export class NewsCheck {
   private readonly wakeup: Wakeup;
   private readonly wakeups: number | undefined;
   private readonly frames: ReadonlyMap<PeerRegister, Frame | null>;
-  /** The callers that root's main loop publishes [P-305]. */
+  /**
+   * The ranks that are making calls. A change needs an iteration, because root's main loop
+   * publishes this list [P-305].
+   */
   private readonly calling: string;
 
   constructor(partners: Followed, wakeup: Wakeup) {
@@ -26,7 +30,10 @@ export class NewsCheck {
     this.calling = partners.calling.join();
   }
 
-  /** Reads the notified registers, because the mail reads them only while something waits for it. */
+  /**
+   * Whether nothing but RPC traffic has changed. Rereads the registers reported as modified,
+   * because the RPC layer reads them only while it has a waiter.
+   */
   findsOnlyMail(): boolean {
     const { partners, wakeups, frames } = this;
     if (wakeups === undefined || wakeups !== this.wakeup.otherWakeups?.()) return false;

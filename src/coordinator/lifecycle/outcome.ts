@@ -21,7 +21,10 @@ type Requests = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
 export const timeLimitReason = ({ leave, drain }: Requests): string =>
   [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why ?? '';
 
-/** The error of a master's outcome. An interruption names the time limit, if that has caused it. */
+/**
+ * The error in a master's outcome. If the time limit caused an interruption, the message mentions
+ * it.
+ */
 export const outcomeErrorOf = (
   { code, message, details: { stoppedBefore } }: FlockstepError,
   control: Requests,
@@ -50,7 +53,7 @@ export const elapsedMs = (membership: ViewMembership): number =>
 
 type ReportedCounts = Pick<RunSummary, 'items' | 'done' | 'failed' | 'setAside' | 'earlier'>;
 
-/** The part of the final report that the work supplies. */
+/** The part of the final report that the job runner supplies. */
 export type WorkSummary = ReportedCounts &
   Pick<RunSummary, 'incomplete' | 'campaign' | 'failedItems' | 'statistics'>;
 
@@ -72,7 +75,7 @@ export const finalReportOf = (
   const { view, options, resumed } = membership;
   const qualification = prover.latest;
   const renewals = prover.ownTotals?.metrics ?? null;
-  // A failed generation voids all earlier proofs.
+  // A failed renewal invalidates all earlier proofs.
   const lost = renewals !== null && renewals.failures > 0 ? renewals : null;
   return {
     epoch: view.epoch,
@@ -96,7 +99,10 @@ export const finalReportOf = (
   };
 };
 
-/** The final report of a job that `view` has finished without this master, whose own last one is `own`. */
+/**
+ * The final report for a job that the members of `view` finished without this master. `own` is this
+ * master's last report, if any.
+ */
 export const finalReportOfOthers = (
   view: View,
   totals: LedgerCounts,

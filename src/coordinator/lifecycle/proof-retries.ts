@@ -1,11 +1,15 @@
 /**
- * Limits the total time that a master spends on repeating an unanswered proof in one view after another
- * [P-331]. The wait for a silent member does not count, because it ends with that member's eviction.
+ * Limits the total time that a master spends retrying a timed-out lock proof in successive views
+ * [P-331]. Time spent waiting for an unresponsive member does not count, because that wait ends
+ * when the member is evicted.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { boundedWith, timeText } from '../../base/strings/error-text.ts';
 
-/** With quick failure, the retries may take as long as this many proofs. */
+/**
+ * If the master is configured not to wait out outages, the retries may take this many times the
+ * proof timeout.
+ */
 const QUICK_RETRIES = 3;
 
 export class ProofRetries {
@@ -22,7 +26,8 @@ export class ProofRetries {
   }
 
   static untilOutageTimeout(timeoutMs: number, cause: FlockstepError): ProofRetries {
-    // A master that takes part in later views was not evicted after all.
+    // A master that has taken part in later views was not actually evicted, so do not report
+    // E_EVICTED.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
     const suffix = `; no proof succeeded within --outage-timeout (${timeText(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });

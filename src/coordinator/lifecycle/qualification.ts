@@ -1,11 +1,14 @@
 /**
  * The `qualify` command: enters a view, proves the lock, renews the proof as often as requested and
- * leaves, without workers [P-120]. It writes only a new view and its evidence, never the ledger.
+ * leaves, without running workers [P-120]. Each proof is one generation. It writes only a new view
+ * and its evidence, never the ledger.
  *
- * Guarantee: `runQualification` never rejects, and all masters that end by themselves have the same
- * exit code [P-121]: 0 verified, 1 only one client, 65 any failure after the masters met, 75 out of
- * time with no failure of the lock. Not guaranteed: that a master which loses contact in the final
- * exchange learns that the others completed it.
+ * Guarantee: `runQualification` never rejects, and all masters that are not interrupted exit with
+ * the same code [P-121]: 0 if verified, 1 if there is only one client, 65 for any failure after the
+ * masters have found each other, and 75 for a timeout without a lock failure.
+ *
+ * A master that loses contact during the final exchange may not find out that the others completed
+ * it.
  */
 import { FlockstepError, isFlockstepError, messageOf, hasCode } from '../../base/errors/errors.ts';
 import { qualificationDigest } from '../members/rules/configuration.ts';
@@ -62,7 +65,7 @@ export interface QualificationSummary {
   readonly resumed: boolean;
   /** The result of the last generation. */
   readonly result: ProofResult;
-  /** In order, including the first. */
+  /** All generations in order, including the initial proof. */
   readonly generations: readonly GenerationSummary[];
   /** Host descriptions by rank, of the masters that reported one. */
   readonly facts: ReadonlyMap<number, HostFacts>;
@@ -101,8 +104,7 @@ export const runQualification = async (
       control,
       configuration: qualificationDigest(options),
       clusterKey: '',
-      // Mounts that cannot see each other are a negative answer to the question that `qualify`
-      // asks.
+      // If the masters cannot see each other's files, the directory does not qualify.
       isolatedCode: 'E_NOT_QUALIFIED',
     },
     (membership, failure) => new QualificationRun(membership, failure, options.renewals).run(),
@@ -191,7 +193,8 @@ class QualificationRun {
   }
 
   /**
-   * Reports any failure after the rendezvous as "not qualified", so that all masters exit alike.
+   * Reports any failure after the masters have met as "not qualified", so that they all exit with
+   * the same code.
    */
   private async fail(): Promise<QualificationOutcome> {
     const { membership, failure, prover } = this;

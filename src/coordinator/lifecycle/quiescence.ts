@@ -1,6 +1,7 @@
 /**
- * Runs the quiescence protocol of rules/quiescence.ts over registers: writes root's ballot and the
- * peers' votes to the frames, and freezes this master's transactions while a ballot is open.
+ * Performs the I/O for rules/quiescence.ts, by which the masters agree that no work is left. Root
+ * opens a ballot and its peers vote, each through its register (its state file). A master's ledger
+ * transactions are frozen while a ballot is open.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import {
@@ -14,7 +15,7 @@ import {
 import type { QuiescenceProof } from '../members/events.ts';
 import type { ViewMembership } from '../members/membership.ts';
 
-/** What a ballot needs of the work. */
+/** The job runner's state and controls that a ballot uses. */
 export interface BallotWork {
   readonly positions: () => readonly number[];
   /** True if a member reports having read its shards up to `positions`. */

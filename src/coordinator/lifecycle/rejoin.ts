@@ -1,9 +1,11 @@
 /**
- * Lets a master that the others have dropped join again as a new incarnation [P-198].
+ * Lets a master that was dropped from the view rejoin as a new incarnation, that is, under a new
+ * random id [P-198].
  *
- * Guarantee: a returning master never starts the job again. It founds a view only if all members of
- * its own run have vanished or its work has results to check, and then continues their selection. It
- * gives up after several incarnations in a row that finished nothing.
+ * Guarantee: a returning master never restarts the job. It creates a view of its own only if all
+ * other members of its run have vanished, or if it still has results to check, and it then
+ * continues with their selection. It gives up after several consecutive incarnations that finish no
+ * item.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
@@ -21,7 +23,7 @@ import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 
 export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts> {
-  /** Creates the work of each incarnation. */
+  /** Creates the job runner for each incarnation. */
   readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
   /** Called if the others have finished the job. True if this master still has results to check. */
   readonly reopensFinishedJob?: () => boolean;
@@ -29,7 +31,10 @@ export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
 }
 
-/** A master that is dropped this often in a row, without finishing an item, only delays the others. */
+/**
+ * The master gives up after being dropped this many times in a row without finishing an item, since
+ * it is only delaying the others.
+ */
 const FUTILE_INCARNATIONS_MAX = 4;
 
 /** A returning master reports these errors instead of its eviction, because they are more specific. */
@@ -62,7 +67,10 @@ const lastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | nul
   );
 };
 
-/** How the members of a view have ended: with the job's totals, or with a reason not to go on. */
+/**
+ * Determines how the members of a view exited. Returns the job's totals if they finished it, a
+ * reason not to continue if it failed or was stopped, and otherwise null.
+ */
 const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null => {
   const frames = lastFrames(ports, view);
   const [root] = frames;
@@ -72,7 +80,10 @@ const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null
   return frames.some((frame) => frame?.stop) ? 'the job was stopped in the meantime' : null;
 };
 
-/** Runs one further incarnation after `dropped`. Resolves to the reason if it must not try again. */
+/**
+ * Runs one more incarnation after `dropped`. Resolves to its outcome, or to a string that explains
+ * why the master cannot rejoin.
+ */
 const rejoin = async (
   entry: MemberEntry,
   dropped: MasterOutcome,
@@ -80,7 +91,7 @@ const rejoin = async (
 ): Promise<MasterOutcome | string> => {
   const { options, ports, configuration } = entry;
   let finished: MasterOutcome | null = null;
-  /** Throws unless the job is this master's, and only lacks masters. */
+  /** Throws unless the job still belongs to this master's run and can be continued. */
   const beforeFounding = async (latest: View | null): Promise<void> => {
     const refusal = (why: string): FlockstepError => new FlockstepError('E_RENDEZVOUS', why);
     if (latest === null) throw refusal('the job was removed in the meantime');
@@ -124,7 +135,7 @@ const rejoin = async (
 const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary'] =>
   summary && { ...summary, statistics: [] };
 
-/** Runs the incarnations of one master until one of them ends for good. Never rejects. */
+/** Runs a master, rejoining whenever it is dropped, until it exits. Never rejects. */
 export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome> => {
   const { options, ports, control } = entry;
   const unsubscribe = ports.outages?.subscribe(control.onEvent);

@@ -2,8 +2,9 @@
  * Runs a master from its first view to its exit: one ViewRun per view, all sharing one
  * MasterLifecycle.
  *
- * Every exit goes through `finish` (quiescence, drained stop or leaving) or `fail` (the first cause
- * wins). Both stop the workers before the register says `left` or `failed` [P-82].
+ * Every exit goes through `finish` (the work is done, a stop has completed or the master is
+ * leaving) or `fail` (the first cause wins). Both stop the workers before publishing `left` or
+ * `failed` in the master's register, the state file that its peers poll [P-82].
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
@@ -31,10 +32,13 @@ import { ViewRun } from './view-run.ts';
 import type { MemberContext } from './context.ts';
 import type { Ending } from './work.ts';
 
-/** Time allowed beyond the shutdown grace, within which the pool normally stops by itself. */
+/**
+ * Extra time allowed after the shutdown grace period. The worker pool normally stops within the
+ * grace period itself.
+ */
 const KILL_MARGIN_MS = 5_000;
 
-/** Leaves time for the wait of a leaving member until its last answers are read. */
+/** Long enough for a leaving member to wait until its last replies have been read. */
 const MEMBER_CALLS_CLOSE_MS = 2_000;
 
 const hostsOf = ({ members }: View): number => new Set(members.map(({ host }) => host)).size;
@@ -150,7 +154,10 @@ export class Session {
     return shutdownStep(this.membership.ports, 'waiting for the work in progress', stopped);
   }
 
-  /** True if a stop was requested before work began. The error that this caused is not reported. */
+  /**
+   * True if a stop was requested before work started. Errors caused by such a stop are not
+   * reported.
+   */
   private isStoppedEarly(): boolean {
     return !this.lifecycle.hasBegun && isAskedToStop(this.membership.control);
   }
@@ -169,15 +176,17 @@ export class Session {
     publishFailure(own, error, prover.failedGeneration, 'stopping');
     lifecycle.work.abandon(error);
     const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
-    // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
-    // masters count the same generations. A result that is being published completes now or never.
+    // Wait for any proof in progress, so that all masters count the same number of proofs. It ends
+    // at its deadline, or as soon as a peer reports a failure. Also wait until each result being
+    // published has completed or been abandoned.
     await Promise.all([calls, prover.settled(), this.stopWork()]);
     prover.concede(error);
     prover.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;
     await shutdownStep(ports, 'ending the workers', () => lifecycle.work.stopWorkers(), graceMs);
     await prover.storeConceded(error);
-    // An abort record ends all masters, so a failure of this master alone writes none [P-182].
+    // An abort record terminates all masters, so none is written for a failure that affects only
+    // this one [P-182].
     if (options.failFast === true || endsJob(error.code))
       await recordAbort(this.membership, error, prover.failedGeneration);
     own.publish({ lifecycle: 'failed' });

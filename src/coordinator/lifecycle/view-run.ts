@@ -1,11 +1,14 @@
 /**
- * A master's work in one view: proves the lock with the view's members, opens the job and runs the
- * main loop until the job ends or the view changes.
+ * Runs a master for the duration of one view: proves the lock with the view's members, opens the
+ * job, and runs the main loop until the job ends or the view changes. Masters communicate through
+ * registers (one state file each), and synchronize in exchanges (barriers that also carry data).
  *
- * Guarantee: no work relies on a view before all its members have proved the lock in it, and no
- * publication after that proof has expired. Exchanges of a superseded view are interrupted and void
- * [P-176]. Not guaranteed: that a view gets proved. If its members cannot hear each other, the next view
- * is tried, until the limit in proof-retries.ts ends the job.
+ * Guarantee: no work relies on a view until all its members have proved the lock in it, and nothing
+ * is published after that proof expires. The exchanges of a superseded view are interrupted and
+ * discarded [P-176].
+ *
+ * A view is not guaranteed to be proved. If its members cannot communicate, the next view is tried,
+ * until the limit in proof-retries.ts ends the job.
  */
 import {
   boundedText,
@@ -50,7 +53,9 @@ export type ViewRunEnd =
 
 /** Poll interval while a view opens. */
 const POLL_MS = 100;
-/** Interval between root's listings of the mailboxes while a user may be calling. */
+/**
+ * How often root checks for calls from outside the view while it expects one from a user's command.
+ */
 const CALLER_LISTING_MS = 1_200;
 
 export class ViewRun {
@@ -63,7 +68,7 @@ export class ViewRun {
   private calls: CallService | null = null;
   private viewWork: ViewWork | null = null;
   private examiner: Examiner | null = null;
-  /** The newer view that names this master, once one is seen. */
+  /** The newer view that includes this master, once one is seen. */
   private next: View | null = null;
   private readonly interruption = deferred<never>();
 
@@ -120,7 +125,10 @@ export class ViewRun {
     }
   }
 
-  /** Discards this view's ballot, waits for its work and renewal, and removes its nonce files. */
+  /**
+   * Discards any vote on finishing the job, waits for this view's background work and renewal, and
+   * removes the proof's temporary files.
+   */
   async end(): Promise<void> {
     this.loop?.release();
     await this.viewWork?.settled();
@@ -130,7 +138,10 @@ export class ViewRun {
     );
   }
 
-  /** A changed root counts as the failure of the next generation [P-99]. */
+  /**
+   * Throws if a directory covered by the proof has been replaced. This counts as a failure of the
+   * next proof [P-99].
+   */
   private async checkRoots(): Promise<void> {
     const change = await rootChange(this.membership, this.lifecycle.proved);
     if (!isObservedChange(change)) return;
@@ -173,7 +184,8 @@ export class ViewRun {
     const stop = new AbortController();
     const monitoring = this.change === null ? null : this.monitorWhileOpening(stop.signal);
     const { peers, ports } = this.membership;
-    // The exchanges wait for root alone. A master with partners follows its registers itself.
+    // While opening, a peer waits only for root, so it watches only root's register. If the master
+    // uses calls, `Partners` decides what to watch instead.
     const root = this.lifecycle.partners === null ? peers.root : null;
     if (root !== null) ports.wakeup.follow?.([root.incarnation], { othersToo: false });
     try {
@@ -203,7 +215,8 @@ export class ViewRun {
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
         const elapsedMs = ports.clock.now() - checkedAtMs;
         checkedAtMs += elapsedMs;
-        // The rest of a longer gap is a hung call, which has its own deadline, or a stop of this process.
+        // Cap the elapsed time. A longer gap means that a file operation hung, which has its own
+        // deadline, or that this process was stopped.
         this.lifecycle.checkRetries(Math.min(elapsedMs, OUTAGE_MS_MIN));
       } catch (error) {
         this.lifecycle.fatal(error);
@@ -220,11 +233,12 @@ export class ViewRun {
   /** Polls the registers that no exchange has just polled. */
   private async pollUnread(pauseMs: number): Promise<void> {
     const { peers, ports, options } = this.membership;
-    // No register has heartbeats more often than this, so further reads would only load the server.
+    // Heartbeats are never written more often than this, so extra reads would only load the server.
     const freshMs = ports.readsQuickly?.() === false ? HEARTBEAT_MS : 0;
     const sinceMs = ports.clock.now() - Math.max(freshMs, pauseMs / 2);
     const silentMs = options.memberTtlMs / 4;
-    // A member must not count as lost by an old read.
+    // Always reread a silent member's register, so that it is not declared dead on the basis of a
+    // stale read.
     const isUnread = (register: PeerRegister): boolean =>
       register.polledAt < sinceMs || register.silentForMs(ports.clock.now()) > silentMs;
     const unread = peers.followed.filter(isUnread);
@@ -345,13 +359,14 @@ export class ViewRun {
   }
 
   /**
-   * Polling of mail for a master without procedures of its own: root's register says which members
-   * call and whether mailboxes exist [P-240].
+   * The RPC polling intervals for a master without user-defined procedures. Root's register lists
+   * the members that are making calls, and whether any calls come from outside the view [P-240].
    */
   private mailPace(work: ViewWork): MailPace {
     const { membership, lifecycle } = this;
     const { pollMs } = paceOf(membership);
-    // A caller creates a wake-up file. While the job stops, root lists its mail instead.
+    // An outside caller normally alerts root by creating a wake-up file. While the job is stopping,
+    // root polls for calls instead.
     const mayBeCalled =
       this.change?.expectsNews === true ||
       work.polling.expectsCall ||
@@ -422,7 +437,10 @@ export class ViewRun {
     return evicted;
   }
 
-  /** A master that is lost meanwhile does not block the others, because its work is stored. */
+  /**
+   * Exchanges the final statistics. Losing a master at this point does not block the others,
+   * because its results are already stored.
+   */
   async exchangeStatistics(own: PayloadStatistics): Promise<PayloadStatistics[] | null> {
     const { membership, prover, lifecycle } = this;
     const { options, ports } = membership;

@@ -1,6 +1,7 @@
 /**
- * The work that a master drives. The job runner implements it with a ledger and workers. The work
- * asks `MasterLifecycle` whether it may start or publish anything.
+ * The interface through which the coordinator drives a master's work. The job runner implements it
+ * with a ledger and workers. An implementation must check with `MasterLifecycle` before it starts a
+ * command or publishes a result.
  */
 import type { FlockstepError } from '../../base/errors/errors.ts';
 import type { View, Frame } from '../../base/records/record-kinds.ts';
@@ -15,7 +16,10 @@ import type { WorkSummary } from './outcome.ts';
 import type { RootValues } from '../members/agreement.ts';
 import type { BallotWork } from './quiescence.ts';
 
-/** The work of one incarnation. Each group of methods is listed in the order of the calls. */
+/**
+ * The work of a master from joining to exiting. A master that rejoins gets a new instance. Within
+ * each group, the methods are listed in call order.
+ */
 export interface MemberWork {
   /** True if nothing is in progress, so that the master may leave. */
   readonly isSettled: boolean;
@@ -23,7 +27,10 @@ export interface MemberWork {
   apply(effect: MasterEffect): void;
   /** Called after each heartbeat. Running commands must be suspended unless it is called again in time. */
   permitRunning?(forMs: number): void;
-  /** The items in progress that another master also took. Any of them fails a renewal [P-93]. */
+  /**
+   * The items in progress that another master has also claimed. Called before each renewal of the
+   * proof [P-93].
+   */
   contestedItems(): string[];
 
   /** Called before the lock is proved in a view. */
@@ -32,21 +39,24 @@ export interface MemberWork {
   pollWhileOpening(): void;
   /** Called after the proof. `fromRoot` runs a step on root, and gives all members its result. */
   open(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void>;
-  /** Resolves when the paused work can go on in this view. */
+  /** Resolves when the paused work can resume in this view. */
   ready(): Promise<void>;
   /** Called once, when the first view is open. */
   begin(): void;
   inView(parts: ViewParts): ViewWork;
-  /** Returns whether this master's inputs still count as imported in the next view. */
+  /**
+   * Called when a view ends. Returns whether this master's inputs still count as added to the
+   * ledger in the next view.
+   */
   leaveView(next: View): boolean;
 
   /** Root only: all members have agreed that no work is left. */
   complete(): Promise<void>;
   /** Ends the work without a failure, and decides the exit status. */
   finish(ending: Ending): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
-  /** After a failure: refuses all further writes and kills what runs. */
+  /** After a failure: rejects all further writes and kills the running commands. */
   abandon(error: FlockstepError): void;
-  /** Resolves when each result in progress is visible or never will be. */
+  /** Resolves when every result in progress has been either published or abandoned. */
   stopped(): Promise<void>;
   /** After a failure: resolves when the worker processes have ended. */
   stopWorkers(): Promise<unknown>;
@@ -66,11 +76,11 @@ export interface ViewParts {
   readonly renewal: Renewal | null;
   /** Null if membership is fixed [P-183]. */
   readonly change: ViewChange | null;
-  /** True if a caller has used mailbox files. */
+  /** True if a caller has sent requests through mailbox files, as processes outside the view do. */
   readonly hasMailboxes: () => boolean;
 }
 
-/** These decide how often a master polls its peers and its mail. */
+/** Hints that determine how often a master polls for peer updates and calls. */
 export interface PollHints {
   /** Root's report on all members. */
   readonly all: NonNullable<Frame['work']>['all'] | null;
@@ -84,10 +94,10 @@ export interface PollHints {
   readonly key: () => unknown;
 }
 
-/** The work as the main loop of one view sees it. */
+/** The interface between the work and the main loop of one view. */
 export interface ViewWork {
   readonly ballot: BallotWork;
-  /** What the built-in procedures report and do, and the work's own procedures. */
+  /** Hooks for the built-in procedures, and any procedures that the work adds. */
   readonly controls: Pick<ControlHooks, 'statistics' | 'queuedItems' | 'releaseQueued'> & {
     readonly activeItems: () => number;
     readonly procedures: readonly Procedure[];
@@ -101,13 +111,15 @@ export interface ViewWork {
   onRegistersRead(): void;
   /** Each iteration calls this before it applies the stop requests. */
   readRequests(): void;
-  /** Advances the work, and reports it in the register. */
+  /** Advances the work, and publishes its status to the other masters. */
   step(): void;
-  /** Called last in each iteration, after the ballot, the renewal and the calls. */
+  /**
+   * Called last in each iteration, after the vote on finishing, the proof renewal and the calls.
+   */
   afterStep(): void;
   /** Called after the last iteration, unless the view has changed or the master has failed. */
   endLoop(): Promise<void>;
   close(): Promise<void>;
-  /** Resolves when nothing of this view runs in the background any more. */
+  /** Resolves when all background tasks of this view have ended. */
   settled(): Promise<void>;
 }

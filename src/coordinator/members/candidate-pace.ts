@@ -1,4 +1,7 @@
-/** When a master that waits for a view polls, and when it writes its register [P-188]. */
+/**
+ * Decides how often a candidate (a master waiting to enter a view) polls the others and writes its
+ * own register, the state file that they poll [P-188].
+ */
 import { HEARTBEAT_MS, RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
 import { paceOf, PollBackoff } from './pace.ts';
 import {
@@ -10,9 +13,9 @@ import {
 } from './roster-reader.ts';
 import { largeViewBeatMs, nextPollMs, type Pace } from './rules/pace.ts';
 
-/** A candidate polls at least this often within any timeout that the others apply to it. */
+/** The minimum number of polls within any timeout that the other masters apply to a candidate. */
 const POLLS_PER_TIMEOUT = 16;
-/** Allows for a timer that fires early. */
+/** A heartbeat is due after this fraction of its interval, to allow for timers that fire early. */
 const BEAT_DUE_SHARE = 0.8;
 
 export class CandidatePace {
@@ -25,7 +28,7 @@ export class CandidatePace {
     this.context = context;
   }
 
-  /** Writes what `reader` has seen, if that has changed or a heartbeat is due. */
+  /** Publishes which masters `reader` has seen, if that has changed or a heartbeat is due. */
   answer(reader: RosterReader): void {
     const { own, clock, probation } = this.context;
     const { seen, heard } = reader;

@@ -1,10 +1,13 @@
 /**
- * Root's tracking of candidates: masters that want to join the current view [P-177].
+ * Root's tracking of candidates: masters that want to join the current view [P-177]. A candidate
+ * announces itself with a record in the roster directory, and then communicates through its
+ * register (its state file). It is identified by its incarnation, a random id.
  *
  * Guarantee: a candidate counts as live only after it has echoed a sequence number that root wrote
- * after finding it, so the files of a dead process never count. An unreadable roster record or
- * register blocks nothing: it is logged and retried with backoff. Not guaranteed: that a candidate
- * is still alive when the new view exists; the view then changes again.
+ * after discovering it, so the files of a dead process never count. An unreadable roster record or
+ * register blocks nothing: it is logged and retried with backoff.
+ *
+ * A candidate may die before the new view is created, in which case the view changes again.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import { takeWakeupFiles } from './wakeup-file.ts';
@@ -24,7 +27,10 @@ import { hasEnded } from './rules/register.ts';
  * Interval between listings of the roster: a little less than root's loop period of about a second.
  */
 const LISTING_MS = 800;
-/** How long root polls quickly after finding a candidate or a wake-up file. */
+/**
+ * How long root polls quickly after finding a candidate or a wake-up file (a request for root's
+ * attention).
+ */
 const ANSWER_MS = 2_000;
 /** Upper bound of the exponential backoff for unreadable candidates. */
 const RETRY_MS_MAX = 30_000;
@@ -89,8 +95,8 @@ export class Candidates {
   private readonly own: OwnRegister;
   private readonly view: View;
   /**
-   * The key is the incarnation. Null marks one to ignore: a present or past member, an ended master or a
-   * foreign record.
+   * Keyed by incarnation. Null marks an entry to ignore: a current or past member, a master that
+   * has exited, or a record that does not match its path.
    */
   private readonly known = new Map<string, Candidate | null>();
   /** Unreadable candidates, with the time of the next attempt and the last error logged. */
@@ -189,7 +195,10 @@ export class Candidates {
     }
   }
 
-  /** A root that was lost during a probation has left its invitation. */
+  /**
+   * Removes invitations to a joiner's trial proof that are left over from earlier views, as happens
+   * if root dies during the trial.
+   */
   private removeOldInvitations(names: readonly string[]): void {
     const { run, view } = this.view;
     for (const invitation of invitationsIn(names))
@@ -209,7 +218,7 @@ export class Candidates {
       const isIts = roster.incarnation === incarnation && roster.run === run;
       const register = new PeerRegister(directory, clock, incarnation, this.own.carrierControl);
       const challenge = this.own.written + 1;
-      // Writes the frame whose sequence number is the challenge.
+      // Triggers the register write whose sequence number the candidate must echo.
       this.own.update({});
       this.newsAtMs = clock.now();
       this.known.set(incarnation, isIts ? { roster, register, challenge } : null);

@@ -1,7 +1,11 @@
 /**
- * Chooses the carrier of this master's register from its readers' reports, and measures the
- * carriers of the registers that it reads [P-15 to P-17]. Root's readers are all members; every
- * other member's reader is root. The decisions are in rules/carrier.ts.
+ * Chooses the write mode (stored as `carrier`) of this master's register, the state file that its
+ * peers poll. A register is either rewritten in place or written under a fresh name each time. The
+ * choice is based on reports from the register's readers, and this master in turn measures the
+ * registers that it reads [P-15 to P-17].
+ *
+ * Root's register is read by all members, and every other register by root. The decision logic is
+ * in rules/write-mode.ts.
  */
 import {
   carrierReport,
@@ -31,7 +35,10 @@ export class CarrierControl implements CarrierMonitor {
     readonly clock: Pick<Clock, 'now'>;
     readonly option: CarrierOption;
     readonly readsQuickly: () => boolean;
-    /** False in a large view for masters that adopt the carrier found by the first ones [P-190]. */
+    /**
+     * Whether this master compares the write modes itself. In a large view only the lowest ranks
+     * do, and the rest adopt their choice [P-190].
+     */
     readonly isCompared?: boolean;
   }) {
     this.clock = parts.clock;
@@ -62,8 +69,8 @@ export class CarrierControl implements CarrierMonitor {
   }
 
   /**
-   * The `carrier` field of the next frames: the carrier in use, and this master's report as a
-   * reader.
+   * The `carrier` field for the next register writes: the write mode in use, and this master's
+   * report as a reader.
    */
   next(): Frame['carrier'] {
     const { peers, elsewhere, option } = this;

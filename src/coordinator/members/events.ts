@@ -72,7 +72,10 @@ export type MasterEvent =
       readonly edited?: readonly string[];
       /** Number of different commands that these items ran with; `before` is the latest. */
       readonly commands?: number;
-      /** If the limits or the accepted ends have changed: what that means for the first few items. */
+      /**
+       * If the limits or accepted exit statuses have changed, describes the effect on the first few
+       * items.
+       */
       readonly misfits?: readonly string[];
       /** Set if all of these items failed. */
       readonly allFailed?: true;
@@ -104,7 +107,7 @@ export type MasterEvent =
       readonly firstOpen?: () => number;
       /** Computes whether no pending item fits any host. Present if items have their own needs. */
       readonly areAllTooLarge?: () => boolean;
-      /** Computes whether every other member is leaving or gone, so that only this one stays. */
+      /** Computes whether every other member is leaving or gone. */
       readonly isLastToStay?: () => boolean;
     }
   | {
@@ -116,7 +119,8 @@ export type MasterEvent =
       readonly final: boolean;
     }
   /**
-   * Commands fail on this master but not on others, so it claims items only with backoff [P-138].
+   * Commands are failing on this master but not on others, so it backs off before claiming more
+   * items [P-138].
    */
   | {
       readonly kind: 'resting';
@@ -127,8 +131,8 @@ export type MasterEvent =
       readonly said: string;
     }
   /**
-   * The exploration found bugs. Each master emits this once it has read of them, and `isOwn` is
-   * true for exactly one: the master that has recorded them.
+   * The exploration found new bugs. Every master emits this when it sees them. `isOwn` is true only
+   * on the master that recorded them.
    */
   | {
       readonly kind: 'new-bugs';
@@ -136,14 +140,17 @@ export type MasterEvent =
       readonly isOwn: boolean;
       readonly campaign: Campaign;
     }
-  /** Emitted for each stronger request. With `isImmediate`, the running commands are terminated. */
+  /**
+   * Emitted when a stop is requested, and again whenever the request escalates. With `isImmediate`,
+   * the running commands are terminated.
+   */
   | { readonly kind: 'draining'; readonly why: string; readonly isImmediate?: true }
   | { readonly kind: 'quiescent'; readonly elapsedMs: number };
 
 /**
  * The masters' agreement that no work was left.
  *
- * @internal The protocol that ends a job makes it; a program reads the counts of `RunSummary`.
+ * @internal Produced by the termination protocol. Programs should use the counts in `RunSummary`.
  */
 export interface QuiescenceProof {
   readonly token: string;
@@ -157,7 +164,7 @@ export interface QuiescenceProof {
 export interface RunSummary {
   /** The id of the job. */
   readonly epoch: string;
-  /** The name under which the masters met. */
+  /** The name of the run, which the masters use to find each other. */
   readonly run: string;
   /** The number of the last view, which increases with each change of masters. */
   readonly view: number;
@@ -167,13 +174,16 @@ export interface RunSummary {
   readonly masters: number;
   /** The number of distinct clients of the file system, usually one for each host. */
   readonly clients: number;
-  /** Whether a master was given a made-up identity of its client, as in tests. */
+  /** Whether any master used a synthetic client identity, as tests do. */
   readonly syntheticTopology: boolean;
   /** Whether the lock was proved to exclude across two or more clients. */
   readonly verified: boolean;
-  /** The kind of lock of the last proof. Omitted if none began. */
+  /** The lock type of the last proof. Omitted if no proof started. */
   readonly lock?: LockKind;
-  /** The number of the last proof, which has up to 63 bits, in decimal. */
+  /**
+   * The generation number of the last proof, as a decimal string, because it can have up to 63
+   * bits.
+   */
   readonly generation: string;
   /** The digest of that proof. */
   readonly transcript: string;
@@ -212,7 +222,9 @@ export interface RunSummary {
   readonly elapsedMs: number;
 }
 
-/** The error of a master that is asked to stop when there is no job to resume yet. */
+/**
+ * The error for a master that is asked to stop before it has created a job that could be resumed.
+ */
 export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
   new FlockstepError('E_INTERRUPTED', `asked to stop before ${stoppedBefore}`, {
     details: { stoppedBefore } satisfies DeclaredDetails,

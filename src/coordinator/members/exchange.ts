@@ -1,6 +1,7 @@
 /**
- * Runs one exchange phase over registers: each peer writes its message, root collects them and
- * writes its decision, and the peers read it [P-30].
+ * Runs one phase of an exchange, a barrier that also gathers data. Each peer writes its message to
+ * its register (its state file). Root collects the messages and writes them, or a failure, to its
+ * own register as the decision, which the peers then read [P-30].
  *
  * All phases of a proof share one absolute deadline. Every wait polls at least once, even after the
  * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
@@ -27,7 +28,7 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
   readonly size: number;
   readonly own: OwnRegister;
   readonly peers: Peers;
-  /** Gets a debug line when root refuses a message because of its token. */
+  /** Receives a debug message when root rejects a message from another generation or view. */
   readonly log?: Log;
   /** The reason to abandon the exchange, such as a view change, or ''. */
   readonly interrupted?: () => string;
@@ -42,12 +43,17 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
   readonly largeViewPollMs?: number;
 }
 
-/** Intervals up to this one are left to `Wakeup.wait`, which knows what a read costs. */
+/**
+ * Intervals up to this length are delegated to `Wakeup.wait`, which adapts to the cost of a read.
+ */
 const QUICK_POLL_MS = 5;
-/** A longer write was probably a stall, which says nothing about the next one. */
+/**
+ * Caps the estimated duration of a write. A longer write was probably a stall, and does not predict
+ * the next one.
+ */
 const WRITE_MS_MAX = 50;
 
-/** The wait between two polls of an exchange that holds up the work. It backs off [P-188]. */
+/** Waits, with backoff, between the polls of an exchange that is blocking work [P-188]. */
 const waitInForeground = (
   { clock, wakeup, rank, largeViewPollMs = 0 }: ExchangeContext,
   { beganMs, deadlineMs, attempt }: Record<'beganMs' | 'deadlineMs' | 'attempt', number>,
@@ -56,7 +62,8 @@ const waitInForeground = (
   const mostMs = Math.max(HEARTBEAT_MS, largeViewPollMs);
   const pollMs = nextPollMs(now - beganMs, { leastMs: largeViewPollMs, mostMs });
   if (pollMs <= QUICK_POLL_MS) return wakeup.wait(deadlineMs, attempt);
-  // Root would otherwise read all missing registers for each message from its own host.
+  // Give root a minimum sleep. Otherwise, every message written on its own host would wake it to
+  // reread all outstanding registers.
   return wakeup.idle(Math.min(deadlineMs, now + pollMs), rank === 0 ? largeViewPollMs : 0);
 };
 
@@ -99,7 +106,8 @@ const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
 };
 
 /**
- * Root's decision carries only a text, so the error code is read from the failed peer's register.
+ * Root's decision carries only a message, so the error code is read from the failed peer's
+ * register.
  */
 const failedDecision = (context: ExchangeContext, error: string): Failed => {
   const isTimeout = decodeFailure(error).kind === 'timeout';
@@ -112,8 +120,8 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
 
 /**
  * Writes root's decision to its register. Records that do not fit go to a file named by their
- * digest. A failure keeps the previous decision beside it, because a late peer may not have read
- * that yet.
+ * digest. A failed decision also includes the previous decision, which a slow peer may not have
+ * read yet.
  */
 const publishDecision = async (
   { own, directory }: ExchangeContext,
@@ -224,7 +232,7 @@ const asPeer = async (
   context.own.update({ contribution: { ...key, payload: { ...payload }, ahead: [] } });
   const beganMs = clock.now();
   context.own.flush();
-  // Root's answer takes a write too, so earlier polls would find nothing.
+  // Root needs about as long to write its answer, so polling any earlier would find nothing.
   const writeMs = Math.min(clock.now() - beganMs, WRITE_MS_MAX);
   if (context.sleepFraction === undefined && writeMs > QUICK_POLL_MS)
     await wakeup.idle(Math.min(deadlineMs, clock.now() + writeMs));
@@ -242,7 +250,10 @@ const asPeer = async (
   return found ?? { ok: false, error: TIMEOUT_TEXT_OF_PEER, silent: true };
 };
 
-/** Binds an exchange to a token and to an absolute deadline on this master's monotonic clock. */
+/**
+ * Creates an exchange, bound to a token that identifies its generation and view, and to an absolute
+ * deadline on this master's monotonic clock.
+ */
 export const makeExchange =
   (context: ExchangeContext, token: string, deadlineMs: number): Exchange =>
   (phase, payload) =>

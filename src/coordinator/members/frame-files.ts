@@ -1,10 +1,14 @@
-/** Cleanup of the frame files that a dead master wrote with the `fresh-name` carrier [P-146]. */
+/**
+ * Cleans up after a dead master that used the `fresh-name` write mode, in which each update of its
+ * state (a frame) is a separate file [P-146].
+ */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { layout } from '../../base/records/layout.ts';
 
 /**
- * Removes a master's frame files, if any. Readers look for them only after reading its register.
+ * Removes a master's frame files, if any. Readers look for these files only after reading the
+ * master's main state file, its register.
  */
 export const removeFrameFiles = async (
   directory: SharedDirectory,

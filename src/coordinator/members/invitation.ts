@@ -1,14 +1,17 @@
 /**
- * An invitation is a file in the roster by which root asks one candidate to begin its probation
- * [P-196]. Its name holds all data, so the candidate needs no request beyond its listing of the
- * roster. Root removes the file when the probation ends.
+ * An invitation is a file with which root asks a joiner to start its probation, a trial lock proof
+ * between the two [P-196]. It is created in the roster directory, where masters announce
+ * themselves. All its data is in the file name, so the joiner needs only the directory listing that
+ * it already polls. Root removes the file when the probation ends.
  */
 import type { SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 
 export interface Invitation {
   readonly candidate: string;
-  /** Names the register in which root writes its messages, and the lock files of this probation. */
+  /**
+   * The id of this probation. It appears in the names of root's message file and of the lock files.
+   */
   readonly id: string;
   readonly view: number;
 }

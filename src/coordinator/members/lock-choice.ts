@@ -1,15 +1,18 @@
-/** The kind of lock of one master, through all its views [P-104]. */
+/** Tracks the lock type that a master uses, across all its views [P-104]. */
 import type { Capability } from '../../base/ports/identity.ts';
 import type { LockKind, LockOption } from '../../base/records/lock-kinds.ts';
 
 export class LockChoice {
-  /** What this master asks its peers for. It stays 'auto' until a proof has verified a kind. */
+  /**
+   * The lock type that this master proposes to its peers. It stays 'auto' until a proof has
+   * verified a type.
+   */
   wish: LockOption;
-  /** The kind that this master's locks have now. */
+  /** The lock type currently in use. */
   kind: LockKind;
-  /** The kind for which the local probes ran at the start. */
+  /** The lock type that was probed at startup. */
   readonly probedFirst: LockKind;
-  /** The results of the probes that passed later, for other kinds. */
+  /** The results of successful later probes of other lock types. */
   readonly probedLater = new Map<LockKind, Capability>();
 
   constructor(wish: LockOption) {
@@ -19,8 +22,8 @@ export class LockChoice {
   }
 
   /**
-   * Adopts the kind of a clean proof. One client verifies nothing, so `auto` stays open until a
-   * second client joins.
+   * Adopts the lock type of a successful proof. A proof on a single client verifies nothing, so
+   * `auto` stays undecided until a second client joins.
    */
   adopt(kind: LockKind, isVerified: boolean): void {
     this.kind = kind;

@@ -1,4 +1,7 @@
-/** What a member of a view works with, and how it keeps and records its first failure. */
+/**
+ * The context and controls of a member of a view, and helpers that record and publish its first
+ * failure.
+ */
 import {
   FlockstepError,
   NO_SPACE_ERRNOS,
@@ -39,7 +42,10 @@ export interface MemberControl {
    * requested.
    */
   readonly now: AbortSignal;
-  /** @internal When the master's time limit ends, on its clock. Absent without a limit. */
+  /**
+   * @internal The time at which the master's time limit expires, on its own clock. Absent if there
+   *   is no limit.
+   */
   readonly endsAtMs?: number;
   /** Receives the master's events. */
   readonly onEvent: (event: MasterEvent) => void;
@@ -78,7 +84,7 @@ export class FirstError {
     return this.first;
   }
 
-  /** Returns the first error, which may be an earlier one. */
+  /** Records an error unless one is already recorded. Returns the recorded error. */
   set(thrown: unknown): FlockstepError {
     if (this.first !== null) return this.first;
     const error = wrapFileError(thrown);
@@ -101,14 +107,14 @@ export class FirstError {
 }
 
 /**
- * Time limit for each file operation during shutdown. A failing master does two (evidence and abort
- * record), which together must stay within the 2 s that a failure may take.
+ * The time limit for each file operation during shutdown. A failing master performs two of them
+ * (writing the proof's evidence and the abort record), and must exit within 2 s.
  */
 const SHUTDOWN_STEP_MS = 800;
 
 /**
- * Runs a shutdown step with a time limit. Its failure is only logged, so that it cannot hide the
- * first.
+ * Runs a shutdown step with a time limit. A failure is only logged, so that it cannot hide the
+ * original error.
  */
 export const shutdownStep = async (
   ports: Pick<ControlPorts, 'clock' | 'log'>,
@@ -119,7 +125,8 @@ export const shutdownStep = async (
   const { clock, log } = ports;
   const report = (error: unknown): void =>
     log.error({ error: messageOf(error) }, `while stopping: ${what}`);
-  // A step may fail after the master has returned, when a rejection would end the embedding program.
+  // A step may fail after the master has returned. Log that, because an unhandled rejection would
+  // crash the embedding program.
   const onLateError = (error: unknown): void => {
     if (isProgrammingError(error)) report(error);
   };
@@ -140,8 +147,9 @@ export const publishFailure = (
 };
 
 /**
- * Writes the view's abort record. It is create-once, so the first cause wins [P-80]. The write has
- * a time limit, so an unresponsive directory cannot delay the exit.
+ * Writes the view's abort record, which stops all masters. The file can be created only once, so
+ * the first cause wins [P-80]. The write has a time limit, so an unresponsive directory cannot
+ * delay the exit.
  */
 export const recordAbort = (
   membership: ViewMembership,
@@ -163,8 +171,7 @@ export const recordAbort = (
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {
-      // An error with the same code as the cause needs no log line: the register already reports
-      // it.
+      // Do not log an error with the same code as the cause, which has already been published.
       if (!hasCode(error, cause.code)) throw error;
     }
   });

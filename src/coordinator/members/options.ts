@@ -1,4 +1,7 @@
-/** The options by which masters meet, watch each other and prove the lock, with their defaults. */
+/**
+ * The options that control how masters find each other, monitor each other and prove the lock, with
+ * their defaults.
+ */
 import type { CarrierOption } from './rules/carrier.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
 
@@ -10,7 +13,10 @@ export interface MembershipOptions {
   readonly size: number;
   /** This master's rank. With null, the default, the masters number themselves [P-25]. */
   readonly rank: number | null;
-  /** Refuses any job but the one with this id of 64 hex digits. Null, the default, accepts any job. */
+  /**
+   * The id of the job, as 64 hex digits. Any other job is refused. Null, the default, accepts any
+   * job.
+   */
   readonly epoch: string | null;
   /**
    * Makes the master join those that are running in the directory, or start alone if there are none.
@@ -33,8 +39,8 @@ export interface MembershipOptions {
   /** How long one proof of the lock may take. Default: 30 s. */
   readonly clusterTimeoutMs: number;
   /**
-   * How long to wait for a file server that does not respond. Default: 30 minutes, but about one
-   * `memberTtlMs` with `failFast` or a shortened `memberTtlMs` or `clusterTimeoutMs`.
+   * How long to wait for an unresponsive file server. Default: 30 minutes. With `failFast`, or a
+   * reduced `memberTtlMs` or `clusterTimeoutMs`, the default is about one `memberTtlMs`.
    */
   readonly outageTimeoutMs?: number;
   /** The time between two proofs of the lock. 0 turns these renewals off. Default: 60 s. */
@@ -56,8 +62,9 @@ export const MEMBERSHIP_DEFAULTS = {
   carrier: 'auto',
   lock: 'auto',
   joinTimeoutMs: 60_000,
-  // The TTL must exceed several heartbeats plus the slowest measured visibility (5 s on CephFS). A
-  // third of it bounds a renewal, which took 3 s between two busy NFSv4 clients.
+  // The TTL must exceed several heartbeats plus the longest measured delay before a write becomes
+  // visible (5 s on CephFS). A renewal must also complete within a third of the TTL, and took 3 s
+  // between two busy NFSv4 clients.
   memberTtlMs: 30_000,
   clusterTimeoutMs: 30_000,
   renewIntervalMs: 60_000,

@@ -11,16 +11,22 @@ export interface OutageOptions {
 }
 
 /**
- * How much later than one client another may reach a server that has returned. Clients retransmit with
- * exponential backoff, which Linux limits to 120 s (TCP_RTO_MAX).
+ * The maximum difference between the times at which two clients reconnect to a recovered server.
+ * Clients retransmit with exponential backoff, which Linux caps at 120 s (TCP_RTO_MAX).
  */
 export const RECONNECT_MS_MAX = 120_000;
 
-/** Enough to evict a dead member, even if the proposer dies too, and to prove the lock. */
+/**
+ * Enough time to evict a dead member and prove the lock again, even if the master that proposes the
+ * new view also dies.
+ */
 const viewChangeMs = ({ memberTtlMs, clusterTimeoutMs }: OutageOptions): number =>
   2 * memberTtlMs + clusterTimeoutMs;
 
-/** Null if the options ask for quick failure. Each wait then has its own short deadline. */
+/**
+ * The outage timeout, or null if the options ask to fail quickly. In that case each wait has its
+ * own short deadline.
+ */
 export const outageTimeoutOf = (options: OutageOptions): number | null => {
   if (options.outageTimeoutMs !== undefined) return options.outageTimeoutMs;
   const wantsQuickFailure =
@@ -33,7 +39,7 @@ export const outageTimeoutOf = (options: OutageOptions): number | null => {
 export const ridesOutOutages = (options: OutageOptions): boolean =>
   outageTimeoutOf(options) !== null;
 
-/** The extra time that a master which has just recovered gives its silent peers [P-333]. */
+/** The extra time that a master gives its silent peers after it recovers from an outage [P-333]. */
 export const reconnectMsOf = (options: OutageOptions): number =>
   Math.min(RECONNECT_MS_MAX, outageTimeoutOf(options) ?? 0);
 
@@ -42,9 +48,10 @@ export const suspensionTimeoutOf = (options: OutageOptions): number =>
   Math.max(outageTimeoutOf(options) ?? 0, viewChangeMs(options) + reconnectMsOf(options));
 
 /**
- * Whether a failed proof says nothing about the lock, so that the next view repeats it [P-331].
- * `wasStalled` means that an outage interrupted the proof. The server may then have dropped its locks and
- * handles, so only a double grant counts. Any other real fault recurs in the next proof.
+ * Whether a failed proof is inconclusive, and should be repeated in the next view [P-331].
+ * `wasStalled` means that an outage interrupted the proof. The server may then have dropped locks
+ * and file handles, so only a lock granted to two holders is conclusive. Any other real problem
+ * will recur in the next proof.
  */
 export const isInconclusive = (
   failure: ProofFailure,

@@ -1,12 +1,16 @@
 /**
- * Applies rules/pace.ts to a member: its heartbeat and poll intervals depend on what a read costs.
+ * A member's heartbeat interval, polling interval and timeouts for detecting lost peers. The
+ * intervals come from rules/intervals.ts, and depend on whether reads go to a file server.
  */
 import { pollMsForViewSize, paceFor, type Pace } from './rules/pace.ts';
 import type { ViewMembership } from './membership.ts';
 import type { MembershipOptions } from './options.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
-/** After this much silence root polls rarely, so a member with news creates its wake-up file [P-189]. */
+/**
+ * After this long without changes, root polls only rarely. A member with an update then creates a
+ * wake-up file to get its attention [P-189].
+ */
 const SILENCE_MS = 8_000;
 
 export const paceOf = ({
@@ -21,19 +25,23 @@ export const paceOf = ({
 export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number =>
   ports.readsQuickly?.() === true ? 0 : pollMsForViewSize(view.members.length, rank);
 
-/** Long enough for the commands of a killed master to have ended too. */
+/**
+ * The minimum silence before a master whose process has disappeared counts as lost. It gives that
+ * master's commands time to exit too.
+ */
 const GONE_MS_MIN = 3_000;
 
 const goneMs = (memberTtlMs: number): number =>
   Math.max(GONE_MS_MIN, 1.5 * paceFor(memberTtlMs, false).beatMs + 1_000);
 
-/** How long it takes until a member that stays silent next passes a limit of `isLost`. */
+/** The time until a silent member reaches the next of the two thresholds in `isLost`. */
 export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
   Math.min(...[goneMs(memberTtlMs), memberTtlMs].filter((ms) => ms >= silentMs)) - silentMs;
 
 /**
- * True if a member counts as lost [P-172]. The wait is shorter if its process is gone from this
- * host. It must still have missed a heartbeat, because its pid may belong to another container.
+ * True if a member counts as lost [P-172]. The timeout is shorter if it ran on this host and its
+ * process has disappeared. It must still have missed a heartbeat, because it may be running in
+ * another container, where its pid is not visible.
  */
 export const isLost = (
   silentMs: number,
@@ -45,15 +53,18 @@ export const isLost = (
 };
 
 /**
- * Tracks the time since anything changed, from which rules/pace.ts derives the poll interval
- * [P-188].
+ * Tracks the time since anything changed, from which rules/intervals.ts derives the polling
+ * interval [P-188].
  */
 export class PollBackoff {
   private news = '';
   private newsAtMs = 0;
   private wasExpecting = false;
 
-  /** `news` encodes all observed state. Returns true if it changed after a long silence. */
+  /**
+   * Records a poll. `observed` is a serialization of all observed state. Returns true if it changed
+   * after a long quiet period.
+   */
   note(now: number, news: string, isExpecting: boolean): boolean {
     const beganExpecting = isExpecting && !this.wasExpecting;
     this.wasExpecting = isExpecting;

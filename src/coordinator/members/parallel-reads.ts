@@ -1,6 +1,6 @@
 /**
- * Prefetches registers concurrently on a slow file system, so that polling many of them does not
- * block the event loop for the sum of all reads [P-190].
+ * Prefetches registers (the masters' state files) concurrently on a slow file system. Polling them
+ * one by one would block the event loop for the total duration of all the reads [P-190].
  */
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { REGISTER_BYTES_MAX, type PeerRegister } from './peers.ts';

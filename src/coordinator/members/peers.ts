@@ -1,10 +1,12 @@
 /**
- * Readers of the other masters' registers.
+ * Reads the other masters' registers. A register is the file in which a master publishes its state.
+ * Each write is a frame, and frames alternate between the file's two fixed-size lines.
  *
  * Each poll reopens the file [P-1], compares its bytes with the previous ones and decodes only a
- * line that changed. If the writer announces the `fresh-name` carrier, the poll lists its frame
- * files instead, or as well. An older frame served by a cache is ignored [P-12]. A peer is alive
- * while its sequence advances, timed on this master's monotonic clock [P-14].
+ * line that changed. In the `fresh-name` write mode (stored as `carrier`), each frame is a separate
+ * file, so the poll lists those files instead, or in addition. An older frame served by a cache is
+ * ignored [P-12]. A peer is alive while its sequence number advances, timed on this master's
+ * monotonic clock [P-14].
  */
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
@@ -18,14 +20,22 @@ import { PolledRead } from '../../base/async/retry-policy.ts';
 
 /** The largest capacity of a register line. */
 const FRAME_BYTES_MAX = 16_777_216;
-/** Registers are read whole: two lines of the largest capacity and the tail. */
+/**
+ * The maximum size of a register file: two lines of the largest capacity, plus trailing padding.
+ */
 export const REGISTER_BYTES_MAX = 2 * FRAME_BYTES_MAX + 4096;
 
 const FRAME_FILE_NAME = /^[1-9][0-9]{0,15}\.json$/;
-/** A master never leaves this many frame files, so further names are foreign and ignored. */
+/**
+ * The maximum number of frame files to examine. A master never keeps this many, so any excess must
+ * be stray files.
+ */
 const FRAME_FILES_MAX = 512;
 
-/** In a large view with a silent root, each member first polls this many predecessors [P-186]. */
+/**
+ * In a large view with a silent root, each member first polls only this many of the members ranked
+ * just before it [P-186].
+ */
 const PREDECESSORS = 3;
 
 /**
@@ -36,7 +46,10 @@ const FRAMES_AFTER_OUTAGE = 3;
 
 const BLANK: LineReading = { kind: 'blank' };
 
-/** Ignores a damaged register: if it stays damaged, it counts as one that is no longer written. */
+/**
+ * Polls a register and ignores corruption. A register that stays corrupt is treated as no longer
+ * written.
+ */
 export const pollQuietly = (register: PeerRegister): void => {
   try {
     register.poll();
@@ -51,7 +64,7 @@ export class PeerRegister {
   frame: Frame | null = null;
   /** Duration of the last read of the file. */
   readMs = 0;
-  /** When the last successful poll ended, whoever made it. */
+  /** When the last successful poll ended. */
   polledAt = Number.NEGATIVE_INFINITY;
   /** When the register was last seen to change (or watching began), on this master's clock. */
   movedAt: number;
@@ -72,7 +85,7 @@ export class PeerRegister {
   /** When a read last failed. The register may have advanced unseen until then. */
   private readFailedAtMs = Number.NEGATIVE_INFINITY;
   private readonly carrierMonitor: CarrierMonitor | null;
-  /** The newest frame read through each carrier. */
+  /** The newest frame read through each write mode. */
   private readonly newestByCarrier: Record<CarrierWay, Frame | null> = {
     'in-place': null,
     'fresh-name': null,
@@ -82,7 +95,7 @@ export class PeerRegister {
     directory: SharedDirectory,
     clock: Clock,
     incarnation: string,
-    /** Receives the result of each read, to measure the carriers. */
+    /** Receives the result of each read, to compare the latency of the write modes. */
     carrierMonitor: CarrierMonitor | null = null,
   ) {
     this.carrierMonitor = carrierMonitor;
@@ -211,7 +224,10 @@ export class PeerRegister {
       .slice(0, FRAME_FILES_MAX);
   }
 
-  /** Returns false if the frame belongs to another master. */
+  /**
+   * Records a frame if it is newer than the known one. Returns false if it belongs to another
+   * master.
+   */
   accept(way: CarrierWay, frame: Frame): boolean {
     if (frame.incarnation !== this.incarnation) return false;
     if (frame.sequence > (this.newestByCarrier[way]?.sequence ?? 0))
@@ -220,7 +236,7 @@ export class PeerRegister {
       this.frame = frame;
       this.moves += 1;
       this.movedAt = this.clock.now();
-      // A valid new frame from either carrier makes damage on the other one harmless for now.
+      // A valid new frame in either write mode makes corruption in the other one harmless for now.
       this.damagedSinceMs = null;
     }
     return true;
@@ -268,7 +284,7 @@ export class PeerRegister {
   private noteDamage(reason: string): void {
     this.damagedSinceMs ??= this.clock.now();
     this.damage = reason;
-    // A torn register heals with the next write, so only lasting damage is an error.
+    // The next write repairs a torn register, so only persistent corruption is an error.
     if (this.clock.now() - this.damagedSinceMs >= DAMAGE_TIMEOUT_MS) this.throwIfDamaged();
   }
 
@@ -303,9 +319,7 @@ export class Peers {
   private readonly predecessors: readonly PeerRegister[];
   private predecessorsSinceMs: number | null = null;
   private readonly view: number | null;
-  /**
-   * Since when this master, which is not root, polls all members. Null while it polls only root.
-   */
+  /** When this non-root master started polling all members. Null while it polls only root. */
   private allSinceMs: number | null = null;
   private allAtMs = Number.NEGATIVE_INFINITY;
 
@@ -335,7 +349,7 @@ export class Peers {
     return this.registers.get(0) ?? null;
   }
 
-  /** The ranks whose liveness this master judges: those that it currently polls. */
+  /** The ranks that this master currently polls and checks for liveness. */
   get watched(): readonly number[] {
     return this.root === null || this.allSinceMs !== null ? this.ranks : [0];
   }
@@ -345,7 +359,7 @@ export class Peers {
     return this.root === null ? [...this.registers.values()] : [this.root];
   }
 
-  /** The register of an incarnation, or null if it is not a peer. */
+  /** The register of the master with this id, or null if it is not a peer. */
   of(incarnation: string): PeerRegister | null {
     return this.byIncarnation.get(incarnation) ?? null;
   }
@@ -382,7 +396,10 @@ export class Peers {
     this.pollWithoutRoot(now, { silentMs, all });
   }
 
-  /** The part of `poll` that follows the reading of root. `rootSilentMs` lets it begin earlier. */
+  /**
+   * The second half of `poll`, for callers that have already read root's register. `rootSilentMs`
+   * overrides how long root must be silent before the other members are polled.
+   */
   pollWithoutRoot(
     now: number,
     { silentMs, all, rootSilentMs = silentMs }: PollOptions & { readonly rootSilentMs?: number },
@@ -409,8 +426,8 @@ export class Peers {
   }
 
   /**
-   * If a predecessor is alive, it or an earlier member polls all members and proposes the next
-   * view.
+   * Whether one of the members ranked just before this one is alive. If so, a lower rank will poll
+   * all members and propose the next view, so this master need not.
    */
   private hasLivePredecessor(now: number, silentMs: number): boolean {
     const sinceMs = (this.predecessorsSinceMs ??= now);
@@ -421,7 +438,8 @@ export class Peers {
   }
 
   /**
-   * True if a member has advanced since this master began polling all members, or is polled anyway.
+   * True if a member has written since this master started polling all members. Always true for a
+   * member that this master polls continuously.
    */
   hasAdvanced(incarnation: string): boolean {
     const register = this.of(incarnation);

@@ -1,18 +1,21 @@
 /**
- * This master's own register: the only place where its outgoing state is kept and written.
+ * Writes this master's register: the file in which it publishes all of its state for its peers to
+ * poll. Each write is a frame.
  *
- * Updates within one event loop turn are coalesced into one write; `flush` writes at once. The next
- * heartbeat retries a failed write. If writes fail for most of the member TTL, `onError` is called,
- * because a master that cannot be seen alive must stop before the others take over its work [P-98].
+ * Updates within one event loop turn are coalesced into one write; `flush` writes immediately. The
+ * next heartbeat retries a failed write. If writes fail for most of the member TTL, `onError` is
+ * called, because a master that appears dead must stop before the others take over its work [P-98].
  *
- *   carrier      written in place                        written to a frame file
+ * The write mode (stored as `carrier`) determines where frames go:
+ *
+ *   write mode   written in place                        written to a new frame file
  *   in-place     every frame                             nothing
  *   both         every frame, first                      every frame, second
  *   fresh-name   on each heartbeat and lifecycle change  every frame
  *
- * A frame that changes the carrier is written both ways [P-15]. A reader that reads only in place
- * therefore lags by at most a heartbeat plus the mount's delay. If a frame file cannot be created,
- * the register is written only in place for a while [P-18].
+ * A frame that changes the write mode is written both ways [P-15]. A reader that reads only in
+ * place therefore lags by at most a heartbeat plus the mount's delay. If a frame file cannot be
+ * created, the register is written only in place for a while [P-18].
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
@@ -44,9 +47,9 @@ const FRAME_VERSION = FRAME.schema as Frame['schema'];
 export type CallAnnouncer = (roomBytes: number) => string;
 
 /**
- * Fraction of the TTL after which a silent master suspends itself [P-174]. Peers start counting
- * when they see the last write, which is after it began here; the remainder covers a clock that
- * runs a tenth slow.
+ * A master suspends itself after being silent for this fraction of the TTL [P-174]. It counts from
+ * the start of its last write, whereas its peers count from when they see that write, so it always
+ * times out first. The margin allows for a local clock that runs 10% slow.
  */
 const FENCE_SHARE = 0.9;
 
@@ -63,7 +66,7 @@ interface RegisterOptions {
   readonly memberTtlMs: number;
   readonly writer: RegisterWriter;
   readonly capacity: number;
-  /** The part of the capacity that is kept for calls. */
+  /** The part of the capacity that is reserved for calls. */
   readonly callRoomBytes?: number;
   /** Support for frame files. Without it, the register is written only in place. */
   readonly carrier?: {
@@ -91,14 +94,14 @@ export class OwnRegister {
   private frameFilesFailedAtMs = Number.NEGATIVE_INFINITY;
   /** Describes the last frame written in place. */
   private inPlace = { sequence: 0, atMs: Number.NEGATIVE_INFINITY, lifecycle: '' };
-  /** The carrier that the last frame announced for its successors. */
+  /** The write mode that the last frame announced for subsequent frames. */
   private announced: Frame['carrier']['uses'] = 'in-place';
   private state: FrameState;
   private sequence = 0;
   private flushScheduled = false;
   private isNextInBurst = false;
   private closed = false;
-  /** The key is the endpoint whose mail the announcer lists. */
+  /** The announcer of each of this master's RPC endpoints. */
   private readonly announcers = new Map<string, CallAnnouncer>();
   private readonly line: Buffer;
   /** When the last successful write began, on this master's clock. */
@@ -158,7 +161,7 @@ export class OwnRegister {
 
   /** Changes the state; it is written at the end of this turn of the event loop. */
   update(patch: Partial<FrameState>): void {
-    // A state that keeps its identity is not encoded again.
+    // Keep the same state object for an empty patch, so that its cached encoding is reused.
     if (Object.keys(patch).length > 0) this.note(patch);
     if (this.flushScheduled || this.closed) return;
     this.flushScheduled = true;
@@ -190,7 +193,7 @@ export class OwnRegister {
   }
 
   /**
-   * Collects carrier measurements of the peers' registers. Null if registers are written only in
+   * Collects write mode measurements of the peers' registers. Null if registers are written only in
    * place.
    */
   get carrierControl(): CarrierControl | null {
@@ -205,8 +208,8 @@ export class OwnRegister {
   }
 
   /**
-   * Call announcements are chosen at each write for the space that remains, so they never displace
-   * other fields of the frame [P-240].
+   * Sets the function that lists an endpoint's RPC messages. It is called at each write with the
+   * remaining space, so calls never displace other fields of the frame [P-240].
    */
   setCallAnnouncer(announcer: CallAnnouncer | null, endpoint = ''): void {
     if (announcer === null) this.announcers.delete(endpoint);
@@ -214,9 +217,9 @@ export class OwnRegister {
   }
 
   /**
-   * Divides the room among this master's endpoints. Each takes at most half of what is left, and the
-   * last may take all of it. The order puts the endpoint of the member's id after that of its rank,
-   * because it has most of the mail.
+   * Divides the space among this master's endpoints. Each takes at most half of what is left,
+   * except the last, which may take all of it. The endpoint addressed by member id sorts after the
+   * one addressed by rank, because it has the most traffic.
    */
   private announceCalls(roomBytes: number): string {
     const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));
@@ -231,14 +234,14 @@ export class OwnRegister {
   }
 
   /**
-   * True if the state with `patch` fits the register beside the room for calls, leaving out the
-   * optional work status.
+   * True if the patched state, without the optional work status, fits in the space that is not
+   * reserved for calls.
    */
   fits(patch: Partial<FrameState>): boolean {
     const { callRoomBytes = 0 } = this.options;
     const state = withoutWorkStatus({ ...this.state, ...patch });
     const bytes = Buffer.byteLength(JSON.stringify(state));
-    // Skip the exact size, which costs a digest, when far from the limit.
+    // When far below the limit, skip computing the exact size, which requires a digest.
     if (bytes + SEAL_BYTES_MAX <= this.capacity - callRoomBytes) return true;
     return callRoomBytes === 0 && this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
   }
@@ -250,16 +253,16 @@ export class OwnRegister {
     this.checkSilence();
     const beganAtMs = this.options.clock.now();
     const goesInPlace = this.goesInPlace(beganAtMs);
-    // In-place writes must alternate lines [P-10], even if frames in between went only to frame
-    // files.
+    // In-place writes must alternate between the file's two lines [P-10], even if the frames in
+    // between went only to frame files.
     const isSameLine = goesInPlace && (this.sequence + 1 - this.inPlace.sequence) % 2 === 0;
     const sequence = this.sequence + (isSameLine ? 2 : 1);
     const line =
       this.encodeWithCalls(this.state, sequence) ??
       this.encodeWithCalls(withoutWorkStatus(this.state), sequence) ??
       this.encode(withShortTexts(this.state), sequence, this.line) ??
-      // Last resort: drop the decision, which peers have read or are too late for, to keep the
-      // heartbeat.
+      // As a last resort, drop root's barrier decision so that the heartbeat continues. By now, the
+      // peers have either read it or timed out.
       this.encode({ ...withShortTexts(this.state), decision: null }, sequence, this.line);
     invariant(line !== null, 'a frame with short texts fits its register');
     // A failed write also consumes its number, because readers may have seen it.

@@ -1,9 +1,10 @@
 /**
  * Rendezvous: processes that share only a directory become the members of one view [P-20 to P-29].
  *
- * Each master creates its register, then its roster record, and then polls for live masters of its
- * run and for the end of the previous view. Rank 0, or without ranks any master, creates the next
- * view. A master accepts a view once it names its incarnation.
+ * Each master creates its register (its state file), and announces itself with a record in the
+ * run's roster directory. It then polls until the other masters of its run are alive and the
+ * previous view has ended. Rank 0, or any master if ranks are not preassigned, creates the next
+ * view. A master accepts a view that lists its incarnation (its random id).
  */
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
@@ -33,20 +34,23 @@ export interface Joined {
   readonly rank: number;
   /** True if the epoch existed before this view. */
   readonly resumed: boolean;
-  /** The extra time that is left for the other members, after an outage in the rendezvous [P-333]. */
+  /**
+   * The time that the other members still have to reconnect, if an outage occurred during the
+   * rendezvous [P-333].
+   */
   readonly reconnectMs: number;
 }
 
 const announce = async (context: RendezvousContext): Promise<Roster> => {
   const { directory, roster, own } = context;
-  // The first frame must announce the carrier, because some clients cache that frame forever
-  // [P-15].
+  // The very first write must announce the write mode, because some clients cache a file's first
+  // contents forever [P-15].
   own.beat();
   own.flush();
   await directory.makeContainers([layout.roster(roster.run)]);
   const bytes = sealRecord(roster);
-  // Durable, because a name without content after a crash would block later masters with this run
-  // id.
+  // The write is durable, because an empty record left by a crash would block later masters with
+  // this run id.
   await directory.createOnce(layout.rosterRecord(roster.run, roster.incarnation), bytes);
   if (roster.rank === 0 && roster.size > MASTERS_INLINE_MAX)
     await wakeRoot(directory, roster.run, roster.incarnation);
@@ -54,8 +58,8 @@ const announce = async (context: RendezvousContext): Promise<Roster> => {
 };
 
 /**
- * Proposes the next view; the first proposer wins. The epoch's directories exist before the view
- * does.
+ * Proposes the next view; the first proposer wins. The job's directories are created first, so that
+ * they exist once the view does.
  */
 const propose = async (
   context: RendezvousContext,
@@ -93,7 +97,8 @@ const propose = async (
 
 /**
  * Removes the files of the previous view's members, which would otherwise pile up with every
- * resume. The ledger still needs the register of one that was killed while it stopped [P-136].
+ * resume. The register of a master that was killed while stopping is retained, because the ledger
+ * still needs it [P-136].
  */
 const sweepPrevious = async (
   directory: SharedDirectory,
@@ -110,7 +115,7 @@ const sweepPrevious = async (
 };
 
 /**
- * Resolves when a view names this master. Rejects with E_IN_USE, E_RENDEZVOUS, E_EPOCH, E_RECORD
+ * Resolves when a view includes this master. Rejects with E_IN_USE, E_RENDEZVOUS, E_EPOCH, E_RECORD
  * and others.
  */
 export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
@@ -122,7 +127,8 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   let context = given;
   if (anyRun) context = ofRun(given, (await latestView(given, withHeartbeat(given)))?.run);
   let reader = new RosterReader(context, await announce(context));
-  // Each write on this host would otherwise wake every candidate.
+  // Disable change notifications. Otherwise each write on this host would wake every waiting
+  // master.
   given.wakeup.follow?.([], { othersToo: false });
   const pace = new CandidatePace(given);
   let why = '';
@@ -175,12 +181,15 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   }
 };
 
-/** The extra time for the other masters if this one has just had an outage, or else 0 [P-333]. */
+/**
+ * The extra time to give the other masters if this one has just recovered from an outage, or else 0
+ * [P-333].
+ */
 const reconnectMsAfterOutage = (
   { options, outages }: RendezvousContext,
   sincePollMs: number,
 ): number => {
-  // The outage may also have held up the probes, before the first poll.
+  // Also count an outage that ended just before the first poll, during the local probes.
   const isRecent = (outages?.sinceLastMs ?? Infinity) < OUTAGE_MS_MIN;
   return isRecent || sincePollMs >= OUTAGE_MS_MIN ? reconnectMsOf(options) : 0;
 };
@@ -199,8 +208,8 @@ const otherRelease = ({ directory }: RendezvousContext, other: string): Flockste
 };
 
 /**
- * The error for a join timeout. It mentions a full disk, on which a peer could not even report its
- * failure.
+ * The error for a join timeout. If the disk is full, the message says so, because a peer would then
+ * have been unable to report its own failure.
  */
 const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
   const { trouble } = context.probation;

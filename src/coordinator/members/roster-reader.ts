@@ -1,5 +1,11 @@
 /**
- * Reads what a candidate needs for the rendezvous: roster records, registers and the latest view.
+ * Reads the shared state that a candidate (a master waiting to enter a view) needs in order to find
+ * the other masters: the latest view, the records with which masters announce themselves in the
+ * run's roster directory, and their registers (state files).
+ *
+ * Masters are identified by their incarnation, a random id. To limit I/O, one candidate, the
+ * gatherer, polls all the others, while they mostly poll only the gatherer. A master answers
+ * another by listing it as seen in its own register.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
@@ -55,15 +61,26 @@ import { stoppedEarly } from './events.ts';
 import type { MembershipOptions } from './options.ts';
 import { ridesOutOutages } from './outage-policy.ts';
 
-/** The candidate's side of its probations [P-196]. */
+/**
+ * The candidate's side of probation, the trial lock proof with root that precedes admission
+ * [P-196].
+ */
 export interface CandidateProbation {
-  /** The client that root must trust, or examine, before it admits this candidate. */
+  /**
+   * The candidate's file system client. Root must have verified it before admitting the candidate.
+   */
   readonly client: string;
-  /** True while root examines this candidate or others, which has deadlines of its own [P-19]. */
+  /**
+   * True while root is running a probation for this or another candidate. Probations have their own
+   * deadlines [P-19].
+   */
   readonly isAwaited: boolean;
-  /** Why the last probation was undecided, or ''. */
+  /** Why the last probation was inconclusive, or ''. */
   readonly trouble: string;
-  /** Takes the latest view and the invitations in the roster. Throws once it is refused. */
+  /**
+   * Updates the probation with the latest view and root's invitations. Throws once this candidate
+   * has been rejected.
+   */
   follow(view: View | null, invitations: readonly Invitation[]): void;
 }
 
@@ -78,7 +95,7 @@ export interface RendezvousContext extends ControlPorts {
   /** The kind of lock that a view uses, or null while that is unknown. */
   readonly lockOf: (view: View) => LockKind | null;
   readonly stopped: () => boolean;
-  /** Called while the master waits, before `stopped` is asked. */
+  /** Called on each poll while the master waits, before `stopped` is checked. */
   readonly onTurn: () => Promise<void>;
   readonly mayFound?: (() => boolean) | undefined;
   /** Called when the reason for waiting changes. */
@@ -90,7 +107,10 @@ export const SEEN_PHASE = 'rendezvous';
 export const NO_TOKEN = '0'.repeat(64);
 /** The most incarnations that fit into a register. */
 const SEEN_MAX = 256;
-/** A candidate answers only this many members, the first to propose. */
+/**
+ * A candidate answers only this many of the lowest-ranked members, which are first in line to
+ * propose a view.
+ */
 const ANSWERED_MAX = 16;
 
 /** A candidate's message during the rendezvous. */
@@ -103,19 +123,19 @@ export interface RendezvousMessage {
 }
 
 /**
- * The rendezvous message in a frame, or null. Its fields are not validated; callers must check
- * them.
+ * The rendezvous message in a register's contents, or null. Its fields are not validated; callers
+ * must check them.
  */
 export const rendezvousMessageOf = (frame: Frame | null): Partial<RendezvousMessage> | null =>
   contributionOf(frame, { token: NO_TOKEN, phase: SEEN_PHASE });
 
 /**
- * A member of the previous view counts as alive only by a change seen at least this long after
- * watching began, because the last writes of a dead master may become visible one by one.
+ * A member of the previous view counts as alive only if its register changes at least this long
+ * after watching started. Earlier changes may be the last writes of a dead master becoming visible.
  */
 const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 2_000);
 
-/** The next candidate takes the place of a gatherer that has missed several heartbeats. */
+/** How long a gatherer may be silent (several heartbeats) before the next candidate replaces it. */
 const gathererSilentMs = ({ size, memberTtlMs }: MembershipOptions): number =>
   Math.max(2_000, 4 * largeViewBeatMs(size, paceFor(memberTtlMs, false)));
 
@@ -138,13 +158,13 @@ export const withHeartbeat = (context: RendezvousContext): WaitOptions => ({
   },
 });
 
-/** What one candidate has read so far. Each poll adds to it. */
+/** Accumulates the state that one candidate has read over successive polls. */
 export class RosterReader {
-  /** As of the last poll. */
+  /** Root's invitations to probation, as of the last poll. */
   invitations: readonly Invitation[] = [];
-  /** The latest view. Null if there is none, or if it has retired its job. */
+  /** The latest view. Null if there is none, or if it marks the job as retired. */
   previous: View | null = null;
-  /** The latest view, if it has retired its job. */
+  /** The latest view, if it marks the job as retired. */
   retirement: View | null = null;
   private readonly context: RendezvousContext;
   private readonly waiting: WaitOptions;
@@ -156,9 +176,12 @@ export class RosterReader {
   private announced = 0;
   /** The incarnations in this run's roster that are not members of the latest view, in order. */
   private candidates: readonly string[] = [];
-  /** The candidates that may be gathering this one. Empty if it gathers, or knows of none. */
+  /**
+   * The candidates that may be the gatherer. Empty if this master is the gatherer, or has not found
+   * one.
+   */
   private gatherers: readonly string[] = [];
-  /** The latest view known not to name this candidate; null before the first poll. */
+  /** The latest view known not to include this candidate; null before the first poll. */
   private unnamedUpTo: number | null;
 
   constructor(context: RendezvousContext, self: Roster, unnamedUpTo: number | null = null) {
@@ -168,7 +191,10 @@ export class RosterReader {
     this.unnamedUpTo = unnamedUpTo;
   }
 
-  /** True in a large run that another master gathers. This one then ignores the rest [P-190]. */
+  /**
+   * True in a large run in which another master is the gatherer. This master then ignores the
+   * remaining candidates [P-190].
+   */
   private get isFollowing(): boolean {
     const { self, gatherers } = this;
     return followsFirst(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
@@ -190,8 +216,8 @@ export class RosterReader {
   }
 
   /**
-   * Changes with each event after which a view may soon name this master. An arrival is none while
-   * further masters are missing.
+   * A key that changes whenever a view for this master becomes more likely, which resets the
+   * polling backoff. New candidates change it only once all expected masters have arrived.
    */
   get progress(): string {
     const { self, candidates, previous, invitations } = this;
@@ -201,7 +227,10 @@ export class RosterReader {
     return [arrivals, previous?.view, invitations.length, ...states].join();
   }
 
-  /** For the message of a master that cannot tell how many others are alive; otherwise ''. */
+  /**
+   * A suffix for the timeout message that counts the masters that have started. Used when this
+   * master polls only the gatherer, and cannot count the live ones; otherwise ''.
+   */
   get startedText(): string {
     return this.isFollowing ? ` (started: ${this.candidates.length})` : '';
   }
@@ -227,8 +256,8 @@ export class RosterReader {
   }
 
   /**
-   * True while a proof keeps root from admitting candidates for long: in a large view, or during an
-   * outage. Both have their own deadlines.
+   * True while a slow proof, in a large view or during an outage, prevents root from admitting
+   * candidates. Such a proof has its own deadline.
    */
   get isOpening(): boolean {
     const { options, clock } = this.context;
@@ -245,7 +274,7 @@ export class RosterReader {
     for (const register of this.registersOf(this.members)) register.allowReconnection(forMs);
   }
 
-  /** Reads the register if no poll has done so. */
+  /** A master's last known state. Reads its register if no poll has done so yet. */
   frameOf(incarnation: string): Frame | null {
     this.watch(incarnation);
     const register = this.registers.get(incarnation);
@@ -307,7 +336,8 @@ export class RosterReader {
   private lockInUse(): LockKind | null {
     const view = this.previous;
     if (view === null) return null;
-    // Reading the evidence of a large view costs too much for every poll.
+    // Cache the lock type, because the proof evidence of a large view is too expensive to read on
+    // every poll.
     if (this.knownLock?.view === view) return this.knownLock.kind;
     const kind = this.context.lockOf(view);
     if (kind !== null) this.knownLock = { view, kind };
@@ -315,9 +345,8 @@ export class RosterReader {
   }
 
   /**
-   * The candidates that this one has seen, limited to what fits the register. Incarnations are
-   * unique to a process, so a candidate that lists another's must have been alive after that one
-   * started.
+   * The candidates that this one has seen, limited to what fits in the register. Incarnations are
+   * unique to a process, so if A lists B, then A must have been alive after B started.
    */
   get seen(): string[] {
     const known = [...this.registers.values()].filter(
@@ -342,7 +371,8 @@ export class RosterReader {
       this.watch(incarnation);
     const { due } = this;
     await this.pollRegisters(due);
-    // A proposal or refusal must know of a candidate that has failed since it answered.
+    // Before proposing or refusing a view, poll the remaining registers too, in case a candidate
+    // has failed since it answered.
     if (this.gatherers.length > 0 && this.judge().kind !== 'wait')
       await this.pollRegisters([...this.registers.values()].filter((each) => !due.includes(each)));
   }
@@ -371,8 +401,9 @@ export class RosterReader {
   }
 
   /**
-   * Throws E_EVICTED if a view that this candidate missed while stalled named it. It can never be
-   * admitted again, so it must stop before it answers the current root [P-193].
+   * Throws E_EVICTED if this candidate was admitted and then dropped in views that it missed while
+   * stalled. It can never be admitted again, so it must stop before it answers the current root
+   * [P-193].
    */
   private async checkUnnamed(latest: number): Promise<void> {
     for (let number = (this.unnamedUpTo ?? latest) + 1; number < latest; number++) {
@@ -402,7 +433,10 @@ export class RosterReader {
     );
   }
 
-  /** The candidates that would gather before this one: rank 0, and then the lower incarnations. */
+  /**
+   * The candidates that take precedence over this one as the gatherer: rank 0, and then those with
+   * lower incarnations.
+   */
   private get preceding(): string[] {
     const { self, candidates, rosters } = this;
     if (self.wants === 'join' || self.rank === 0) return [];
@@ -416,7 +450,8 @@ export class RosterReader {
     const register = this.registers.get(incarnation);
     if (register === undefined) return 'unknown';
     if (hasEnded(register.frame)) return 'ended';
-    // Only a poll shows silence. The time since then may be a stall of this master.
+    // Measure silence only up to the last poll, because this master may itself have been stalled
+    // since then.
     if (register.silentForMs(register.polledAt) > gathererSilentMs(options)) return 'silent';
     return register.hasMoved ? 'advancing' : 'unknown';
   }
@@ -465,7 +500,7 @@ export class RosterReader {
 
   snapshot(): RendezvousSnapshot {
     const candidates: Candidate[] = [{ roster: this.self, live: true, failure: null }];
-    // Members of the previous view are judged as members, not as candidates.
+    // Members of the previous view are not treated as candidates.
     const earlier = new Set(this.members);
     for (const [incarnation, roster] of this.rosters) {
       const register = this.registers.get(incarnation);
@@ -483,7 +518,10 @@ export class RosterReader {
     return { self, candidates: this.withGatheredEarlier(candidates), previous, isFollowing };
   }
 
-  /** Completes a large run without ranks with candidates that have died while they waited. */
+  /**
+   * In a large run without preassigned ranks, fills the remaining places with candidates that
+   * arrived but died while waiting, so that the run can still start.
+   */
   private withGatheredEarlier(candidates: readonly Candidate[]): readonly Candidate[] {
     const { size, rank } = this.self;
     if (size <= MASTERS_INLINE_MAX || rank !== null || this.isFollowing) return candidates;

@@ -1,4 +1,4 @@
-/** What a process that is no member can read about a view. */
+/** Reads information about a view from outside, without being a member. */
 import { layout } from '../../base/records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from './options.ts';
 import { ROSTER, VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
@@ -14,7 +14,10 @@ import { isRetirement, latestViewNumber } from './rules/view.ts';
 
 type Members = Pick<View, 'run' | 'members'>;
 
-/** The first readable roster record of a member. All members agree on release, key and timing. */
+/**
+ * Reads the first available roster record, the file in which a member announced its options. Any
+ * member's will do, because all agree on the release, cluster key and timing.
+ */
 export const rosterOf = (directory: SharedDirectory, { run, members }: Members): Roster | null => {
   for (const { incarnation } of members) {
     const roster = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
@@ -23,7 +26,10 @@ export const rosterOf = (directory: SharedDirectory, { run, members }: Members):
   return null;
 };
 
-/** The longest TTL of these members. The default stands in for formats 1 to 4, which did not store it. */
+/**
+ * The longest TTL among these members. Storage formats 1 to 4 did not record it, so the default is
+ * assumed for them.
+ */
 export const memberTtlOf = (directory: SharedDirectory, { run, members }: Members): number =>
   Math.max(
     ...members.map(
@@ -33,7 +39,7 @@ export const memberTtlOf = (directory: SharedDirectory, { run, members }: Member
     ),
   );
 
-/** Null if there is no view, or the latest one has retired its job. */
+/** Reads the latest view. Returns null if there is none, or if it marks the job as retired. */
 export const latestView = async (ports: ReadPorts, waiting?: WaitOptions): Promise<View | null> => {
   const { directory } = ports;
   const names = await withRetry(directory, () => directory.listFresh(layout.views));

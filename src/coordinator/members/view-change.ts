@@ -1,10 +1,11 @@
 /**
- * Drives view changes on one member: observes the other members and the candidates, and proposes
- * the next view when it is this member's turn.
+ * Drives view changes on one member. Monitors the other members and the candidates (masters that
+ * want to join), and proposes the next view when it is this member's turn. A candidate on a new
+ * client must first pass probation, a trial lock proof with root.
  *
- * Guarantee: a proposal is one self-contained create-once file [P-170], and a member that has
- * itself been silent for too long proposes nothing. Not guaranteed: that the next view is the one
- * proposed here, because the first proposer wins.
+ * Guarantee: a proposal is a single self-contained file that can be created only once [P-170], and
+ * a member that has itself been silent for too long proposes nothing. The first proposer wins, so
+ * the next view may differ from the one proposed here.
  */
 import { sealRecord } from '../../base/records/envelope.ts';
 import { timingDigest } from './rules/configuration.ts';
@@ -27,15 +28,17 @@ import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import { hasEnded } from './rules/register.ts';
 
-/** Candidates that arrive within this time share one view change, and so do members that leave [P-192]. */
+/** Joins or departures within this time of each other are batched into one view change [P-192]. */
 const BATCH_MS = 250;
-/** Candidates that have passed wait at most this long for the probations of others [P-192]. */
+/**
+ * The longest that candidates that have passed probation wait for others to finish theirs [P-192].
+ */
 const PROBATIONS_MS_MAX = 5_000;
 /** In a large view, an urgent change waits at most this fraction of the TTL for running probations. */
 const PROBATIONS_SHARE = 1 / 3;
 /**
- * Each view costs a proof. After a change, further joins and leaves therefore wait this many times
- * its duration, and then share one change [P-192].
+ * Each new view requires a proof. Further joins and departures are therefore deferred, and batched,
+ * for this multiple of the time that the last view took to open [P-192].
  */
 const COOLDOWN_FACTOR = 10;
 const COOLDOWN_MS_MAX = 10_000;
@@ -45,7 +48,10 @@ const COOLDOWN_MS_MAX = 10_000;
  */
 const MISSED_BEATS = 2;
 const SUSPECT_MS_MIN = 1_500;
-/** Without root, a member waits this fraction of the TTL for each live member before it [P-173]. */
+/**
+ * When root is gone, a member delays its proposal by this fraction of the TTL for each live member
+ * ahead of it [P-173].
+ */
 const TURN_SHARE = 1 / 10;
 
 export type Joiner = Pick<JoinerStatus, 'roster' | 'client'>;
@@ -53,8 +59,8 @@ export type Joiner = Pick<JoinerStatus, 'roster' | 'client'>;
 /** Root's side of the probations [P-196]. */
 export interface Examination {
   /**
-   * Begins the probations that these live candidates need. Returns those that may be admitted, and
-   * whether others are still on probation.
+   * Starts the probations that these live candidates need. Returns the candidates that may be
+   * admitted, and whether any are still on probation.
    */
   review(joiners: readonly Joiner[]): { readonly passed: Roster[]; readonly isPending: boolean };
 }
@@ -67,7 +73,7 @@ export interface ViewChangeContext {
    * True if this master has no work in progress, so that it may be dropped if it wants to leave.
    */
   readonly settled: () => boolean;
-  /** True if candidates alone may cause a view change now. */
+  /** True if the view may be changed now solely to admit candidates. */
   readonly mayJoin: () => boolean;
   /** True if candidates may be admitted with a change that is necessary anyway. */
   readonly mayJoinWithChange: () => boolean;
@@ -75,9 +81,12 @@ export interface ViewChangeContext {
   readonly isRenewing: () => boolean;
   /** Null until the view is open. */
   readonly examination: () => Examination | null;
-  /** Incarnations that must never be admitted again. */
+  /** The ids of former members, which must never be admitted again. */
   readonly past: PastMembers;
-  /** Rejects if this master's directories were replaced, which also makes its peers seem silent. */
+  /**
+   * Rejects if this master's directories were replaced, which would make its peers appear silent
+   * although they are alive.
+   */
   readonly checkRoots: () => Promise<void>;
 }
 
@@ -108,7 +117,7 @@ export class ViewChange {
     return this.sinceMs !== null || this.joinSinceMs !== null;
   }
 
-  /** True shortly after a new candidate or a wake-up file was found. */
+  /** True shortly after root found a new candidate or was asked to poll. */
   get expectsNews(): boolean {
     return this.candidates.expectsNews;
   }
@@ -166,8 +175,8 @@ export class ViewChange {
   }
 
   /**
-   * Hosts that fail together time out up to a heartbeat apart. In a large view, root waits for that
-   * long to drop them in one change [P-173].
+   * Hosts that fail together time out up to one heartbeat interval apart. In a large view, root
+   * waits that long, so that it can drop them all in one change [P-173].
    */
   private awaitsLosses(now: number, members: readonly MemberStatus[], sinceMs: number): boolean {
     const { membership } = this.context;
@@ -180,8 +189,8 @@ export class ViewChange {
   }
 
   /**
-   * The members of a group usually finish together. If all leave, they end without another view [P-179],
-   * so root waits for as long as further ones follow.
+   * The members of a group usually finish together, and no new view is needed if all of them leave
+   * [P-179]. Root therefore delays the change for as long as more members keep leaving.
    */
   private awaitsLeavers(now: number, members: readonly MemberStatus[]): boolean {
     const count = members.filter(({ state }) => state === 'leaving' || state === 'settling').length;
@@ -189,7 +198,10 @@ export class ViewChange {
     return this.context.isGroup && now - this.leavers.atMs < BATCH_MS;
   }
 
-  /** A candidate that just misses a large view would cost all members another proof [P-192]. */
+  /**
+   * Waits for running probations in a large view, because admitting a candidate slightly later
+   * would cost all members another proof [P-192].
+   */
   private awaitsProbations(now: number, sinceMs: number): boolean {
     const { peers, options } = this.context.membership;
     const mayWait = now - sinceMs < options.memberTtlMs * PROBATIONS_SHARE;
@@ -206,16 +218,18 @@ export class ViewChange {
   private isCoolingDown(now: number): boolean {
     const { kind, joined, left, evicted } = this.context.membership.view.cause;
     if (kind === 'founded' || this.openSinceMs === null) return false;
-    // If each renewal timed out, a wait after every repeated proof would never end.
+    // Skip the cooldown after a view that only repeated the proof. Otherwise, renewals that keep
+    // timing out would defer joins forever.
     if (joined.length + left.length + evicted.length === 0) return false;
     const openingMs = this.openSinceMs - this.openedFromMs;
     return now - this.openSinceMs < Math.min(COOLDOWN_MS_MAX, COOLDOWN_FACTOR * openingMs);
   }
 
   /**
-   * True if this master may propose. Root proposes every change, including its own leaving. Another
-   * member proposes once root is gone, or once root is lost and it knows which members are alive,
-   * so that masters which died with root are dropped in the same change [P-173].
+   * True if this master may propose. Root normally proposes every change, including its own
+   * departure. Another member may propose once root has exited. If root timed out instead, the
+   * member first determines who else is alive, so that masters that died with root are dropped in
+   * the same change [P-173].
    */
   private mayPropose(members: readonly MemberStatus[]): boolean {
     const { peers, incarnation } = this.context.membership;
@@ -249,7 +263,7 @@ export class ViewChange {
     const isMissing = (): boolean => ports.isMissing?.(member) === true;
     const allowedMs = register.allowedSilenceMs(options.memberTtlMs);
     if (isLost(register.silentForMs(now), allowedMs, isMissing)) {
-      // A damaged register is an error, not evidence that its master is dead.
+      // A corrupt state file is an error, not evidence that its master is dead.
       register.throwIfDamaged();
       return 'lost';
     }
@@ -283,8 +297,8 @@ export class ViewChange {
     this.joinSinceMs ??= now;
     const { peers } = membership;
     const suspectMs = Math.max(SUSPECT_MS_MIN, MISSED_BEATS * paceOf(membership).beatMs);
-    // Proving a large view is expensive, so every member must have advanced since the candidate
-    // arrived [P-191].
+    // Proving a large view is expensive, so require a heartbeat from every member since the
+    // candidate arrived [P-191].
     const waitedMs = now - this.joinSinceMs;
     const silentMs = peers.isLargeView && !isUrgent ? Math.min(suspectMs, waitedMs) : suspectMs;
     if (this.staying(members).some((each) => each.silentForMs(now) > silentMs)) return [];
@@ -293,9 +307,9 @@ export class ViewChange {
   }
 
   /**
-   * True if a member is suspended and every live member has advanced since then, so that the lock
-   * must be proved again in a new view. A member that does not advance is lost, which causes a
-   * change anyway.
+   * True if a new view is needed just to prove the lock again: a member is suspended, and every
+   * live member has sent a heartbeat since. A member that stays silent will be evicted, which
+   * changes the view anyway.
    */
   private needsProof(now: number, members: readonly MemberStatus[]): boolean {
     const { own, peers, view, incarnation } = this.context.membership;

@@ -1,10 +1,11 @@
 /**
- * Detects what ends a view: a failed or lost peer, an abort record or a newer view. It runs on each
- * main loop iteration, but lists directories sparingly: at once when a peer's frame names a newer
- * view, once a second while root is silent, and otherwise only on root [P-186].
+ * Detects the events that end a view: a failed or lost peer, an abort record or a newer view. It
+ * runs on each iteration of the main loop, and relies mostly on the peers' registers (their state
+ * files). It lists directories only when a peer reports a newer view, once a second while root is
+ * silent, and otherwise only on root [P-186].
  *
- * Guarantee: silence is timed on this master's monotonic clock, and its own stalls restart the
- * timers [P-172].
+ * Guarantee: a peer's silence is timed on this master's monotonic clock, and the timers restart if
+ * this master itself stalls [P-172].
  */
 import { FlockstepError, knownCode, hasCode } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -40,7 +41,7 @@ export class ViewMonitor {
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
 
-  /** Without `change`, no further view follows. */
+  /** If `change` is null, this master never moves to another view. */
   constructor(
     membership: ViewMembership,
     change: ViewChange | null = null,
@@ -61,8 +62,8 @@ export class ViewMonitor {
   }
 
   /**
-   * Restarts the silence timers of all peers, after a time in which this master did not poll them. If
-   * that was an outage, the peers may not have recovered yet.
+   * Restarts the silence timers of all peers after a period in which this master did not poll them.
+   * If the cause was an outage, the peers get extra time to recover too.
    */
   restart(): void {
     const { peers, ports, options } = this.membership;
@@ -74,9 +75,9 @@ export class ViewMonitor {
   }
 
   /**
-   * Returns the newer view that names this master, or null. Throws if this master must stop. The
-   * caller must have just polled the registers. While `opening`, the exchanges report peers'
-   * failures instead.
+   * Returns a newer view that includes this master, or null. Throws if this master must stop. The
+   * caller must have just polled the registers. While the view is `opening`, peer failures are left
+   * for the proof's barriers to report.
    */
   async check({ opening = false } = {}): Promise<View | null> {
     const { peers, ports, view, options } = this.membership;
@@ -88,8 +89,8 @@ export class ViewMonitor {
     this.checkedAtMs = now;
     if (!opening) this.checkFailures();
     const isAnnounced = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);
-    // Root learns of every event from the registers, and the others learn from root while it
-    // advances.
+    // Listings are rarely needed while root is alive: root sees every event in the registers, and
+    // the others see it in root's.
     const isRootLive = !opening && (peers.root?.silentForMs(now) ?? 0) < 2 * beatMs;
     const idleListingMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
     const listingMs = isRootLive ? idleListingMs : LISTING_MS;

@@ -1,9 +1,10 @@
 /**
- * A wake-up file is a file in the roster by which a master asks root to poll the registers now [P-189]. It
- * costs root nothing extra, because root lists the roster for candidates anyway. A master creates one
- * only after a long silence, when polling has backed off.
+ * A wake-up file asks root to poll the members' state immediately [P-189]. It is created in the
+ * roster directory, which root already lists to find joiners, so it causes no extra reads. A master
+ * creates one only after a long quiet period, when root's polling has backed off.
  *
- * Not guaranteed: that root sees the wake-up file. Root still polls every register once per heartbeat.
+ * Root may miss a wake-up file. That only causes a delay, because root still polls every member
+ * once per heartbeat.
  */
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -15,8 +16,9 @@ export const wakeupPath = (run: string, incarnation: string): SharedPath =>
   `${layout.roster(run)}/${incarnation}${ENDING}`;
 
 /**
- * Rank 0 of a large run creates one to identify itself to the other candidates [P-190], and a caller from
- * outside the view to make root list its mail [P-244]. An existing file has the same effect.
+ * Creates a wake-up file, unless it already exists. The file has two other uses: rank 0 of a large
+ * run identifies itself to the other starting masters [P-190], and a caller outside the view
+ * prompts root to check for calls [P-244].
  */
 export const wakeRoot = async (
   directory: SharedDirectory,

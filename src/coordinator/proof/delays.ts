@@ -1,9 +1,9 @@
 /**
- * Stores how long each client took to see a holder's write, with one file per proof [P-109]. The
- * times are not part of the evidence, whose readers in version 0.1.0 refuse unknown keys.
+ * Stores how long each client took to see a lock holder's write, in one file per proof [P-109]. The
+ * delays are separate from the proof's evidence record, because release 0.1.0 rejects unknown keys
+ * there.
  *
- * Not guaranteed: that a proof has its file. Nothing but `why` reads them, so a failed write is
- * ignored.
+ * The files are best effort. Only `flockstep why` reads them, so a failed write is ignored.
  */
 import { mustPropagate } from '../../base/async/containment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -24,7 +24,7 @@ const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] =>
 export class DelayStore {
   readonly #directory: SharedDirectory;
   readonly #view: { readonly epoch: string; readonly view: number };
-  /** The stored files in order, or null until the directory was listed. */
+  /** The stored files in order, or null until the directory has been listed. */
   #keys: EvidenceKey[] | null = null;
 
   constructor(directory: SharedDirectory, view: { readonly epoch: string; readonly view: number }) {
@@ -49,7 +49,7 @@ export class DelayStore {
     try {
       if (this.#keys === null) await directory.makeDirectory(layout.proofDelays(epoch));
       const keys = (this.#keys ??= keysIn(directory, epoch));
-      // Only the root of this view writes this name.
+      // Only this view's root writes this file, so there is no race.
       const options = { durable: false, alone: true };
       await directory.createOnce(pathOf(epoch, { view, generation }), bytes, options);
       keys.push({ view, generation });

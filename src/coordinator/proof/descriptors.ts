@@ -1,9 +1,9 @@
 /**
- * Opens and checks the descriptors that one proof needs, and closes all of them at its end.
+ * Opens and checks the file descriptors that one lock proof needs, and closes them all when it
+ * ends. The lock files are in the job's state directory, called the state root.
  *
- * Guarantee: every descriptor is closed exactly once, including one whose open call returns after
- * its caller timed out. Not guaranteed: that a hanging close ever returns; the kernel then keeps
- * the descriptor.
+ * Guarantee: every descriptor is closed exactly once, even if its open call returns after the
+ * caller has timed out. If a close hangs forever, the kernel keeps the descriptor.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
@@ -23,8 +23,8 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 import { lockRecord } from './rules/digest.ts';
 
 /**
- * Local operations time out this long before the exchange does, so that the peers still learn of
- * it.
+ * Local operations time out up to this long before the proof's deadline, which leaves time to
+ * report the failure to the peers.
  */
 const OPERATION_MARGIN_MS_MAX = 1000;
 const OPERATION_MARGIN_FRACTION = 0.3;
@@ -34,8 +34,8 @@ const CLOSE_GRACE_MS = 1000;
 const BACKOFF_MS_MAX = 50;
 
 /**
- * A master's lock calls are performed in order, so the ledger's calls would wait for seconds if a
- * proof among hundreds of clients queued all of its own at once [P-175].
+ * Limits the queued lock calls. A master performs them in order, so a proof among hundreds of
+ * clients could otherwise delay the ledger's lock calls by seconds [P-175].
  */
 const CALLS_AT_ONCE = 4;
 
@@ -68,9 +68,9 @@ const isTooEarly = (error: unknown): boolean =>
   (error.details.tooEarly === true || error.details.errno === 'ENOENT');
 
 /**
- * Identities of the state root and lock files that earlier generations proved. The next generation
- * must find the same ones, because a replaced file has a different lock from the one that other
- * masters may hold [P-99].
+ * The identities of the state root and lock files in earlier proofs. The next proof must find the
+ * same files, because a replaced file has a different lock from the one that other masters may hold
+ * [P-99].
  */
 export interface ProvedFiles {
   root: FileIdentity | null;
@@ -120,9 +120,7 @@ export class ProofDescriptors {
     return root;
   }
 
-  /**
-   * True if an earlier generation of this view has opened the lock files and checked their record.
-   */
+  /** True if an earlier proof in this view has opened the lock files and verified their content. */
   get isProvedBefore(): boolean {
     return this.#proved.locks.has(layout.clusterLock(this.#sources.view, 0));
   }
@@ -147,8 +145,8 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens the free lock of `rank`, creating the file if necessary. Another client opens it too
-   * [P-85].
+   * Opens the uncontended lock file of `rank`, creating it if necessary. Another client also opens
+   * this file [P-85].
    */
   openFreeLock(rank: number): Promise<LockDescriptor> {
     const { epoch, view, locks } = this.#sources;
@@ -158,9 +156,9 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens a lock file by name, and checks that it is the same file as before. The record in it is
-   * read on the first open in a view, and when the file is reopened at the end of a proof
-   * (`isAgain`), which every holder does [P-44].
+   * Opens a lock file by name, and checks that it is the same file as before. Its content is
+   * verified on the first open in a view, and when a holder reopens it at the end of a proof
+   * (`isAgain`) [P-44].
    */
   async openLock(anchor: DirectoryAnchor, file: number, isAgain = false): Promise<LockDescriptor> {
     const { epoch, view } = this.#sources;
@@ -196,9 +194,9 @@ export class ProofDescriptors {
   }
 
   /**
-   * Retries while a file that another client has just created is not yet visible, by name or
-   * content (a second on GlusterFS, 5 s on CephFS). Such a delay is not a failure of the lock.
-   * Foreign content fails at once.
+   * Retries until the name and content of a file that another client has just created are visible.
+   * That takes a second on GlusterFS and 5 s on CephFS, and is not a lock failure. Unexpected
+   * content fails immediately.
    */
   async #untilVisible<T>(parent: SharedPath, attempt: () => Promise<T>): Promise<T> {
     const { clock, directory } = this.#sources;
@@ -223,7 +221,7 @@ export class ProofDescriptors {
 
   /**
    * Closes all open descriptors and runs `also`. Ignores errors, because the outcome is already
-   * decided. The closing goes on in the background if it outlasts the grace period.
+   * decided. Closing continues in the background if it outlasts the grace period.
    */
   async closeAll(also: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;

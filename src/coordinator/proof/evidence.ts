@@ -1,10 +1,10 @@
 /**
- * Stores the evidence of an epoch in the shared directory, and reads it back for verification. The
- * first record and the last 64 are kept [P-100].
+ * Stores a job's evidence (one record per lock proof) in the shared directory, and reads it back
+ * for verification. The first record and the last 64 are retained [P-100].
  *
- * Guarantee: a record is durable once it is stored, and is never replaced. The number of files is
- * bounded, whatever the number of generations, masters or runs. Not guaranteed: that an old record
- * is removed at once; a failed removal is retried with the next record.
+ * Guarantee: a stored record is durable and is never replaced. The number of files is bounded,
+ * regardless of the number of proofs, masters or runs. If an old record cannot be removed, the
+ * removal is retried when the next record is stored.
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -34,7 +34,7 @@ import type { LockOption } from '../../base/records/lock-kinds.ts';
 import { openAt } from '../../base/async/record-reader.ts';
 import type { Finding } from '../../base/records/inspection.ts';
 
-/** How many surplus records failed removals may leave before that is an error. */
+/** How many excess records may accumulate before a failed removal becomes an error. */
 const SURPLUS_MAX = EVIDENCE_KEPT_MAX;
 
 /** Exchanges the masters' host descriptions. If the exchange fails, returns only this master's. */
@@ -61,7 +61,7 @@ export class EvidenceStore {
   readonly #directory: SharedDirectory;
   readonly #about: Pick<EvidenceSources, 'epoch' | 'view' | 'writer' | 'facts'>;
   /**
-   * The stored records in order, or null until the directory was listed. The first is never
+   * The stored records in order, or null until the directory has been listed. The first is never
    * removed.
    */
   #keys: EvidenceKey[] | null = null;

@@ -1,9 +1,11 @@
 /**
- * Root's part in the probations of one view: it decides which candidates need one, invites them and
- * keeps the verdicts [P-196].
+ * Root's side of probation: a trial lock proof between root and a candidate (a master that wants to
+ * join) on a new client [P-196]. For one view, this class decides which candidates need a
+ * probation, invites them and records the results.
  *
- * Guarantee: a candidate passes only on a client that a member uses or that has passed a probation
- * in this view. No failure here ends root, and without candidates it makes no request.
+ * Guarantee: a candidate passes only if its client is already used by a member, or has passed a
+ * probation in this view. A failed probation never stops root, and no I/O is done while there are
+ * no candidates.
  */
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -22,9 +24,12 @@ import { lockLabelOf, runProbation, undecidedBy } from './probation.ts';
 import { reachOf, type Member } from './rules/phases.ts';
 import { EXAMINER, type ProbationVerdict } from './rules/probation.ts';
 
-/** Each probation costs root about 150 requests, most of which block its event loop. */
+/**
+ * Limits concurrent probations. Each costs root about 150 file operations, most of which block its
+ * event loop.
+ */
 const AT_ONCE_MAX = 16;
-/** The wait before an undecided probation is repeated. */
+/** The delay before an inconclusive probation is repeated. */
 const RETRY_MS = 1_000;
 
 export class Examiner implements Examination {
@@ -33,12 +38,12 @@ export class Examiner implements Examination {
   private readonly fatal: (error: unknown) => void;
   private readonly provedClients: Set<string>;
   private readonly failedClients = new Set<string>();
-  /** The key is the incarnation, as in `notBeforeMs`. */
+  /** This map and `notBeforeMs` are keyed by the candidate's id. */
   private readonly running = new Map<string, Promise<void>>();
   private readonly notBeforeMs = new Map<string, number>();
   private readonly stop = new AbortController();
 
-  /** `members` are those of the view's first proof. */
+  /** `members` lists the participants of the view's first proof. */
   constructor(
     membership: ViewMembership,
     members: readonly Member[],
@@ -84,7 +89,7 @@ export class Examiner implements Examination {
     const ended = this.examine(invitation, joiner)
       .catch(undecidedBy)
       .then((verdict) => this.record(joiner, verdict))
-      // What cannot be removed now is left to the sweep of a later view.
+      // A later view cleans up any files that cannot be removed now.
       .then(() => this.removeFiles(invitation).catch(ignoreFailure))
       .catch(this.fatal)
       .finally(() => {
@@ -95,7 +100,10 @@ export class Examiner implements Examination {
     this.announceReach();
   }
 
-  /** While another client reads root's files, they must be synced as in a view of several clients. */
+  /**
+   * Counts running probations as remote readers, so that root syncs its files as it would in a view
+   * with several clients.
+   */
   private announceReach(): void {
     if (this.stop.signal.aborted) return;
     const { here, elsewhere } = reachOf(this.members, this.membership.rank);
@@ -107,7 +115,8 @@ export class Examiner implements Examination {
     const clients = new Set(this.members.map(({ client }) => client)).size;
     const own = this.openRegister(invitation.id);
     try {
-      // The first frame announces the carrier, and exists before the candidate looks for it [P-15].
+      // Write the state file, which announces its write mode, before the invitation makes the
+      // candidate look for it [P-15].
       own.beat();
       own.flush();
       const path = invitationPath(view.run, invitation);
@@ -121,7 +130,10 @@ export class Examiner implements Examination {
     }
   }
 
-  /** Root's own register has room for one exchange only, which a renewal may need at any time. */
+  /**
+   * Creates a separate register (state file) for a probation's messages. Root's main register has
+   * room for only one proof, and a renewal may need it at any time.
+   */
   private openRegister(id: string): OwnRegister {
     const { view, options, ports } = this.membership;
     const { directory, clock } = ports;
@@ -138,9 +150,9 @@ export class Examiner implements Examination {
         control: new CarrierControl({ clock, option, readsQuickly: () => false }),
         openFrameFiles: () => directory.createTrail(layout.trail(id)),
       },
-      // A message that cannot be written leaves the probation undecided.
+      // Write errors need no handling: the probation times out as inconclusive.
       onError: () => undefined,
-      // `left` tells observers that this register is not a live master's.
+      // The state `left` prevents readers from mistaking this register for a live master's.
       initial: { ...first, epoch: view.epoch, view: view.view, lifecycle: 'left' },
     });
   }
@@ -156,8 +168,9 @@ export class Examiner implements Examination {
   }
 
   /**
-   * The first pass decides the kind of lock if that is still open, because joiners that passed with
-   * different kinds would fail their view's proof. A pass with another kind is repeated.
+   * Records that a client has passed. If the lock type is still undecided, the first pass decides
+   * it, because joiners with different types would fail their view's proof. A client that passed
+   * with another type must repeat its probation.
    */
   private pass(client: string, kind: LockKind): void {
     const { lock } = this.membership;

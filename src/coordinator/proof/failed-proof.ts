@@ -1,8 +1,9 @@
 /**
- * Chooses the error for a failed first proof of a view. It distinguishes a failure of the lock from
- * a timeout in which no master reported a failure (E_SLOW).
+ * Chooses the error to report when a view's first proof fails. Distinguishes a broken lock from a
+ * timeout in which no master reported a failure (E_SLOW).
  *
- * Not guaranteed: that a master which hangs in a lock call reports it; the proof then appears slow.
+ * A master that hangs in a lock call may be unable to report that, in which case the proof merely
+ * appears slow.
  */
 import {
   FlockstepError,
@@ -16,8 +17,8 @@ import type { ViewMembership } from '../members/membership.ts';
 import { decodeFailure, isSlow } from '../../base/records/proof-failure.ts';
 
 /**
- * All masters share one deadline, so a peer that knows the real cause reports it within this time
- * after it.
+ * How long to wait after a timeout for a peer to report the real cause. A short wait is enough,
+ * because all masters share one deadline.
  */
 const PEER_REPORT_MS = 2 * HEARTBEAT_MS;
 

@@ -1,10 +1,10 @@
 /**
- * Finds the kind of lock that masters use: at a master's start from its local probes, and in a first
- * proof by trying flock and then fcntl [P-103, P-104].
+ * Chooses the lock type: from local probes at startup, and by trying flock and then fcntl in a
+ * view's first proof [P-103, P-104].
  *
- * Guarantee: each kind that is tried gets the complete proof. All masters decide by the same failure
- * text (base/records/proof-failure.ts), so they try the same kinds. Masters that do not can never agree on
- * a transcript.
+ * Guarantee: each type that is tried gets a complete proof. All masters base the fallback on the
+ * same failure (base/records/proof-failure.ts), so they try the same types. If they did diverge,
+ * their proof digests would differ and the proof would fail.
  */
 import { boundedWith } from '../../base/strings/error-text.ts';
 import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
@@ -23,7 +23,10 @@ import { observeHost } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
 import { decodeFailure, isLocalOrMissing, isUnanswered } from '../../base/records/proof-failure.ts';
 
-/** Leaves room for the advice after it, and for the rank that the peers put before it. */
+/**
+ * Truncating a probe error to this length leaves room for the appended advice, and for the rank
+ * that peers prepend.
+ */
 const LOCAL_ERROR_CHARACTERS_MAX = 400;
 
 type ProbePorts = Pick<ControlPorts, 'probes' | 'roots' | 'identity' | 'locks' | 'directory'>;
@@ -42,7 +45,10 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
   return observeHost({ localError: '', capability, identity: ports.identity });
 };
 
-/** The kind of lock in the newest evidence, if that is a clean proof of this view; otherwise null. */
+/**
+ * The lock type in the newest evidence record, if that records a successful proof of this view;
+ * otherwise null.
+ */
 export const lockOfView = (directory: SharedDirectory, view: View): LockKind | null => {
   try {
     const record = newestEvidence(directory, view.epoch);
@@ -59,8 +65,8 @@ export interface LocalLock {
 }
 
 /**
- * Runs the local probes at a master's start. With `auto`, a host without flock asks for fcntl, and
- * a host without either asks for names only if `joinsByNames` says that its job uses them.
+ * Runs the local probes at startup. With `auto`, a host without flock proposes fcntl, or `names` if
+ * `joinsByNames` finds that it is joining a job that uses `--lock names`.
  */
 export const probeAtStart = async (
   ports: ProbePorts,
@@ -81,7 +87,10 @@ export const probeAtStart = async (
   return { ...first, observation: { ...first.observation, localError } };
 };
 
-/** This master's contribution to a proof of `kind`. The local probes pass once for each kind. */
+/**
+ * This master's local observations for a proof of `kind`. Probes that have already passed for this
+ * type are not repeated.
+ */
 const observationFor = async (
   { lock, observation, ports }: LocalLock & { readonly ports: ProbePorts },
   kind: LockKind,
@@ -99,13 +108,17 @@ const observationFor = async (
 export interface Attempt {
   readonly lock: LockKind;
   readonly observation: LocalObservation;
-  /** Keeps the messages of this attempt apart from those of the one before. */
+  /**
+   * Wraps the message exchange, so that this attempt's messages cannot be confused with the
+   * previous attempt's.
+   */
   readonly ofAttempt: (exchange: Exchange) => Exchange;
 }
 
 /**
- * Proves the kind that the masters ask for, or each that `auto` allows until one passes. `wishes`
- * must be the same on all of them. The caller adopts the kind of a clean result.
+ * Proves the lock type that the masters request or, with `auto`, each type in turn until one
+ * passes. `preferences` must be the same on all masters. On success, the caller adopts the result's
+ * type.
  */
 export const proveSomeKind = async (
   own: LocalLock & { readonly ports: ProbePorts },

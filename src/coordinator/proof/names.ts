@@ -1,6 +1,7 @@
 /**
- * The create-once names of one generation of a proof by names [P-105]. The proof makes the call that
- * the ledger makes for a transaction and, like the ledger, never uses a name twice.
+ * Tests exclusive file creation, which replaces locking under `--lock names`, for one proof
+ * [P-105]. The test uses the same call as a ledger transaction and, like the ledger, never reuses a
+ * name.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { lockRecord, type Generation } from './rules/digest.ts';
@@ -12,14 +13,16 @@ import type { ProofLock } from './rules/phases.ts';
 
 export interface NameSources {
   readonly epoch: string;
-  /** Labels the lock files (`layout.clusterLock`). */
+  /** The label in the lock files' names (`layout.clusterLock`). */
   readonly view: number | string;
   readonly generation: Generation;
   readonly rank: number;
   readonly directory: SharedDirectory;
 }
 
-/** The winner's rank replaces the nonce in the message, so it has a nonce's length. */
+/**
+ * The winner's rank is sent in the message's `nonce` field, so it is padded to that field's length.
+ */
 const WINNER_DIGITS = 32;
 
 export const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
@@ -37,7 +40,10 @@ export class ProofNames {
     this.#prefix = `${Buffer.from(lockRecord(sources.epoch)).toString('ascii')}master `;
   }
 
-  /** Creates the name that all masters create now, and returns the winner for the message. */
+  /**
+   * Races all other masters to create one name. Returns the winner's rank, encoded for the proof's
+   * message.
+   */
   async race(): Promise<string> {
     this.#winner = await this.#create('race');
     return this.#winner.toString(16).padStart(WINNER_DIGITS, '0');
@@ -50,7 +56,10 @@ export class ProofNames {
       throw lockError(LOCK_FAILURES.nameTaken(winner));
   }
 
-  /** Creates the free name of a lock: the holder's, or the next one, which its successor takes. */
+  /**
+   * The equivalent of acquiring a free lock: creates an unused name. The first holder and its
+   * successor each have their own.
+   */
   async take({ file }: ProofLock, turn: 'holder' | 'successor'): Promise<undefined> {
     const name = `${turn}-${file}`;
     if ((await this.#create(name)) !== this.#sources.rank)
@@ -58,8 +67,8 @@ export class ProofNames {
   }
 
   /**
-   * Tries the name that another master holds. The race is not enough, because its calls may never
-   * overlap.
+   * Checks that a name held by another master cannot be created. `race` alone is not enough,
+   * because its calls may never overlap.
    */
   async lose({ file, holder }: ProofLock): Promise<void> {
     if ((await this.#create(`holder-${file}`)) !== holder)
@@ -67,14 +76,14 @@ export class ProofNames {
   }
 
   /**
-   * Removes the names that this master won. Call it only after a clean proof: before that, a slow
-   * master could win a removed name. The next view removes what a failed proof leaves.
+   * Removes the names that this master created. Call it only after a successful proof; before that,
+   * a slow master could create a removed name again. The next view cleans up after a failed proof.
    */
   async remove(): Promise<void> {
     for (const path of this.#created) await this.#sources.directory.remove(path);
   }
 
-  /** Returns the rank of the master whose content the name holds afterwards. */
+  /** Tries to create a name, and returns the rank of the master that owns it afterwards. */
   async #create(name: string): Promise<number> {
     const { directory, rank } = this.#sources;
     const path = this.#pathOf(name);

@@ -1,15 +1,16 @@
 /**
- * The nonces that a holder writes under its lock, so that the next holder can distinguish current
- * from stale data [P-42]. A working lock over stale data is a real fault: a client may show a
- * file's old content for a second, with or without a lock.
+ * Manages the nonces of a lock proof. A holder writes a random nonce under its lock, so that the
+ * next holder can distinguish current from stale data [P-42]. This is needed because a lock can
+ * work while reads are stale: some clients serve a file's old content for a second, with or without
+ * a lock.
  *
- * Each representative keeps one nonce file and rewrites it in place, with a changing length [P-3].
- * It also writes each nonce under a fresh name. The names travel in an exchange before any master
- * opens them [P-2].
+ * One master on each client, its representative, has a nonce file that it rewrites in place with a
+ * changing length [P-3]. It also writes each nonce under a fresh name. The masters exchange these
+ * names before any of them opens the files [P-2].
  *
- * Guarantee: the directory holds at most two names per representative, even after crashes, because
- * in the first proof of a view the lowest rank removes every name that no member announced. Nonces
- * are never written to the lock file.
+ * Guarantee: the directory holds at most two files per representative, even after crashes, because
+ * in a view's first proof the lowest rank removes every file that no member announced. Nonces are
+ * never written to the lock file.
  */
 import { openRecord, openText, sealRecord, sealText } from '../../base/records/envelope.ts';
 import { NONCE, type Nonce } from '../../base/records/generated/nonce.ts';
@@ -25,7 +26,10 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 
 export const NONCE_BYTES = 16;
 export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODULUS;
-/** The names that a sweep may remove. This excludes a client's own files, such as `.nfs…`. */
+/**
+ * The names that `sweep` may remove. This excludes files created by the file system client, such as
+ * `.nfs…`.
+ */
 const OWN_NAME = /^[0-9a-f]{32}\.(file|fresh|replaced|proof|bell)$/;
 
 /** Encodes one line of a nonce file that is rewritten in place. */
@@ -55,8 +59,8 @@ export type NonceReadings = Readonly<Record<Way, string>>;
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
 /**
- * The files are created by the first `open`. A proof that runs beside others must not sweep, because
- * it does not know their files.
+ * One master's nonce files, created by the first `open`. A proof that runs concurrently with others
+ * must set `sweeps` to false, or it would remove their files.
  */
 export class NonceFiles {
   readonly #directory: SharedDirectory;
@@ -130,7 +134,7 @@ export class NonceFiles {
     };
   }
 
-  /** Removes the fresh name of the last write. */
+  /** Removes the freshly named file that the last `write` created. */
   async withdraw(): Promise<void> {
     const nonce = this.#fresh;
     if (nonce === null) return;
@@ -138,16 +142,16 @@ export class NonceFiles {
     await this.#directory.remove(this.#freshPath(nonce));
   }
 
-  /** The nonce and proof files that exist now. None for a proof that must not sweep. */
+  /** Lists the existing nonce and proof files. Returns nothing if `sweeps` is false. */
   list(): string[] {
     const names = this.#sweeps ? this.#directory.listFresh(this.#root) : null;
     return (names ?? []).filter((name) => OWN_NAME.test(name));
   }
 
   /**
-   * Removes the files that dead masters left: those of `listed` that no member announced. The
-   * listing must precede the announcements, or a master that stalled would remove the files of a
-   * later view.
+   * Removes the files left by dead masters: those in `listed` that no member announced. `listed`
+   * must have been read before the announcements. Otherwise, a stalled master could remove the
+   * files of a later view.
    */
   async sweep(listed: readonly string[], announced: ReadonlySet<string>): Promise<void> {
     for (const name of listed)

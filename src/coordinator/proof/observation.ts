@@ -1,7 +1,8 @@
 /**
- * Observes what a master contributes to a proof: its file system capability and client identity.
- * Every ordinary failure becomes a text, so that the master still joins the membership phase and
- * its peers learn the real cause [P-33].
+ * Collects a master's local input to a lock proof: its client identity, and its capability (the
+ * file operations that passed the local probes, and the directories, or roots, that they ran in).
+ * Ordinary failures are returned as messages instead of thrown, so that the master still takes part
+ * in the proof's first phase and its peers see the real cause [P-33].
  */
 import {
   type ClientIdentity,
@@ -31,8 +32,8 @@ export interface InputSources {
   /** The failure of an earlier local step, or ''. */
   readonly localError: string;
   /**
-   * At the start: the local probes, which yield '' or a failure, and the roots that they test
-   * [P-40]. For later proofs: the capability found at the start, because the probes run only once.
+   * At startup: the local probes, which return '' or a failure, and the roots that they test
+   * [P-40]. For later proofs: the capability found at startup, because the probes run only once.
    */
   readonly capability:
     | {
@@ -44,7 +45,7 @@ export interface InputSources {
   readonly identity: IdentityPort;
 }
 
-/** Queries each source at most once, even if an earlier one failed. */
+/** Queries each source once, and continues with the others if one fails. */
 export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
   const errors = sources.localError === '' ? [] : [sources.localError];
   let full = false;
@@ -109,7 +110,7 @@ const isIdentity = (value: unknown): value is ClientIdentity =>
   'synthetic' in value &&
   typeof value.synthetic === 'boolean';
 
-/** Turns an escaped exception into a failed result that contains no measurements. */
+/** Runs a proof, and converts an uncaught exception into a failed result without measurements. */
 export const containProof = async (
   about: { readonly generation: Generation; readonly observation: LocalObservation },
   run: () => Promise<ProofResult>,

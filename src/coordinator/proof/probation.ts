@@ -1,9 +1,9 @@
 /**
- * One side of a probation: a complete proof of the lock between a candidate and root, before a view
- * names the candidate [P-196].
+ * Runs one side of a probation: a complete lock proof between root and a candidate (a master that
+ * wants to join), before the candidate is admitted to a view [P-196].
  *
- * Guarantee: it shares no lock file, exchange or evidence with the proofs of the view, so its
- * failure says nothing about the members. It never rejects, and ends soon after `signal` aborts.
+ * Guarantee: a probation shares no lock files, messages or evidence with the view's own proofs, so
+ * its failure does not affect the members. It never rejects, and ends soon after `signal` aborts.
  */
 import { envelopeToken, exchangeToken, lockIdentity } from './rules/digest.ts';
 import { describe } from '../../base/async/containment.ts';
@@ -30,9 +30,12 @@ import { decodeFailure } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
-/** Root may examine many candidates at once, and each poll blocks its event loop. */
+/**
+ * Polling is deliberately slow: root may run many probations at once, and each poll blocks its
+ * event loop.
+ */
 const POLL_MS = 20;
-/** Fraction of the member TTL after which root gives a silent candidate up. */
+/** The fraction of the member TTL after which root gives up on a silent candidate. */
 const SILENCE_SHARE = 1 / 2;
 
 export interface ProbationSide extends Pick<
@@ -42,9 +45,12 @@ export interface ProbationSide extends Pick<
   readonly rank: typeof CANDIDATE | typeof EXAMINER;
   readonly invitation: Invitation;
   readonly view: View;
-  /** The number of clients among the members. Only root knows it. */
+  /** The number of clients among the members. Set only on root. */
   readonly clients?: number;
-  /** Notes that the candidate's client has failed against root, and returns how many have. Root only. */
+  /**
+   * Root only: records that the candidate's client failed, and returns the number of clients that
+   * have failed so far.
+   */
   readonly countFailure?: () => number;
   readonly signal: AbortSignal;
 }
@@ -62,7 +68,7 @@ const exchangeOf = (side: ProbationSide, deadlineMs: number): Exchange => {
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_SHARE;
     return isRoot && isSilent ? 'the candidate is silent' : '';
   };
-  // The master's own wakeup would start a poll for each command that ends.
+  // Use a plain sleep. The master's shared `Wakeup` would trigger a poll whenever a command exits.
   const sleep = (untilMs: number): Promise<void> =>
     clock.sleep(Math.max(0, untilMs - clock.now()), signal);
   const wakeup = { wait: sleep, idle: sleep, nudge: () => undefined, close: () => undefined };
@@ -76,13 +82,16 @@ const exchangeOf = (side: ProbationSide, deadlineMs: number): Exchange => {
   return makeExchange(context, token, deadlineMs);
 };
 
-/** Root tells the candidate what it must know of the members. */
+/** Root sends the candidate the number of clients among the members. */
 const exchangeTerms = async (exchange: Exchange, { clients = 0 }: ProbationSide) => {
   const exchanged = await exchange('probation', { clients });
   return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly clients: number }) : null;
 };
 
-/** This follows the proof, so that of two candidates that fail at once, one learns of the other. */
+/**
+ * Root sends the number of clients that have failed probation. This happens after the proof, so
+ * that if two candidates fail at the same time, at least one sees both failures.
+ */
 const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promise<number> => {
   const exchanged = await exchange('failures', { count: side.countFailure?.() ?? 0 });
   return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly count: number }).count : 1;
@@ -102,7 +111,8 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
   });
   const nonceFiles = new NonceFiles(ports, view.epoch, { sweeps: false });
   try {
-    // The members' kind comes first, so that a candidate which lacks it is refused with the cause.
+    // Prefer the members' lock type, so that a candidate that does not support it is rejected with
+    // the real cause.
     const { lock: ofRoot = 'flock' } = hosts.get(EXAMINER) ?? {};
     const wish = ofRoot === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : ofRoot;
     const result = await proveSomeKind(side, [wish], (attempt) =>
@@ -126,11 +136,11 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
     const hasNoAnswer = isSilent || isInconclusive(failure, options, wasStalled);
     const verdict = probationVerdict(result, hasNoAnswer, facts);
     if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, failure)) return verdict;
-    // Silence in this exchange cannot undo the refusal.
+    // The rejection stands even if this last exchange times out.
     const failedClients = await exchangeFailures(exchange, side);
     return probationVerdict(result, false, { ...facts, failedClients });
   } finally {
-    // The first proof of the next view removes what is left.
+    // The next view's first proof removes any leftover files.
     nonceFiles.close().catch(ignoreFailure);
   }
 };

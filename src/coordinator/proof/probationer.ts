@@ -1,4 +1,7 @@
-/** A candidate's part in its probations: it follows root's invitations until a view names it. */
+/**
+ * A joiner's side of probation, the trial lock proof with root that precedes admission. It responds
+ * to root's invitations until a view admits it.
+ */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Invitation } from '../members/invitation.ts';
@@ -9,7 +12,7 @@ import { CANDIDATE } from './rules/probation.ts';
 
 type Context = Pick<ProbationSide, 'options' | 'ports' | 'observation' | 'lock' | 'own'>;
 
-/** After this many probations without a verdict, the join timeout runs again. */
+/** The join timeout is paused during probations, but resumes after this many inconclusive ones. */
 const AWAITED_MAX = 3;
 
 interface Running {
@@ -30,7 +33,10 @@ export class Probationer implements CandidateProbation {
     this.context = context;
   }
 
-  /** A master whose local probes failed names no client, so that it always gets a probation. */
+  /**
+   * This master's client identity. Empty if its local probes failed, so that root never skips its
+   * probation.
+   */
   get client(): string {
     const { identity, localError } = this.context.observation;
     return localError === '' ? (identity?.client ?? '') : '';
@@ -62,7 +68,10 @@ export class Probationer implements CandidateProbation {
     this.running = { id: invitation.id, stop, ended };
   }
 
-  /** Ends a probation in progress, which must not write to the register once a view has begun. */
+  /**
+   * Stops any probation in progress, so that it cannot overwrite the messages that this master
+   * publishes in its new view.
+   */
   async close(): Promise<void> {
     const { running } = this;
     if (running === null) return;

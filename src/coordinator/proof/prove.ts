@@ -1,12 +1,13 @@
 /**
- * Runs one proof of the lock on this master: does its part of each phase, exchanges the outcome
- * with the other masters, and stops at the first phase that any master failed [P-41 to P-47].
+ * Runs one proof of the lock on this master: performs its part of each phase, exchanges the outcome
+ * with the other masters, and stops at the first phase that fails on any master [P-41 to P-47].
  *
- * Guarantee: an ordinary failure becomes this master's message in the next exchange, so all masters
- * end with the same text [P-33]. A lock call that never returns costs at most the deadline, and
- * every descriptor is closed at the end. Not guaranteed: that peers which lost contact learn the
- * outcome (they end by their own deadline), or a bound on synchronous reads and writes of the
- * directory.
+ * Guarantee: an ordinary failure is sent as this master's message in the next exchange, so all
+ * masters report the same error [P-33]. A lock call that never returns delays the proof only until
+ * its deadline, and every descriptor is closed at the end.
+ *
+ * Peers that have lost contact may never see the outcome, and stop at their own deadline.
+ * Synchronous reads and writes of the directory have no time limit.
  */
 import type { RootObserver } from '../../base/ports/locks.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -50,14 +51,19 @@ export interface ProofInput extends ProofSources {
   readonly isWhole?: boolean;
   /** Ranks of the view, ascending. */
   readonly members: readonly number[];
-  /** Bound to the envelope token of this generation and view, and to one deadline for all phases. */
+  /**
+   * Exchanges each phase's messages. It is bound to this generation and view, and has one deadline
+   * for all phases.
+   */
   readonly exchange: Exchange;
   /** The result of `observeHost`. */
   readonly observation: LocalObservation;
-  /** The roots that the capability names, which the proof checks again. */
+  /**
+   * The directories that were probed at startup. The proof checks that they have not been replaced.
+   */
   readonly roots: readonly RootObserver[];
   readonly admitted?: (members: readonly Member[]) => void;
-  /** Gets a debug line for each phase that all masters have passed. */
+  /** Receives a debug message for each phase that all masters pass. */
   readonly log?: Log;
 }
 
@@ -78,8 +84,9 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
 const holdersIn = ({ locks }: Progress): number[] => locks.map(({ holder }) => holder);
 
 /**
- * Root measures each delay on its own clock, from its announcement of the writes to the reader's
- * message. A reader cannot time it: if its client is late, the announcement is equally late.
+ * How long each reader took to see a holder's write. Root measures this on its own clock, from
+ * announcing the writes to receiving the reader's message. A reader cannot measure it, because a
+ * stale cache delays the announcement just as much as the write.
  */
 const delaysIn = (
   { locks }: Progress,
@@ -124,7 +131,10 @@ class ProofRun {
     return this.#prove(progress);
   }
 
-  /** Why this master cannot take part in the proof, or ''. Also checks that its roots are unchanged. */
+  /**
+   * Why this master cannot take part in the proof, or ''. Also checks that the job's directories
+   * are unchanged.
+   */
   async #localError(): Promise<string> {
     const { observation, generation, epoch, roots, lock } = this.#input;
     const { capability, identity, localError } = observation;
@@ -161,7 +171,7 @@ class ProofRun {
 
   /**
    * Ends a proof in which a master failed a phase. If that was the contention phase, the holders
-   * first attest that they still have their locks; a holder that does not is reported as the cause
+   * first confirm that they still hold their locks. A lost lock is then reported as the cause
    * instead [P-39].
    */
   async #refusedAt(phase: Phase, progress: Progress, error: string): Promise<ProofResult> {
@@ -177,8 +187,8 @@ class ProofRun {
   }
 
   /**
-   * Checks that the counts are complete, then agrees with all masters on the transcript [P-43,
-   * P-44].
+   * Checks that the counts are complete, then agrees with all masters on the transcript, the digest
+   * of the proof [P-43, P-44].
    */
   async #commit(progress: Progress): Promise<ProofResult> {
     const failed = (error: string): ProofResult => this.#failedAt(progress, error);
@@ -198,7 +208,8 @@ class ProofRun {
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
     if (!exchanged.ok) return failed(exchanged.error);
     const admitted = admitTranscripts(topology, { generation, transcript }, exchanged.payloads);
-    // A refusal fails the proof whatever the others sent. The error names the lowest rank that refused.
+    // A failed local check fails the proof regardless of what the others sent. The error names the
+    // lowest rank whose check failed.
     if (!admitted.ok) return failed(admitted.error);
     if (isRefused) return failed(refusal);
     this.#logPassed(TRANSCRIPT_COMMIT, progress);

@@ -1,9 +1,10 @@
 /**
- * Manages the proofs of one view on one member: the first proof, its renewals, their events and
- * their evidence. Jobs and the `qualify` command both use it.
+ * Manages one member's lock proofs in one view: the first proof (generation 0), its renewals
+ * (generations 1 and up), their events and their stored evidence. Used by both jobs and the
+ * `qualify` command.
  *
- * Guarantee: each generation is reported once, in order. After a failed generation the proof is
- * invalid for good.
+ * Guarantee: each generation is reported once, in order. Once a generation fails, the view's proof
+ * stays invalid.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
@@ -79,8 +80,8 @@ export interface ProverContext extends Pick<RenewalContext, 'membership' | 'hear
 const RENEWAL_SLEEP_FRACTION = 1 / 100;
 
 /**
- * The longest wait for storing a proof's delays. It equals the time that a failing master has for its
- * evidence.
+ * The time limit for storing a proof's measured delays. It matches the time that a failing master
+ * has to store its evidence.
  */
 const DELAYS_STORE_MS = 800;
 
@@ -127,8 +128,8 @@ export class Prover {
   }
 
   /**
-   * The time that a proof may need with the slowest reported round trip, if each master is its own
-   * client [P-88].
+   * Estimates how long a proof may take, assuming the slowest reported round trip and a separate
+   * client for each master [P-88].
    */
   private neededMs(locks: number): number {
     return proofMs(
@@ -143,7 +144,9 @@ export class Prover {
     return Math.max(options.clusterTimeoutMs, this.neededMs(view.members.length));
   }
 
-  /** Creates an exchange with its own deadline. */
+  /**
+   * Creates an exchange (a barrier that gathers a message from every master) with its own deadline.
+   */
   exchange(timeoutMs: number, generation: Generation = 0n): Exchange {
     const { membership, interrupted, countsFailure } = this.context;
     const { own, peers, rank, view, ports } = membership;
@@ -170,7 +173,7 @@ export class Prover {
   }
 
   /**
-   * Runs generation 0, and reports and stores its result. Throws if a clean result cannot be
+   * Runs generation 0, and reports and stores its result. Throws if a successful result cannot be
    * stored.
    */
   async proveFirst(): Promise<ProofResult> {
@@ -180,8 +183,8 @@ export class Prover {
     const beganMs = clock.now();
     await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
     const budgetMs = this.firstProofMs;
-    // Membership messages carry no error code, so publish it in the register for the peers to
-    // adopt.
+    // The proof's messages have no field for an error code, so publish it in this master's state,
+    // where the peers pick it up.
     if (localCode !== undefined) {
       const { failedGeneration } = this;
       own.update({ failure: { failedGeneration, code: localCode, text: localError } });
@@ -190,18 +193,21 @@ export class Prover {
     const wishes = [this.context.membership.lock.wish, ...reported];
     let attemptBeganMs: number | null = beganMs;
     const outcome = await proveSomeKind(this.context.membership, wishes, (attempt) => {
-      // The first attempt shares its deadline with the exchange of facts; a second has its own.
+      // The first lock type shares its deadline with the exchange of host descriptions. A fallback
+      // type gets a new deadline.
       const deadlineMs = (attemptBeganMs ?? clock.now()) + budgetMs;
       attemptBeganMs = null;
       return this.proveKind(attempt, deadlineMs);
     });
     const lock = outcome.lock ?? 'flock';
-    // A kind that one member insists on is decided too, so that no probation passes with another.
+    // The lock type is also final if any member explicitly requested it, so that no joiner is
+    // admitted with a different type.
     const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
     const failure = decodeFailure(outcome.error);
-    // The probes run only once, and have already waited for the outage timeout.
+    // Do not retry after a failed local probe: the probes run only once, and have already waited
+    // for the outage timeout.
     if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
       this.hasTimedOut = true;
     const result = this.withCause(outcome);
@@ -263,7 +269,8 @@ export class Prover {
     try {
       directory.readFresh(layout.marker, RECORD_BYTES_MAX);
       const elapsedMs = clock.now() - beganMs;
-      // The duration of an outage would stretch the deadline and the validity of each proof to hours.
+      // Discard a measurement that spans an outage. It would stretch each proof's deadline and
+      // validity to hours.
       return elapsedMs < OUTAGE_MS_MIN ? Math.ceil(elapsedMs) : 0;
     } catch (error) {
       if (mustPropagate(error)) throw error;
@@ -297,22 +304,23 @@ export class Prover {
   }
 
   /**
-   * Stores the evidence of a generation [P-100]. Root stores a clean result. Every master tries to
-   * store a failure, and the first one wins; that attempt is bounded and never changes the error.
+   * Stores the evidence of a generation [P-100]. Only root stores a successful result. Every master
+   * tries to store a failure, and the first one wins; that attempt has a time limit and never
+   * changes the reported error.
    */
   private async storeEvidence(result: ProofResult, visibility: Visibility | null): Promise<void> {
     const { rank, ports } = this.context.membership;
     const { evidence } = this;
     if (evidence === null) return;
-    // An interrupted proof says nothing about the lock.
+    // An interrupted proof is no evidence against the lock.
     if (!result.clean && (this.context.interrupted?.() ?? '') !== '') return;
     if (!result.clean) {
       await shutdownStep(ports, 'storing the evidence', () => evidence.store(result, visibility));
       return;
     }
     if (rank !== 0) return;
-    // No work starts before the first record is stored, so a disk that syncs slowly can be given
-    // more time.
+    // Allow more time for the first record, in case the disk syncs slowly. That is safe, because no
+    // work starts until it is stored.
     const { options } = this.context.membership;
     const storeMs =
       outageTimeoutOf(options) ??
@@ -361,8 +369,8 @@ export class Prover {
   }
 
   /**
-   * Adds the likely cause to the text of a lock failure, judging by the masters' mounts. This
-   * master's mount is observed again, because a remount during the job is one such cause.
+   * Appends the likely cause to a lock failure's message, based on the masters' mount options. This
+   * master's mount is inspected again, because it may have been remounted during the job.
    */
   private causeOf(text: string): string {
     const { ports, rank } = this.context.membership;
@@ -392,9 +400,9 @@ export class Prover {
   }
 
   /**
-   * Looks for the underlying cause of the error that ends the job, and returns the error to report
-   * to the peers. Also counts a generation that the peers have failed, or that fails by this error
-   * [P-99].
+   * Finds the underlying cause of the error that ends the job, and returns the error to report to
+   * the peers. Also counts a generation as failed if it failed on the peers or because of this
+   * error [P-99].
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
     if (this.renewal === null) return this.nameCause(error);
@@ -403,7 +411,9 @@ export class Prover {
     return this.nameCause(explained);
   }
 
-  /** Counts a generation that the other masters failed without this one [P-99]. */
+  /**
+   * Counts a generation that failed on the other masters without this master taking part [P-99].
+   */
   concede(error: FlockstepError): void {
     this.renewal?.concede(error);
     this.hasLostFirst = this.first?.clean === false && error.code === 'E_CONTROL';
@@ -411,7 +421,7 @@ export class Prover {
 
   /**
    * Stores the evidence of a generation that failed without this master. Call this late in the
-   * shutdown, because the first record wins and a participant's record says more.
+   * shutdown, because the first record wins, and a participant's record is more detailed.
    */
   async storeConceded(error: FlockstepError): Promise<void> {
     const generation = BigInt(this.failedGeneration);
@@ -421,7 +431,7 @@ export class Prover {
     await this.storeEvidence(failedResult(facts, { error: error.message }), null);
   }
 
-  /** In decimal; '0' if no generation failed. */
+  /** The number of the failed generation, in decimal; '0' if none failed. */
   get failedGeneration(): string {
     return this.renewal?.failedGeneration ?? '0';
   }
@@ -431,7 +441,10 @@ export class Prover {
     return this.ownTotals ?? this.context.before ?? null;
   }
 
-  /** Like `renewalTotals`, but null unless this view has renewals or has failed in their place. */
+  /**
+   * Like `renewalTotals`, but null unless this view has renewals or its first proof failed in the
+   * middle of the job.
+   */
   get ownTotals(): RenewalTotals | null {
     const { renewal, first } = this;
     const { metrics = null, quarantined = 0, lastFailure = '' } = this.context.before ?? {};
@@ -462,7 +475,7 @@ export class Prover {
     this.context.membership.control.onEvent({ kind: 'renewals', ...renewalTotals, hasFailed });
   }
 
-  /** Waits until no generation is in flight, for at most the time limit of one. */
+  /** Waits until no renewal is in progress, for at most one renewal's time limit. */
   settled(): Promise<void> {
     const { ports } = this.context.membership;
     const settle = async (): Promise<void> => this.renewal?.settled();

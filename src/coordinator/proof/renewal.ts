@@ -1,11 +1,14 @@
 /**
- * Renews the proof of the lock on one master. Root writes a request to its register when a
- * generation is due, each peer accepts it once, and all run the proof [P-91 to P-99]. Commands
- * continue meanwhile, and their results are kept.
+ * Renews the proof of the lock on one master. Each proof is a generation. When the next one is due,
+ * root writes a request to its register (the state file that its peers poll), each peer accepts it
+ * once, and all run the proof [P-91 to P-99]. Commands keep running in the meantime, and their
+ * results are not lost.
  *
- * Guarantee: a failed generation ends the job on every master with the same counts. Invalid
- * requests are counted and ignored. Not guaranteed: that a fault which heals between two
- * generations is seen, because a proof is a sample.
+ * Guarantee: a failed generation ends the job on every master, and all report the same counts.
+ * Invalid requests are counted and ignored.
+ *
+ * A proof is only a spot check, so a fault that comes and goes between two generations is not
+ * detected.
  */
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import type { Generation, RenewalTiming } from './rules/digest.ts';
@@ -47,9 +50,9 @@ export interface RenewalContext {
    * False if no work relies on the proof, so that it may expire between generations (`qualify`).
    */
   readonly isReliedOn: boolean;
-  /** When this master's time limit ends, on its clock. */
+  /** The time at which this master's time limit expires, on its own clock. */
   readonly endsAtMs?: number | undefined;
-  /** Creates the exchange of one generation, with one deadline for all phases. */
+  /** Creates the message exchange for one generation, with one deadline for all phases. */
   readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
   readonly nonceFiles: NonceFiles;
   readonly proved: ProvedFiles;
@@ -129,8 +132,8 @@ export class Renewal {
   }
 
   /**
-   * Starts a generation: on root if one is due and `safe` (no vote on quiescence is open), on a
-   * peer if root requested one.
+   * Starts a generation if needed. A peer does so when root requests one. Root does so when one is
+   * due and `safe` is true, meaning that the masters are not voting on whether to finish.
    */
   poll(safe: boolean): void {
     if (this.running !== null || this.state.failures > 0) return;
@@ -225,8 +228,8 @@ export class Renewal {
     const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
     const fault = mayRepeat ? await this.faultBehind(error) : error;
-    // Report the failure before storing it, so that an operation refused meanwhile does not become
-    // the first cause.
+    // Report the failure before storing it. Otherwise, an operation that is rejected in the
+    // meantime would be recorded as the first cause.
     this.end(error, fault);
     await record(rejectedResult(result, refusal));
   }
@@ -255,8 +258,8 @@ export class Renewal {
   }
 
   /**
-   * Returns the error that ends the job after a timeout, or null if another view may succeed. If
-   * one of this master's roots has changed, that is the cause of the timeout, and is fatal.
+   * After a timeout, returns the error that ends the job, or null if another view may succeed. The
+   * timeout is fatal if it was caused by one of the job's directories being replaced.
    */
   private async faultBehind(failure: FlockstepError): Promise<FlockstepError | null> {
     const { onTimeout, membership, proved } = this.context;
@@ -273,8 +276,8 @@ export class Renewal {
   }
 
   /**
-   * Checks whether a file error or a peer's silence is caused by a replaced or remounted root. If
-   * so, returns that cause, and counts the next generation as failed [P-99].
+   * Checks whether an I/O error or a peer's silence was caused by a job directory being replaced or
+   * remounted. If so, returns that cause, and counts the next generation as failed [P-99].
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
     const isExplained = this.state.failures > 0 || 'failedGeneration' in error.details;
@@ -309,7 +312,7 @@ export class Renewal {
     if (this.state !== before) this.failure = cause;
   }
 
-  /** In decimal; '0' if no generation failed. */
+  /** The number of the failed generation, in decimal; '0' if none failed. */
   get failedGeneration(): string {
     return this.state.failures > 0 ? this.state.generation.toString() : '0';
   }

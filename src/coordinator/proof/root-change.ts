@@ -1,9 +1,9 @@
 /**
- * Checks whether a job's directories are still those that were proved. It runs after a failure that
- * may only be a consequence of such a change [P-99].
+ * Checks whether a job's directories (its roots) have been replaced or remounted since the lock was
+ * proved. The check runs after a failure that may be a symptom of such a change [P-99].
  *
- * Guarantee: returns one line that names the change, within a second if the directory answers. Not
- * guaranteed: that a change which was undone is seen.
+ * It returns a one-line description of the change, within a second if the file system responds. A
+ * change that has since been reverted is not detected.
  */
 import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
@@ -27,7 +27,9 @@ export const ROOT_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set([
 export const UNOBSERVED = 'the directories of the job cannot be read';
 const ROOTS_MS_MAX = 800;
 
-/** True if `rootChange` saw a change, and did not merely fail to look. */
+/**
+ * True if `detectRootChange` found a change, as opposed to being unable to read the directories.
+ */
 export const isObservedChange = (change: string): boolean =>
   change !== '' && !change.startsWith(UNOBSERVED);
 

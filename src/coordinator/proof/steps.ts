@@ -1,9 +1,11 @@
 /**
- * This master's part of each phase of a proof: what it opens, locks, writes and reads [P-47].
+ * Performs this master's part of each phase of a lock proof: opening, locking, writing and reading
+ * [P-47]. Each holder writes a random nonce under its lock, which the next holder (its successor)
+ * must read back.
  *
- * Guarantee: every operation is bounded by the proof's deadline, and every descriptor is closed at
- * the end, including one from a late call. Not guaranteed: a bound on synchronous reads and writes
- * of the directory.
+ * Guarantee: every asynchronous operation is bounded by the proof's deadline, and every descriptor
+ * is closed at the end, even if its open call returns late. Synchronous reads and writes of the
+ * directory have no time limit.
  */
 import { assertNever } from '../../base/errors/assert.ts';
 import {
@@ -42,7 +44,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** Poll interval while waiting for a holder's write to become visible. */
 const POLL_MS = 5;
-/** Longer than the slowest measured delay of a new name (5 s on CephFS). */
+/** Longer than the longest measured delay before a new file becomes visible (5 s on CephFS). */
 const NAME_VISIBLE_MS_MAX = 6_000;
 
 const waysOf = (readings: NonceReadings): Way[] => WAYS.filter((way) => readings[way] === '');
@@ -58,7 +60,7 @@ export interface ProofSources
   /** Default: flock. */
   readonly lock?: LockKind;
   readonly deadlineMs: number;
-  /** Nonce files that outlive this generation. By default they are created for it alone. */
+  /** Nonce files that are reused across proofs. By default, this proof creates its own. */
   readonly nonceFiles?: NonceFiles;
   /** The file identities proved by earlier generations. This proof adds its own. */
   readonly proved?: ProvedFiles;
@@ -111,8 +113,8 @@ export class ProofSteps {
   }
 
   /**
-   * Runs this master's part of a phase. Returns the additional fields of its success message. A proof
-   * by names has a create-once name in place of each lock [P-105].
+   * Runs this master's part of a phase, and returns the additional fields of its success message.
+   * With `--lock names`, exclusive file creation replaces each lock [P-105].
    */
   async #step(phase: Phase, progress: Progress): Promise<Parameters<typeof passedMessage>[1]> {
     const { rank } = this.#input;
@@ -147,8 +149,8 @@ export class ProofSteps {
         if (names !== null) await names.checkRace();
         return this.#closeNamespace(own ?? progress.locks[rank % progress.locks.length]);
       case 'attested':
-        // Closing fails if the lock process has died, in which case this holder had lost its lock
-        // [P-39].
+        // Closing fails if the helper process that holds the locks has died, in which case this
+        // holder had lost its lock [P-39].
         return own && this.#unlock(own);
       default:
         return assertNever(phase, 'phase');
@@ -166,14 +168,15 @@ export class ProofSteps {
     if (this.#names !== null) return { nonce: await making };
     const [nonce] = await Promise.all([
       making,
-      // An earlier generation created the lock file. If it is missing now, opening it must fail.
+      // Do not recreate a lock file that an earlier proof created. If it has disappeared, the proof
+      // must fail.
       this.#descriptors.isProvedBefore ? undefined : this.#makeLock(index),
       ...freeLockOwnersOf(topology, rank).map((owner) => this.#descriptors.openFreeLock(owner)),
     ]);
     return { nonce };
   }
 
-  /** Creates the lock file with its record, unless it exists. */
+  /** Creates the lock file with its expected content, unless it exists. */
   async #makeLock(file: number): Promise<void> {
     const { directory, epoch, view } = this.#input;
     const name = layout.clusterLock(view, file);
@@ -201,7 +204,10 @@ export class ProofSteps {
     [this.#free] = await Promise.all([this.#descriptors.openFreeLock(rank), opening]);
   }
 
-  /** Only the first proof of a view sweeps: a later one would remove files that renewals keep. */
+  /**
+   * Whether this master removes leftover nonce files. Only the lowest rank does, and only in a
+   * view's first proof, because later it could remove files that renewals reuse.
+   */
   #sweeps(topology: Progress['topology']): boolean {
     const { rank, generation } = this.#input;
     const isFirst = this.#names === null ? !this.#descriptors.isProvedBefore : generation === 0n;
@@ -236,8 +242,9 @@ export class ProofSteps {
   }
 
   /**
-   * Reads the holder's file before it is rewritten, because only a client that has cached it can
-   * show it stale. Waits for the file, because a late name says nothing about data under a lock.
+   * Reads the holder's nonce file before it is rewritten, because a stale read can be detected only
+   * if the old content is cached. Waits for the file to appear, so that a slow-to-appear name is
+   * not mistaken for stale data.
    */
   async #prime({ locks, nonceFiles }: Progress): Promise<undefined> {
     const { rank, clock, deadlineMs } = this.#input;
@@ -252,8 +259,8 @@ export class ProofSteps {
   }
 
   /**
-   * Takes a lock that no master holds. Refusals prove nothing if this master is refused every lock
-   * [P-85].
+   * Takes a lock that no master holds. Being refused the other locks proves nothing if this master
+   * is refused every lock [P-85].
    */
   async #takeFreeLock(): Promise<void> {
     const free = opened(this.#free);
@@ -273,7 +280,7 @@ export class ProofSteps {
     return { nonce };
   }
 
-  /** Closing the descriptor releases the lock. A name outlives its creator, so nothing releases it. */
+  /** Releases a lock by closing its descriptor. With `--lock names` there is nothing to release. */
   async #unlock(lock: ProofLock): Promise<undefined> {
     if (this.#names === null) await this.#descriptors.close(this.#lockOf(lock));
   }
@@ -291,7 +298,7 @@ export class ProofSteps {
       async () => read(),
       (found) => momentaryErrnoIn(Object.values(found).join()),
     );
-    // The data may be as late as the message that announced it [P-42].
+    // Give the data as long to appear as the message announcing it took to arrive [P-42].
     while (waysOf(readings).length < WAYS.length && clock.now() + POLL_MS <= untilMs) {
       await clock.sleep(POLL_MS);
       readings = read();

@@ -1,9 +1,10 @@
 /**
- * Runs the visibility test of rules/visibility.ts on this master, as writer and as reader.
+ * Runs this master's part of the visibility test (rules/visibility.ts), which measures how soon
+ * clients see each other's writes.
  *
- * Guarantee: resolves with a result, and each measurement ends by its deadline as long as the
- * directory answers. The test removes its files, and the next view's proof removes any left by a
- * crash. Not guaranteed: a resolution finer than the poll interval [P-111].
+ * Guarantee: it resolves with a result, and each measurement ends by its deadline as long as the
+ * file system responds. The test removes its files, and the next view's proof removes any left by a
+ * crash. The resolution of a measurement is limited by the polling interval [P-111].
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
@@ -34,10 +35,10 @@ const POLL_MS_MAX = 10;
 export interface VisibilityContext extends Pick<ControlPorts, 'directory' | 'clock' | 'random'> {
   readonly epoch: string;
   readonly rank: number;
-  /** The representatives of the proof, ascending. */
+  /** The lowest rank on each client, in ascending order. Only these masters write and read. */
   readonly representatives: readonly number[];
   /**
-   * Creates an exchange with a new deadline for each phase, because some phases wait for slow
+   * Creates the barrier for a phase. Each gets a new deadline, because some phases wait for slow
    * readers.
    */
   readonly exchange: () => Exchange;
@@ -104,7 +105,7 @@ const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number |
   const announcedMs = clock.now();
   const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
   for (;;) {
-    // Take the time before the read, because a slow read is not a delay of the write.
+    // Take the time before the read, so that a slow read does not count as a visibility delay.
     const afterMs = clock.now() - announcedMs;
     if (afterMs > VISIBILITY_DEADLINE_MS) return null;
     // Rounded to microseconds.

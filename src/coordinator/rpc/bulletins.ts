@@ -1,7 +1,8 @@
 /**
- * A bulletin is one value that a member shows in its frames until it replaces it [P-314]. It needs no
- * session, and any number of members can read it. A reader may miss a bulletin that is replaced, and may
- * see one again, so its users number their requests themselves.
+ * Posts and reads bulletins [P-314]. A bulletin is a value that a member includes in every write
+ * (frame) of its register, the state file that its peers poll, until it replaces the value. Unlike
+ * a call, it needs no RPC session, and any number of members can read it. A reader may miss a
+ * bulletin that is replaced, or see one twice, so callers must number their own requests.
  */
 import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -22,16 +23,19 @@ import type { Senders } from './mail.ts';
 import { announcedBulletin, announcementOfBulletin, bodyOf } from './rules/bulletin.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
-/** This name comes first among the register's announcers, so it is offered half the room for calls. */
+/**
+ * The register allocates space in descending order of these names. This one comes first, so it is
+ * offered half the space for calls.
+ */
 const ANNOUNCER = 'without-session';
-/** Less than that half, because the work status may take some of the room. */
+/** Slightly less than half the space for calls, because the work status may use some of it. */
 const INLINE_BYTES_MAX = CALL_ROOM_BYTES / 2 - 1024;
 
 interface BulletinsContext extends Pick<ControlPorts, 'directory' | 'clock'> {
   readonly incarnation: string;
   readonly own: Pick<OwnRegister, 'setCallAnnouncer'>;
   readonly clusterKey: ClusterKey;
-  /** Has the register written at the end of this turn. */
+  /** Schedules a register write at the end of this event loop turn. */
   readonly announce: () => void;
 }
 
@@ -49,7 +53,7 @@ export class Bulletins {
   private readonly fileCalls = new SerialQueue();
   private senders: Senders = new Map();
   private number = 0;
-  /** The list with this member's announcement, or ''. */
+  /** This member's bulletin, encoded as a one-element JSON list, or '' if it has none. */
   private text = '';
   private file: SharedPath | null = null;
 
@@ -66,7 +70,10 @@ export class Bulletins {
       if (!senders.has(member)) this.readings.delete(member);
   }
 
-  /** Replaces this member's bulletin with a small one or none. The next frame shows that soon enough. */
+  /**
+   * Replaces this member's bulletin with a small one, or clears it, without scheduling a write. The
+   * next frame carries the change.
+   */
   note(body: object | null): void {
     this.number += 1;
     this.show(body === null ? '' : this.encode(body));
@@ -106,8 +113,9 @@ export class Bulletins {
   }
 
   /**
-   * The body in the newest frame that has been read of a member. Null if that member is gone, or shows
-   * no valid and readable bulletin of this kind. A known bulletin is returned as the same object.
+   * Returns the bulletin in the latest frame read from a member. Returns null if the member is
+   * gone, or has no valid, readable bulletin of this kind. An unchanged bulletin is returned as the
+   * same object.
    */
   read<T>(member: string, kind: Pick<RecordKind<T>, 'is'>): T | null {
     const sender = this.senders.get(member);
@@ -124,7 +132,8 @@ export class Bulletins {
     const { clusterKey, clock, directory } = this.context;
     const shown = entry && bodyOf(entry, member, clusterKey);
     const isFile = typeof shown === 'string';
-    // A fresh listing clears the absence that the last attempt has left in the client's cache.
+    // Listing the directory invalidates the "file not found" result that the last attempt left in
+    // the client's cache.
     if (isFile && same !== undefined) unlessFailing(() => directory.listFresh(layout.payloads));
     const value = isFile ? this.readFile(member, shown) : shown;
     const body = kind.is(value) ? value : null;
@@ -133,7 +142,10 @@ export class Bulletins {
     return body;
   }
 
-  /** Whether the last `read` has missed a file that this host may see later than its announcement. */
+  /**
+   * Whether the last `read` found a reference to a file that is not visible on this host yet, but
+   * may still appear.
+   */
   mayAppear(member: string): boolean {
     const missedAtMs = this.readings.get(member)?.missedAtMs ?? null;
     return missedAtMs !== null && this.context.clock.now() - missedAtMs < VISIBILITY_DEADLINE_MS;
@@ -159,7 +171,10 @@ export class Bulletins {
     this.file = file;
   }
 
-  /** A file that stays is harmless, and `gc` removes it. */
+  /**
+   * Removes a file unless the current bulletin refers to it. Errors are ignored, because `gc`
+   * removes leftover files.
+   */
   private removeUnlessShown(path: SharedPath): void {
     void this.fileCalls.run(async () => {
       if (path !== this.file) await this.context.directory.remove(path).catch(ignoreFailure);

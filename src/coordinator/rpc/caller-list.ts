@@ -1,9 +1,10 @@
 /**
- * Root's side of [P-305]: finds the calls between other members in their registers, and lists the pairs in
- * its own.
+ * Root's list of which members are calling which [P-305]. Members normally poll only root's
+ * register (its state file), and would miss calls from each other. Root reads every register, so it
+ * lists the caller-callee pairs in its own.
  *
- * A pair stays listed for a while after its last call, and only a new pair causes a write. So members
- * that keep calling each other wake no other member.
+ * A pair stays listed for a while after its last call, and only a new pair causes a write. Members
+ * that keep calling each other therefore do not wake the rest.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
@@ -13,12 +14,18 @@ import { rankOfEndpoint } from './folders.ts';
 import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
 const LISTED_MS = 2_000;
-/** This name sorts before all mail endpoints, so the list gets its space in the frame first. */
+/**
+ * The register allocates space in descending order of these names, so this list gets its share
+ * before any RPC endpoint.
+ */
 const ANNOUNCER = 'who-calls';
 
 interface Entry {
   readonly pair: Pair;
-  /** The call is addressed to a rank and not to a member's id. That rank's master may not read root's list. */
+  /**
+   * True if the call is addressed to a rank instead of a member id. Such a callee might not read
+   * root's list.
+   */
   readonly isForRank: boolean;
 }
 
@@ -27,7 +34,7 @@ export class CallerList {
   private readonly own: OwnRegister;
   private readonly clock: Pick<Clock, 'now'>;
   private readonly rankOfId: ReadonlyMap<string, number>;
-  /** What the newest frame of each rank announces. */
+  /** The calls found in the latest read of each rank's register. */
   private readonly announced = new Map<number, { frame: Frame | null; entries: Entry[] }>();
   private readonly listed = new Map<string, Entry & { readonly untilMs: number }>();
 
@@ -39,14 +46,17 @@ export class CallerList {
     own.setCallAnnouncer((roomBytes) => this.encode(roomBytes), ANNOUNCER);
   }
 
-  /** Callers missing from root's list, because it is full or they call a rank. All members poll their registers. */
+  /**
+   * The callers that are omitted from root's list, because it is full or they address a rank. All
+   * members poll these callers' registers.
+   */
   get unpaired(): number[] {
     const paired = new Set(this.paired);
     const others = [...this.listed.values()].filter(({ pair }) => !paired.has(pair));
     return [...new Set(others.map(({ pair: [caller] }) => caller))].toSorted((a, b) => a - b);
   }
 
-  /** Call this after the registers were read. */
+  /** Updates the list. Call this after reading the registers. */
   update(): void {
     const now = this.clock.now();
     const sizeBefore = this.listed.size;

@@ -2,10 +2,11 @@
  * The built-in procedures that every master serves: `flockstep.statistics`, `vote`, `stop`, `renew`
  * and `steal`.
  *
- * Stop, renew and steal act on the process and not on the replier's state, so they have class
- * `marked`: they are committed with their reply, then applied. Each effect is bound to the view in
- * which it was requested, so it cannot stop or renew a later run that resumes the job. All three
- * may be applied twice: a stop never becomes milder, and a requested generation begins only once.
+ * `stop`, `renew` and `steal` change the running process rather than stored RPC state, so they use
+ * the effect class `marked`: the effect is committed together with the reply, and applied
+ * afterwards. Each effect is bound to the view in which it was requested, so it cannot affect a
+ * later run that resumes the job. All three are safe to apply twice: a stop is never downgraded,
+ * and a requested renewal starts only once.
  */
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { CONTROL_NOTHING } from '../../base/records/generated/control-nothing.ts';

@@ -1,14 +1,15 @@
 /**
- * Stores mail as files, in one mailbox per pair of endpoints:
+ * Stores RPC messages (mail) as files. Each pair of endpoints, a requester (caller) and a replier
+ * (callee), has one mailbox:
  *
  *   epochs/<E>/calls/<replier>/<requester>/calls      written by the requester
  *                                          replies    written by the replier
  *                                          refusals   written by the replier, one per slot
- *                                          noise      files that were set aside, at most NOISE_MAX
+ *                                          noise      quarantined files, at most NOISE_MAX
  *
- * Only its writer removes or replaces a file, and only its reader sets it aside. Only regular files
- * of bounded size are read, and links are not followed. Files are not synced: the side that waits
- * for an answer posts a lost file again.
+ * Only a file's writer removes or replaces it, and only its reader quarantines it. Only regular
+ * files of bounded size are read, and links are not followed. Files are not synced: if one is lost,
+ * the side that is waiting for an answer retransmits.
  */
 import { layout } from '../../base/records/layout.ts';
 import { parseMailName } from './rules/envelope.ts';
@@ -24,9 +25,9 @@ import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
 
-/** Limit on the files set aside per mailbox. Further ones are removed. */
+/** The maximum number of quarantined files per mailbox. Further invalid files are removed. */
 export const NOISE_MAX = 64;
-/** Limit on the names that `NoiseKeeper` remembers as already handled. */
+/** The maximum number of names that `NoiseQuarantine` remembers as already handled. */
 const NOISE_KNOWN_MAX = 1024;
 const NOISE_NAME_CHARACTERS = 80;
 
@@ -42,9 +43,8 @@ export const rankOfEndpoint = (endpoint: string): number =>
 export const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
 
 /**
- * The file name of a piece of mail, without the extension. Refusals share one name per slot, so
- * that a new one replaces the old one. Refusals of openings share one name per life of the
- * requester.
+ * The file name of a message, without the extension. Refusals share one name per slot, so that a
+ * new one replaces the old one. Refusals to open a session share one name per requester process.
  */
 export const stemOf = (kind: MailKind, name: string): string => {
   if (kind !== 'refusal') return name;
@@ -75,7 +75,7 @@ export interface FolderListing {
    * Files whose names are not valid mail names. Here `name` is the file name with its extension.
    */
   readonly noise: readonly Announcement[];
-  /** The endpoints that have a folder for calls. */
+  /** The endpoints that have a directory for incoming calls. */
   readonly repliers: readonly string[];
 }
 
@@ -94,7 +94,8 @@ export class MailFolders {
   }
 
   /**
-   * Creates this endpoint's folder and its parents early, so that no client caches them as absent.
+   * Creates this endpoint's directory and its parents early, so that no client caches them as
+   * absent.
    */
   async open(): Promise<void> {
     await this.directory.makeDirectory(layout.callsTo(this.epoch, this.endpoint));
@@ -135,8 +136,8 @@ export class MailFolders {
     const path = `${folder}/${fileOf(kind, name)}`;
     let reading = this.directory.examine(path, maxBytes);
     if (reading.kind === 'absent') {
-      // The file was announced, so the client may have cached its absence. Fresh listings clear
-      // that cache.
+      // The sender announced this file, so "not found" may be a stale cached result. Listing its
+      // directories invalidates that.
       if (!this.isListed(path)) return reading;
       reading = this.directory.examine(path, maxBytes);
     }
@@ -146,8 +147,9 @@ export class MailFolders {
   }
 
   /**
-   * Lists the calls, replies and refusals for this endpoint from the senders that `isMeant`
-   * accepts. It descends by listings, so that it never looks up a name that may be absent.
+   * Lists the calls, replies and refusals for this endpoint from the senders that `acceptsSender`
+   * selects. Each directory is listed before it is entered, so that the client never caches a
+   * failed lookup.
    */
   list(isMeant: (endpoint: string) => boolean = () => true): FolderListing {
     const mail: Announcement[] = [];
@@ -176,16 +178,16 @@ export class MailFolders {
   }
 
   /**
-   * Whether any mail folder was ever created. This lists a parent that always exists, to avoid
-   * caching an absence.
+   * Whether any mailbox was ever created. Lists a parent that always exists, to avoid caching a
+   * failed lookup.
    */
   exist(): boolean {
     return this.names(layout.state(this.epoch)).includes(baseName(layout.calls(this.epoch)));
   }
 
   /**
-   * The call files that this endpoint has in repliers' mailboxes. At startup they are leftovers of
-   * an earlier life.
+   * The call files that this endpoint has in repliers' mailboxes. At startup, these are left over
+   * from a previous process.
    */
   ownCalls(): readonly { readonly to: string; readonly name: string }[] {
     return this.names(layout.calls(this.epoch))
@@ -212,7 +214,7 @@ export class MailFolders {
   }
 
   /**
-   * Moves a file to the `noise` folder, or removes it if that is full. `file` includes the
+   * Moves a file to the `noise` directory, or removes it if that is full. `file` includes the
    * extension.
    */
   async setAside({ from, kind }: Pick<Announcement, 'from' | 'kind'>, file: string): Promise<void> {
@@ -237,7 +239,9 @@ export class MailFolders {
     return this.directory.listFresh(path) ?? [];
   }
 
-  /** Whether fresh listings show each component of the path, starting from the `calls` folder. */
+  /**
+   * Whether fresh listings show each component of the path, starting from the `calls` directory.
+   */
   private isListed(path: SharedPath): boolean {
     let folder = layout.calls(this.epoch);
     for (const name of path.slice(folder.length + 1).split('/')) {
@@ -247,14 +251,14 @@ export class MailFolders {
     return true;
   }
 
-  /** A call and its answers share the mailbox below the replier's folder. */
+  /** A call and its answers share one mailbox, under the replier's directory. */
   private folder(from: string, to: string, kind: MailKind): SharedPath {
     const [replier, requester] = kind === 'call' ? [to, from] : [from, to];
     return `${layout.mailbox(this.epoch, replier, requester)}/${FOLDERS[kind]}`;
   }
 }
 
-/** Sets unrecognised files aside in the background, with one attempt per name. */
+/** Quarantines unrecognised files in the background, with one attempt per name. */
 export class NoiseKeeper {
   private readonly folders: MailFolders;
   private readonly known = new Set<string>();

@@ -1,11 +1,12 @@
 /**
- * Tracks the calls that are announced to a replier, and decides when each is read and judged. A
- * call stays announced until its requester has received the answer.
+ * Tracks the incoming calls of a replier (the callee side of RPC), and decides when each is read
+ * and evaluated. A caller keeps a call announced, that is, visible to the replier, until it has
+ * received the answer.
  *
- * An answered call is not handed out again while it stays announced, unless its text changes. A
+ * An answered call is not evaluated again while it stays announced, unless its text changes. A
  * refused call therefore cannot be executed later, when the reason for the refusal is gone. Calls
- * that their sender never withdraws are set aside after LINGER_MS. A sender with many calls cannot
- * delay other senders.
+ * that their sender never withdraws are quarantined after LINGER_MS. A sender with many calls
+ * cannot delay other senders.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -13,9 +14,12 @@ import type { Announcement, MailPort } from '../../base/ports/mail.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Arrival } from './rules/replier/state.ts';
 
-/** Limit on the calls of one sender that are handled per round. */
+/** The maximum number of calls from one sender that are handled per poll. */
 const ROUND_MAX = 64;
-/** Backoff for rereading a call that seems torn, or is announced but not yet visible. */
+/**
+ * The backoff for rereading a call that seems torn (partially written), or is announced but not yet
+ * visible.
+ */
 const REREAD_MS_MIN = 20;
 const REREAD_MS_MAX = 1_000;
 const RECHECK_MS_MIN = 1_000;
@@ -28,7 +32,7 @@ interface Entry {
   state:
     | 'taken'
     | 'replied'
-    /** Refused, or its reply was superseded. It is set aside after LINGER_MS. */
+    /** Refused, or its reply was superseded. The call is quarantined after LINGER_MS. */
     | 'over'
     | 'torn'
     | 'absent'
@@ -48,7 +52,10 @@ interface Entry {
 }
 
 export interface Picked extends Arrival {
-  /** The text seemed torn but has not changed for `growMs`, so it is judged as it is. */
+  /**
+   * True if the text seemed torn but has not changed for `growMs`, so it must be evaluated as it
+   * is.
+   */
   readonly isStable: boolean;
 }
 
@@ -56,7 +63,7 @@ export interface InboxContext {
   readonly mail: MailPort;
   readonly log: Log;
   readonly bytesMax: number;
-  /** How long text that seems torn is given to become complete. */
+  /** How long to wait for text that seems torn to become complete. */
   readonly growMs: number;
   /** Called when a call is no longer announced. */
   readonly gone: (from: string, name: string) => void;
@@ -157,7 +164,7 @@ export class Inbox {
     entry.dueMs = nowMs + REREAD_MS_MIN * 2 ** entry.throws;
   }
 
-  /** Leaves a call unanswered, to be judged again after a backoff. */
+  /** Leaves a call unanswered, to be evaluated again after a backoff. */
   defer(from: string, name: string, nowMs: number): void {
     const entry = this.entries.get(keyOf(from, name));
     if (entry === undefined) return;
@@ -170,7 +177,7 @@ export class Inbox {
     if (entry !== undefined) this.moveAside(entry);
   }
 
-  /** Sets aside the answered calls of a session that has ended, other than `except`. */
+  /** Quarantines the answered calls of a session that has ended, other than `except`. */
   setAsideSession(from: string, session: string, except: string): void {
     for (const entry of this.entries.values()) {
       const { call, state } = entry;
@@ -180,7 +187,7 @@ export class Inbox {
     }
   }
 
-  /** Forgets all calls, so that they are judged again. */
+  /** Forgets all calls, so that they are evaluated again. */
   clear(): void {
     this.entries.clear();
   }
@@ -226,8 +233,8 @@ export class Inbox {
     const isSame = tailOf(reading) === entry.seen;
     if (isSame && entry.isRunning) return this.backOff(entry, nowMs, REREAD_MS_MIN);
     if (isSame && isOver) return this.backOff(entry, nowMs, RECHECK_MS_MIN, LINGER_MS);
-    // This is not a new request, so it is not judged. An abandoned file must not renew its client's
-    // lease.
+    // Repeat the reply without evaluating the call again. Evaluation would let an abandoned call
+    // file keep its sender's session alive.
     if (isSame && entry.state === 'replied') {
       repeat(from, name);
       return this.backOff(entry, nowMs, RECHECK_MS_MIN);
@@ -248,8 +255,8 @@ export class Inbox {
       const { from, name } = entry.call;
       if (!entry.isRunning) this.entries.delete(keyOf(from, name));
       else if (entry.state === 'gone') continue;
-      // A running call has no reply yet, but other text under its name may have a refusal to
-      // withdraw.
+      // Report this even for a running call. It has no reply yet, but a different call with the
+      // same name may have left a refusal that must be withdrawn.
       entry.state = 'gone';
       entry.seen = null;
       this.context.gone(from, name);

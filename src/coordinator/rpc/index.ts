@@ -1,4 +1,4 @@
-/** The interface of this folder, and the only file of it that other folders import. */
+/** The interface of the RPC layer. Code outside this directory imports only this file. */
 export { checker, type ControlHooks, controlProcedures } from './control.ts';
 export { rankOfEndpoint } from './folders.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';

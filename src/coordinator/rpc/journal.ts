@@ -1,19 +1,20 @@
 /**
- * Implements the journal port (base/ports/journal.ts) with these files:
+ * Implements the journal port (base/ports/journal.ts). Each time a process opens the journal, it
+ * starts a new journal generation, stored as `life`. The files are:
  *
- *   lives/<life>.json        create-once record of the process that began a life: the fence
- *   <life>.<k>.ndjson        segments, read in that order; all but a first begin with a snapshot
- *   damaged/<life>.ndjson    unreadable lines, kept for inspection
+ *   lives/<life>.json        created once, by the generation's writer; acts as the fence
+ *   <life>.<k>.ndjson        segments, read in this order; all but a first start with a snapshot
+ *   damaged/<life>.ndjson    unreadable lines, saved for inspection
  *
- * Appends that arrive during a sync share the next one. The fence ensures that a successor sees
+ * Appends that arrive during a sync share the next sync. The fence ensures that a successor sees
  * every line that a stale writer has acknowledged:
  *
- *   stale writer (life 3)          successor
+ *   stale writer (generation 3)    successor
  *   writes and syncs its line
  *   lists lives/: no 4             makes lives/4.json durable
- *   answers its requester          lists and reads the segments: the line is there
+ *   answers its caller             lists and reads the segments: the line is there
  *
- * Otherwise the stale writer sees life 4, and fails with E_EVICTED without answering.
+ * Otherwise the stale writer sees generation 4, and fails with E_EVICTED without answering.
  *
  * Where a fresh listing can miss a name (NFSv3, with two changes in one clock tick), view
  * membership is the only fence.
@@ -59,7 +60,7 @@ export interface JournalOptions {
   readonly onPoint?: (point: JournalPoint) => void;
 }
 
-/** Number of life records to keep. The fence needs only the newest. */
+/** The number of generation records to retain. The fence needs only the newest. */
 const LIVES_KEPT = 8;
 /** Limit on rereads while a stale writer's compaction changes the set of segments. */
 const READ_ATTEMPTS_MAX = 8;
@@ -154,7 +155,8 @@ export class Journal implements JournalPort {
   }
 
   /**
-   * Throws E_EVICTED if a later life has begun, and E_RECORD if the record of this life is gone.
+   * Throws E_EVICTED if a later generation has started, and E_RECORD if this generation's record is
+   * gone.
    */
   #checkFence(life: number): void {
     const newest = this.#files.lives().at(-1) ?? 0;
@@ -184,8 +186,8 @@ export class Journal implements JournalPort {
     for (const segment of segments) {
       const bytes = this.#files.read(segment);
       if (bytes === null) return null;
-      // The life that wrote the next segment treated the cut line as uncommitted, so drop it here
-      // too.
+      // If the previous segment ended in a truncated line, this segment's writer treated that line
+      // as uncommitted, so drop it here too.
       if (isCut) lines.pop();
       const text = readSegment(bytes);
       this.#bytes += text.bytes;
@@ -208,7 +210,7 @@ export class Journal implements JournalPort {
   /** Drains the queue in groups that share a sync. Never throws. */
   async #run(): Promise<void> {
     this.#running = true;
-    // Lets the other appends of this turn join the first group.
+    // Yield, so that other appends in this event loop turn join the first group.
     await Promise.resolve();
     while (this.#tasks.length > 0 && this.#closed === null) {
       const group = this.#takeGroup();
@@ -248,7 +250,7 @@ export class Journal implements JournalPort {
     this.#reach('append.end');
   }
 
-  /** Creates an empty segment, for a life that appends before its first `replace`. */
+  /** Creates an empty segment, for a generation that appends before its first `replace`. */
   async #beginSegment(): Promise<SegmentHandle> {
     const segment = await this.#files.create();
     this.#segment = segment;

@@ -1,28 +1,28 @@
 /**
- * Waits for mail by polling the peers' registers. While mail is expected, the interval grows with the
- * time since the last mail [P-188]; otherwise polls are rare. A writer on this host ends the sleep at
- * once. All callers share one polling loop.
+ * Waits for mail (RPC messages) by polling the peers' registers (their state files). While mail is
+ * expected, the interval grows with the time since the last message [P-188]; otherwise polls are
+ * rare. A write on this host ends the sleep immediately. All waiters share one polling loop.
  */
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 
-/** More mail is expected for this long after the last one. */
+/** More mail is expected for this long after the last message. */
 const ACTIVE_MS = 100;
 /** Delay before rereading mail that was announced but not yet visible. */
 const MISSED_MS = 20;
 /** The resolution of timers. */
 const POLL_MS_MIN = 1;
-/** The number of exchanges whose durations predict the next one. */
+/** The number of recent round trips that are used to predict the next one's duration. */
 const EXCHANGES_KEPT = 4;
 
 /** The registers for which this host gets change notifications, and which therefore need no quick polls. */
 export interface NotifiedRegisters {
   readonly coversAll: () => boolean;
-  /** Whether a notified write has not been read yet. */
+  /** Whether a change notification has arrived for a write that has not been read yet. */
   readonly hasChanges: () => boolean;
-  /** Like the context's `look`, for those writes only. */
+  /** Reads only the registers that have such a notification. */
   readonly look: () => void;
 }
 
@@ -40,19 +40,19 @@ export interface MailWaitContext {
   readonly hasCalls: () => boolean;
   /** The polling interval while no mail is expected. */
   readonly idleMs: () => number;
-  /** True if a poll needs no request to a server. */
+  /** True if a poll is served locally, without a request to a file server. */
   readonly readsQuickly: () => boolean;
 }
 
 export class MailWait {
   private readonly context: MailWaitContext;
   private activeAtMs = Number.NEGATIVE_INFINITY;
-  /** The last poll, or the write that followed it. The polling interval counts from its end. */
+  /** The last poll, or the first write after it. The polling interval is measured from its end. */
   private last: { readonly endedAtMs: number; readonly tookMs: number; readonly isWrite: boolean };
   /** The end of the current sleep. */
   private wakeAtMs = Number.NEGATIVE_INFINITY;
   private hasMissed = false;
-  /** How long the last exchanges took, the newest last. */
+  /** The durations of recent round trips, newest last. */
   private exchangesMs: readonly number[] = [0];
   private shared: { readonly untilMs: number; readonly ended: Deferred } | null = null;
 
@@ -66,7 +66,10 @@ export class MailWait {
     return this.context.clock.now() - this.activeAtMs < ACTIVE_MS;
   }
 
-  /** Reports new mail. It ends the current wait at once, also if other code has read the frame. */
+  /**
+   * Reports new mail, which ends the current wait immediately, even if it was found outside this
+   * polling loop.
+   */
   note(): void {
     this.shared?.ended.resolve();
     this.shared = null;
@@ -74,8 +77,8 @@ export class MailWait {
   }
 
   /**
-   * Reports how long a call has waited for its answer, or 0 for a call that this endpoint has answered.
-   * While all answers come late, as in the collectives of many members, early polls would find nothing.
+   * Reports how long a call waited for its answer, or 0 for a call that this endpoint answered. If
+   * all recent answers were slow, as in large collectives, polling slows down accordingly.
    */
   answeredAfter(waitedMs: number): void {
     this.exchangesMs = [...this.exchangesMs, waitedMs].slice(-EXCHANGES_KEPT);
@@ -87,13 +90,13 @@ export class MailWait {
   }
 
   /**
-   * Reports a register write that has announced mail, and began at `beganMs`. The peer needs a write of
-   * its own to answer, so a poll sooner than the duration of this write would find nothing.
+   * Reports a register write that sent mail and started at `beganMs`. The peer needs a similar
+   * write to answer, so polling sooner than this write's duration would find nothing.
    */
   wrote(beganMs: number): void {
     const { clock, wakeup } = this.context;
     this.expect();
-    // A stream of writes must not put the poll off for ever.
+    // Count only the first write, so that a stream of writes cannot postpone the poll forever.
     if (!this.last.isWrite)
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: true };
     if (this.shared !== null && this.dueMs < this.wakeAtMs) wakeup.nudge('mail');
@@ -113,7 +116,8 @@ export class MailWait {
     const shared = { untilMs, ended: deferred() };
     const { promise, resolve, reject } = shared.ended;
     this.shared = shared;
-    // This supersedes a wait with a later deadline. Both end together, and its callers wait again.
+    // This wait replaces an existing one with a later deadline. Both end together, and the earlier
+    // waiters simply wait again.
     if (earlier !== null) promise.then(earlier.ended.resolve, earlier.ended.reject);
     this.pollUntil(untilMs, () => this.shared !== shared)
       .finally(() => {
@@ -128,7 +132,8 @@ export class MailWait {
     const { endedAtMs, tookMs } = this.last;
     const isExpected = hasCalls() || this.isActive;
     if (!isExpected || notified?.coversAll() === true) return endedAtMs + idleMs();
-    // Polls occupy a server for at most half of the time.
+    // Sleep at least as long as the last poll took, so that polling keeps the server busy at most
+    // half the time.
     const leastMs = Math.max(POLL_MS_MIN, readsQuickly() ? 0 : tookMs);
     const waitedMs = Math.max(endedAtMs - this.activeAtMs, Math.min(...this.exchangesMs));
     return endedAtMs + nextPollMs(waitedMs, { leastMs, mostMs: idleMs() });
@@ -145,7 +150,8 @@ export class MailWait {
       const beganMs = clock.now();
       const isEarly = !readsQuickly() && beganMs < this.dueMs;
       if (isEarly) notified?.look();
-      // Own mail and notified writes also end the sleep, and are no reason to ask a server early.
+      // Mail from this process and local change notifications also end the sleep, but should not
+      // trigger an early read from the server.
       if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;
       await look(this.last.endedAtMs);
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: false };

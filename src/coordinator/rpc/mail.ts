@@ -1,15 +1,19 @@
 /**
- * Carries mail between the masters of a view. The sender's register announces each piece.
- * Small envelopes travel inside the register, and larger ones as files (folders.ts).
+ * Transports mail (RPC calls, replies and refusals) between the masters of a view. Each master has
+ * a register, a state file that its peers poll; each write of it is a frame. The sender announces a
+ * message by listing it in its frames. A small message is embedded in the frame, and a larger one
+ * is stored as a file (mail-directories.ts).
  *
- * A call is announced until it is withdrawn. An answer is announced only while its call is, so a
- * received answer takes no space. Announcements never displace other fields of a frame, and a peer's
- * malformed announcements are ignored.
+ * A call is announced until the caller withdraws it. An answer is announced only for as long as its
+ * call is, so it takes no space once it has been received. Announcements never displace other
+ * fields of a frame, and malformed announcements from a peer are ignored.
  *
- * The mail of a rank ends with its view, and neither sends nor receives once the master may no longer
- * act. It finds mail from processes outside the view by periodic listings. The mail of a member, whose
- * endpoint is its incarnation, outlives views: while the master may not act, it only holds new answers
- * back.
+ * An instance serves one of two kinds of endpoint:
+ * - A rank endpoint lasts for one view. It neither sends nor receives while the master is suspended
+ *   (`mayAct` is false). It also accepts calls from processes outside the view, which it finds by
+ *   listing directories periodically.
+ * - A member endpoint is addressed by the master's id, and survives view changes. While the master
+ *   is suspended, it only withholds new answers.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
@@ -55,7 +59,10 @@ import { PostedMail, type Posted } from './posted-mail.ts';
 /** The polling intervals of a master whose program serves or makes calls. */
 const SERVING: MailPace = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
 
-/** While mail from outside the view keeps changing, its sender is waiting for each answer. */
+/**
+ * After traffic with a process outside the view, poll every `pollMs` for `lastsMs`, because that
+ * process is probably waiting for each answer.
+ */
 const EXCHANGE = { lastsMs: 2_000, pollMs: 50 };
 
 export interface MailPace {
@@ -97,17 +104,20 @@ export interface RegisterMailContext extends FoldersContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   readonly log: Log;
-  /** False once this master may neither start work nor publish anything. */
+  /** False while this master must not start work or publish anything. */
   readonly mayAct: () => boolean;
   /** True if reading a register needs no request to a server. Default: true. */
   readonly readsQuickly?: () => boolean;
   /** Default: SERVING. */
   readonly pace?: () => MailPace;
-  /** Chooses the registers to read. Without it, `pace` does. */
+  /** Chooses the registers to read. Without it, the `callers` list returned by `pace` is used. */
   readonly partners?: Partners | null;
   /** Called whenever the newest frames are searched for mail. */
   readonly onCollect?: () => void;
-  /** Whether an answer is awaited that comes in a frame, but not as mail. */
+  /**
+   * Whether other code is waiting for a value in a peer's frame, such as the outcome of a
+   * collective, and needs fast polling too.
+   */
   readonly isWaiting?: () => boolean;
 }
 
@@ -131,15 +141,18 @@ export class RegisterMail implements ReplierMail {
   private senders: Senders;
   private readonly posted = new PostedMail();
   private readonly incoming = new Map<string, PeerAnnouncements>();
-  /** Mail that was set aside. It is hidden until its sender stops announcing it. */
+  /** Mail that was quarantined. It is hidden until its sender stops announcing it. */
   private readonly ignored = new Set<string>();
-  /** Answers that were posted while this member might not act. */
+  /** Answers that are being withheld because they were posted while this member was suspended. */
   private readonly held = new Set<Posted>();
   private readonly spills = new Set<Promise<void>>();
   private outside: readonly Announcement[] = [];
   private outsideAtMs = Number.NEGATIVE_INFINITY;
   private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
-  /** Whether the last listing showed mail folders that other masters than root must list. */
+  /**
+   * Whether the last listing showed a mailbox for a rank other than root. If so, the other masters
+   * must list their mailboxes too.
+   */
   hasFolders = false;
   /** The mail that the last frame announced. */
   private lastAnnounced: ReadonlySet<WaitingMail> = new Set();
@@ -147,7 +160,7 @@ export class RegisterMail implements ReplierMail {
   private isFrameFull = false;
   readonly waiting: MailWait;
   private hasWarned = false;
-  /** Whether mail folders are known to exist. */
+  /** Whether the mail directories are known to exist. */
   private isFound = false;
   private isClosed = false;
 
@@ -188,9 +201,7 @@ export class RegisterMail implements ReplierMail {
     return this.context.pace?.() ?? SERVING;
   }
 
-  /**
-   * Creates this endpoint's folders, and removes the call files that an earlier life left behind.
-   */
+  /** Creates this endpoint's directories, and removes the call files left by a previous process. */
   async open(): Promise<void> {
     const isNew = !this.folders.exist();
     await this.folders.open();
@@ -201,7 +212,10 @@ export class RegisterMail implements ReplierMail {
         await this.folders.remove(to, 'call', name);
   }
 
-  /** Moves a member's mail to the next view. Call `pollRegisters` before, for the last answers. */
+  /**
+   * Moves a member endpoint to the next view. Call `pollRegisters` first, to collect the last
+   * answers from departing members.
+   */
   setSenders(senders: Senders): void {
     this.senders = senders;
     for (const endpoint of this.incoming.keys())
@@ -222,7 +236,7 @@ export class RegisterMail implements ReplierMail {
     return this.announced().some(({ kind }) => kind === 'call');
   }
 
-  /** Resolves when the requesters have received all answers, or at `untilMs`. */
+  /** Resolves when the callers have received all answers, or at `untilMs`. */
   async delivered(untilMs: number): Promise<void> {
     const { clock } = this.context;
     const isAwaited = (): boolean => {
@@ -245,11 +259,12 @@ export class RegisterMail implements ReplierMail {
     if (before !== undefined && kind !== 'refusal') return 'conflict';
     const bytes = Buffer.byteLength(text);
     const isOwn = to === this.endpoint;
-    // A member that has left reads no more mail.
+    // Discard mail to a member that has left, because it will never be read.
     if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
-    // A member sends values that its agent has parsed. A rank sends a program's own objects, and the text
-    // of a proxy or of JSON.rawJSON need not be canonical.
+    // Only canonical JSON can be embedded in a frame. A member endpoint's values were parsed by its
+    // agent, so they always are. A rank endpoint serializes the program's own objects, and a proxy
+    // or JSON.rawJSON may produce non-canonical text.
     const envelope = fits && (this.isOfMember || isCanonicalObject(text)) ? text : null;
     const postedAtMs = this.context.clock.now();
     const mail = {
@@ -284,20 +299,24 @@ export class RegisterMail implements ReplierMail {
 
   async withdraw(to: string, kind: MailKind, name: string): Promise<void> {
     const mail = this.posted.to(to, kind, name);
-    // Keep a newer refusal that has replaced this one under the slot's name.
+    // Refusals share one name per slot, so do not withdraw a newer refusal that has replaced this
+    // one.
     if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
     if (mail !== undefined) this.posted.delete(mail);
     if (mail !== undefined) this.held.delete(mail);
     if (mail?.kind === 'call')
       this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
-    // If no mail waits for space in either frame, the next heartbeat removes the announcement soon enough.
+    // Rewrite the register now only if mail is waiting for space in this master's frame or the
+    // peer's. Otherwise the next heartbeat removes the announcement.
     const isPeerFull = kind === 'call' && isCrowded(this.incoming.get(to)?.frame.calls);
     if (this.isFrameFull || isPeerFull) this.context.own.update({});
-    // Only a rank's mailbox can have the files of an earlier process.
+    // Mail that is unknown here may still have a file from a previous process, but only on a rank
+    // endpoint.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
     const removed = this.folders.remove(to, kind, name);
-    // The removal is not awaited, or the slot's next reply would miss the frame that announces the other replies.
+    // Do not wait for the removal. That would delay the slot's next reply, which would then need a
+    // frame of its own.
     if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
     else await removed;
   }
@@ -344,8 +363,9 @@ export class RegisterMail implements ReplierMail {
   }
 
   /**
-   * Stops announcing mail and removes this endpoint's files. With `keepsAnswers`, the answers that a
-   * peer still waits for stay in the register, where it finds them when it sees this master leave.
+   * Stops announcing mail and removes this endpoint's files. With `keepsAnswers`, answers that have
+   * not been received stay in the register, where the caller finds them when it sees this master
+   * leave.
    */
   async close({ keepsAnswers = false } = {}): Promise<void> {
     if (this.isClosed) return;
@@ -365,7 +385,10 @@ export class RegisterMail implements ReplierMail {
     return this.isClosed || (!this.isOfMember && !this.context.mayAct());
   }
 
-  /** The register is written once at the end of this turn, for all mail posted in it. */
+  /**
+   * Schedules one register write at the end of this event loop turn, for all mail posted during the
+   * turn.
+   */
   announce(): void {
     const beganMs = this.context.clock.now();
     if (this.context.partners?.hasLongBurst() === true) this.context.own.markBurst();
@@ -413,8 +436,8 @@ export class RegisterMail implements ReplierMail {
   }
 
   /**
-   * Writes a file for mail whose envelope does not fit into the frame. The last of several files causes
-   * one frame that announces them all, because every reader of this register reads each frame.
+   * Writes a message that does not fit in the frame to a file. The register is rewritten only after
+   * the last pending file is complete, because each extra frame costs every reader a read.
    */
   private spill(mail: Posted): void {
     if (mail.isStuck || this.isClosed) return;
@@ -444,7 +467,7 @@ export class RegisterMail implements ReplierMail {
     });
   }
 
-  /** Reads the registers that may have mail, whether or not a change was notified. */
+  /** Reads the registers that may have mail, without relying on change notifications. */
   pollRegisters(): void {
     const { partners } = this.context;
     if (partners) return this.readOf(partners, partners.all);
@@ -507,8 +530,8 @@ export class RegisterMail implements ReplierMail {
   }
 
   /**
-   * Whether mail is due but missing from the last frame: it did not fit, or its call is announced
-   * again.
+   * Whether any mail should be announced but is missing from the last frame, either because it did
+   * not fit or because it answers a call that has reappeared.
    */
   private hasUnannouncedMail(): boolean {
     return this.posted.all.some(

@@ -1,9 +1,12 @@
 /**
- * The calls of one member for its whole life. Its endpoint is its incarnation, so a session ends only
- * when one of its two members leaves the view, whoever else joins or leaves.
+ * Makes and serves the RPCs of one group member, across all its views. The endpoint is the master's
+ * unique id rather than its rank, so a session ends only when one of its two members leaves. Also
+ * provides bulletins: values that a member posts in its register (its state file) for any peer to
+ * read.
  *
- * No other process ever has this endpoint, so the replier needs no journal. While the master may not
- * act, as between two views, it starts no procedure and announces no new answer.
+ * No other process ever takes over this endpoint, so the serving side (the replier) needs no
+ * journal. While the master is suspended, for example between two views, it starts no procedure and
+ * sends no new answer.
  */
 import type { Peers } from '../members/peers.ts';
 import { messageOf } from '../../base/errors/errors.ts';
@@ -22,12 +25,12 @@ import {
   type CallServiceContext,
 } from './service.ts';
 
-/** How long a leaving member waits for procedures, which its signal has told to end. */
+/** How long a leaving member waits for running procedures after aborting their signal. */
 const DRAIN_MS = 500;
 
 /**
- * How many calls of a program's procedures may be under way to one member. A session has twice as many
- * slots, so messages and collectives never wait for such calls [P-304].
+ * The maximum number of concurrent calls to one member's user-defined procedures. A session has
+ * twice as many slots, so messages and collectives never wait for such calls [P-304].
  */
 export const PROGRAM_CALLS_MAX = 16;
 
@@ -45,7 +48,7 @@ interface BulletinReader {
   readonly hasUnreadAnswers: () => boolean;
 }
 
-/** What a group may use. The master drives the rest. */
+/** The methods that group code may use. The rest are called by the master. */
 export type MemberCalls = Omit<MemberCallService, 'serve' | 'enter' | 'poll' | 'close'>;
 
 export class MemberCallService {
@@ -77,12 +80,12 @@ export class MemberCallService {
     this.bulletins = new Bulletins({ ...ports, ...context, announce: () => this.mail.announce() });
   }
 
-  /** Whether mail was sent or received recently. */
+  /** Whether an RPC message was sent or received recently. */
   get isActive(): boolean {
     return this.mail.waiting.isActive;
   }
 
-  /** True once this member has begun to end. */
+  /** True once this member has started shutting down. */
   get isClosed(): boolean {
     return this.stopping.signal.aborted;
   }
@@ -96,7 +99,10 @@ export class MemberCallService {
     this.reader = reader;
   }
 
-  /** Polls the registers as for mail, for as long as the reader waits or serves. */
+  /**
+   * Polls the registers at the RPC polling rate for as long as the bulletin reader is waiting or
+   * serving.
+   */
   expectBulletins(): void {
     this.mail.waiting.note();
     if (this.isPolling) return;
@@ -104,7 +110,10 @@ export class MemberCallService {
     this.pollForBulletins().catch(ignoreFailure);
   }
 
-  /** Reports how long a request has waited, or 0 for one that this member has answered. It paces the polls. */
+  /**
+   * Reports how long a request waited, or 0 for a request that this member answered. Used to tune
+   * the polling interval.
+   */
   answeredAfter(waitedMs: number): void {
     this.mail.waiting.answeredAfter(waitedMs);
   }
@@ -113,7 +122,10 @@ export class MemberCallService {
     this.procedures = procedures;
   }
 
-  /** Ends the sessions with the members that the view drops, after a last look for their answers. */
+  /**
+   * Enters a new view. Ends the sessions with dropped members, after polling once more for their
+   * answers.
+   */
   enter(view: View, peers: Peers): void {
     this.members = new Set(view.members.map(({ incarnation }) => incarnation));
     const dropped = [...this.requesters].filter(([member]) => !this.members.has(member));
@@ -135,18 +147,19 @@ export class MemberCallService {
     this.reader?.collect();
   }
 
-  /** Called in every turn of the main loop. Starts the replier when the first call arrives. */
+  /** Called in every iteration of the main loop. Starts the replier when the first call arrives. */
   poll(): void {
     if (this.isClosed || !this.context.mayAct()) return;
     this.mail.releaseHeld();
-    // This also passes the frames that the main loop has read on to the waits for mail.
+    // As a side effect, `hasIncomingCall` wakes waiters for any messages in the registers that the
+    // main loop has just read.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
     });
   }
 
-  /** Calls a member by its incarnation, which may be this member's own. Never rejects. */
+  /** Calls a member by its id, which may be this member's own. Never rejects. */
   async call(
     member: string,
     procedure: string,
@@ -160,7 +173,10 @@ export class MemberCallService {
     return resultOf(await this.requester(member).call(steps, options));
   }
 
-  /** Settles all calls. An orderly end leaves the last answers for the members that wait for them. */
+  /**
+   * Settles all calls. An orderly shutdown leaves the last answers in place for the members that
+   * are waiting for them.
+   */
   async close({ isOrderly }: { readonly isOrderly: boolean }): Promise<void> {
     if (this.isClosed) return;
     this.stopping.abort();
@@ -174,7 +190,7 @@ export class MemberCallService {
     await this.mail.close({ keepsAnswers: isOrderly });
   }
 
-  /** Announces the last answers, and waits a while for their readers. */
+  /** Sends the last answers, and waits briefly for them to be read. */
   private async deliver(): Promise<void> {
     const { clock } = this.context.ports;
     const untilMs = clock.now() + DELIVERY_MS;

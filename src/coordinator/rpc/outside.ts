@@ -1,9 +1,10 @@
 /**
- * One call to root from a process that is no member of the view [P-244].
+ * Makes one call to root from a process that is not a member of the view [P-244].
  *
- * The caller has no register, so its mail travels as files in a mailbox of its own. Root lists
- * mailboxes only rarely, so the caller also creates a wake-up file in the roster while it waits. Root is
- * addressed by its rank: if it dies, its successor finds the call.
+ * Root polls only the members' state files, so this caller exchanges messages as files in its own
+ * mailbox directory. Root lists mailboxes only rarely, so while it waits, the caller also creates a
+ * wake-up file that prompts root to check. Root is addressed by rank: if it dies, its successor
+ * finds the call.
  */
 import { layout } from '../../base/records/layout.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
@@ -31,7 +32,7 @@ type OutsidePorts = Pick<ControlPorts, 'directory' | 'clock' | 'random'>;
 
 export interface OutsideCall {
   readonly epoch: string;
-  /** The id of the run whose root is alive now. */
+  /** Returns the id of the run that is currently active. */
   readonly run: () => string;
   readonly key: ClusterKey;
   readonly procedure: string;
@@ -66,7 +67,7 @@ class OutsideMail implements MailPort {
     this.folders = new MailFolders({ ...ports, epoch: call.epoch, endpoint: this.endpoint });
   }
 
-  /** Creates the folders for answers too, so that this client never caches them as absent. */
+  /** Also creates the directories for answers, so that this client never caches them as absent. */
   async open(): Promise<void> {
     for (const name of FOLDERS) await this.ports.directory.makeDirectory(`${this.mailbox}/${name}`);
     this.waking = this.keepWaking();
@@ -104,7 +105,7 @@ class OutsideMail implements MailPort {
     );
   }
 
-  /** A failed listing is like a late answer: the next poll lists again. */
+  /** Treats a failed listing as "no answer yet". The next poll lists again. */
   private listed(): readonly Announcement[] {
     return unlessFailing(() => this.folders.list((replier) => replier === ROOT).mail) ?? [];
   }

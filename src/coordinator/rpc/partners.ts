@@ -1,10 +1,11 @@
 /**
- * Chooses the registers that a master with calls reads, so that its cost does not grow with the size of
- * the view [P-305, P-306]. Root follows all members. Any other member follows root and its partners: the
- * members with which it has recently exchanged mail, and those that root names as its callers.
+ * Chooses which registers (the masters' state files) a master polls for RPC messages, so that its
+ * cost does not grow with the size of the view [P-305, P-306]. Root follows, that is, polls, all
+ * members. Any other member follows root and its partners: the members that it has recently
+ * exchanged messages with, and those that root lists as calling it.
  *
- * Guarantee: a call is found without root too, because each member also scans the registers that it does
- * not follow, one after another.
+ * Guarantee: a call is found even without root, because each member also slowly scans the registers
+ * that it does not follow.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -20,19 +21,25 @@ import { hasEnded } from '../members/rules/register.ts';
 import { CallerList } from './caller-list.ts';
 import { callersOf } from './rules/callers.ts';
 
-/** A partner is forgotten this long after its last mail. */
+/** A partner is forgotten this long after the last message. */
 const PARTNER_MS = 5_000;
-/** Root writes at least this often, so that the others soon notice when it names no more callers. */
+/**
+ * Root writes at least this often, so that the others quickly notice if it stalls and its list of
+ * callers goes stale.
+ */
 const ROOT_BEAT_MS = 1_000;
 export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
-/** The registers that are scanned per heartbeat. */
+/** The number of registers scanned per heartbeat. */
 const SCANNED = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
 /**
- * The scan takes at most this share of a member's time. Root may be silent because the server is
- * overloaded, and more reads would keep it so.
+ * The scan takes at most this fraction of a member's time. Root may be silent because the server is
+ * overloaded, and more reads would make that worse.
  */
 const SCAN_SHARE = 1 / 16;
-/** A register whose writes are notified is polled this often, in case a notification is lost. */
+/**
+ * A register with working change notifications is still polled this often, in case a notification
+ * is lost.
+ */
 const NOTIFIED_POLL_MS = 2 * HEARTBEAT_MS;
 
 export interface PartnersContext {
@@ -51,11 +58,14 @@ export class Partners {
   private readonly partners = new Map<PeerRegister, number>();
   /** The followed registers, each with the count of its notifications at its last poll. */
   private followed = new Map<PeerRegister, number>();
-  /** The registers that have changed since their last notification, which a `chmod` may have caused. */
+  /**
+   * Registers that changed without a notification, and so must be polled. Their earlier
+   * notifications may have come from a `chmod` rather than from a local writer.
+   */
   private readonly missed = new WeakSet<PeerRegister>();
-  /** The members that root's newest frame tells this one to read. */
+  /** The ranks that root lists as calling this member, cached for root's latest write. */
   private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
-  /** The main loop and the mail take turns, so that neither repeats the reads of the other. */
+  /** Serializes reads by the main loop and the RPC layer, so that neither repeats the other's. */
   private readonly reads = new SerialQueue();
   private readonly bursts: Bursts;
   private isClosed = false;
@@ -69,7 +79,10 @@ export class Partners {
     this.enter(peers);
   }
 
-  /** Call this before writing a frame of the next view, in which the listed ranks would refer to other members. */
+  /**
+   * Withdraws root's list of callers. Call this before writing the register in the next view, where
+   * the listed ranks would refer to different members.
+   */
   endView(): void {
     this.callers?.close();
     this.bursts.clear();
@@ -84,14 +97,17 @@ export class Partners {
     this.follow(this.wanted);
   }
 
-  /** Lets every write wake this process again, which may go on to join as another master. */
+  /**
+   * Re-enables wake-ups for all registers, because this process may go on to rejoin as a new
+   * master.
+   */
   close(): void {
     this.isClosed = true;
     this.bursts.clear();
     this.context.wakeup.follow?.([], { othersToo: true });
   }
 
-  /** Reports mail to or from a member. */
+  /** Records a message to or from a member, which makes it a partner. */
   keep(rank: number): void {
     const register = this.peers.get(rank);
     this.partners.set(register, this.context.clock.now() + PARTNER_MS);
@@ -108,12 +124,12 @@ export class Partners {
     return this.callers?.unpaired ?? [];
   }
 
-  /** The followed registers that only a poll shows to have changed. */
+  /** The followed registers that lack change notifications and must be polled. */
   get unnotified(): PeerRegister[] {
     return this.withoutNotified(this.all);
   }
 
-  /** The followed registers with a write that was notified and has not been read. */
+  /** The followed registers that have had a change notification since they were last read. */
   get changed(): PeerRegister[] {
     const isChanged = ([register, seen]: [PeerRegister, number]): boolean =>
       this.notifications(register) > seen;
@@ -125,23 +141,27 @@ export class Partners {
   }
 
   /**
-   * Reads the changed registers, those of the unnotified ones that nobody has polled after `sinceMs`,
-   * and those whose turn it is in the scan.
+   * Reads the registers that are due: those with a new notification, those without notifications
+   * that have not been polled since `sinceMs`, and the next ones in the scan.
    */
   readDue(sinceMs: number, poll: (register: PeerRegister) => unknown): Promise<void> {
     return this.reads.run(async () => {
       const due = [...this.due(sinceMs), ...this.scan()];
       const registers = this.followBursts() ? await this.bursts.poll(due) : due;
-      // A notification that arrives during a prefetch must not count as read.
+      // Do not prefetch registers that have notifications. One that arrives during the prefetch
+      // would be marked as handled, although the prefetched bytes predate it.
       await prefetchRegisters(this.context, this.withoutNotified(registers));
       this.read(registers, poll);
     });
   }
 
-  /** Root only, in every turn of the main loop. */
+  /**
+   * On root, rewrites the register if it has been idle for almost `ROOT_BEAT_MS`. Called in every
+   * iteration of the main loop.
+   */
   beatIfDue(): void {
     const { own, clock } = this.context;
-    // In a view of two, no member waits for root to name a caller.
+    // In a view of two, the members already follow each other and need no list of callers.
     if (this.callers === null || this.peers.ranks.length < 2) return;
     const now = clock.now();
     if (own.written !== this.ownWrite.sequence)
@@ -149,7 +169,7 @@ export class Partners {
     else if (now - this.ownWrite.atMs >= ROOT_BEAT_MS - 2 * HEARTBEAT_MS) own.update({});
   }
 
-  /** Reads the registers with `poll`, and then those of the callers that root has newly named. */
+  /** Reads the registers with `poll`, and then those of any callers that root has newly listed. */
   read(registers: readonly PeerRegister[], poll: (register: PeerRegister) => unknown): void {
     const readOne = (register: PeerRegister): void => {
       const seen = this.followed.get(register);
@@ -220,7 +240,10 @@ export class Partners {
     return [...new Set([peers.root, ...partners.keys(), ...named])];
   }
 
-  /** A root without calls of its own, or from before 0.2.0, names all callers in `calling`. */
+  /**
+   * The callers that root lists for this member. If root does not use calls itself, or predates
+   * 0.2.0, it lists all callers in `calling` instead.
+   */
   private namedRanks(): readonly number[] {
     const { peers } = this;
     const frame = peers.frame(0);
@@ -230,7 +253,10 @@ export class Partners {
     return this.named.ranks;
   }
 
-  /** Root is woken by candidates too. */
+  /**
+   * Sets the followed registers. Root also wakes for any other register, so that it notices
+   * joiners.
+   */
   private follow(registers: readonly PeerRegister[]): void {
     const { followed, peers } = this;
     this.followed = new Map(registers.map((each) => [each, followed.get(each) ?? 0]));
@@ -242,7 +268,10 @@ export class Partners {
     return this.context.wakeup.notifications?.(incarnation) ?? 0;
   }
 
-  /** A notification shows that the writer uses this host's mount. Frame files cause none. */
+  /**
+   * Whether a register's writes produce change notifications. An earlier notification shows that
+   * the writer uses this host's mount. Writes in `fresh-name` mode produce none.
+   */
   private isNotified(register: PeerRegister): boolean {
     const isInPlace = register.frame?.carrier.uses !== 'fresh-name';
     return isInPlace && this.notifications(register) > 0 && !this.missed.has(register);

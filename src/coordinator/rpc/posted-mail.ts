@@ -1,15 +1,15 @@
-/** The mail that an endpoint has posted and not yet withdrawn, oldest first. */
+/** The RPC messages that an endpoint has sent and not yet withdrawn, oldest first. */
 import type { WaitingMail } from './rules/announcements.ts';
 import type { MailKind } from '../../base/ports/mail.ts';
 import { stemOf } from './folders.ts';
 
 export interface Posted extends WaitingMail {
-  /** The sealed envelope. */
+  /** The encoded message, including its digest. */
   readonly text: string;
   readonly postedAtMs: number;
   hasFile: boolean;
   staysInline?: boolean;
-  /** Its file is being written, or could not be written. */
+  /** True while the message's file is being written, or if writing it failed. */
   isStuck: boolean;
 }
 
@@ -17,7 +17,10 @@ const keyOf = (peer: string, kind: MailKind, name: string): string =>
   `${peer} ${kind} ${stemOf(kind, name)}`;
 
 export class PostedMail {
-  /** Keyed by peer, kind and file name, so a new refusal replaces the old one of its slot. */
+  /**
+   * Keyed by peer, kind and file name. Refusals for one slot share a file name, so a new one
+   * replaces the old one.
+   */
   private readonly byKey = new Map<string, Posted>();
 
   get all(): readonly Posted[] {
@@ -28,7 +31,7 @@ export class PostedMail {
     return this.byKey.get(keyOf(peer, kind, name));
   }
 
-  /** Adds mail as the newest, replacing any with the same key. */
+  /** Adds a message as the newest, replacing any with the same key. */
   add(mail: Posted): void {
     this.delete(mail);
     this.byKey.set(keyOf(mail.peer, mail.kind, mail.name), mail);

@@ -1,10 +1,12 @@
 /**
- * Stores the state of `journal` procedures, and the effects of `marked` ones, for a program whose
- * functions run in another process. A replier calls such functions synchronously, so the program
- * computes the new state, and a call to a local replier commits it. That gives it the replier's
- * journal, fence and recovery.
+ * Stores the state of `journal` procedures and the effects of `marked` procedures for a program
+ * that runs in another process. `Replier`, the serving side of RPC, needs to call such procedures
+ * synchronously, which is impossible across processes. The program therefore computes the new
+ * state, and this class commits it by calling an in-process `Replier`, reusing its journal, fencing
+ * and recovery.
  *
- * The journal belongs to a rank, as that of `runMaster` does. Whoever has the rank next goes on with it.
+ * As with `runMaster`, the journal belongs to a rank. The next member to hold that rank takes it
+ * over.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { Journal } from './journal.ts';
@@ -33,13 +35,16 @@ interface Entry {
   readonly mark: string;
 }
 
-/** Applies an effect unless its mark is there. After a rejection it is called again. */
+/**
+ * Applies an effect, unless its mark shows that it was already applied. If it rejects, it is called
+ * again.
+ */
 export type ApplyEffect = (entry: Entry) => Promise<void>;
 
 type States = Readonly<Record<string, string>>;
 
 const DONE = { ok: true, result: {} } as const;
-/** Only this class calls the procedures. */
+/** No validation is needed, because only `ProcedureState` calls these procedures. */
 const UNCHECKED = { checkArguments: () => '', checkResult: () => '' };
 
 const proceduresOf = (apply: ApplyEffect): Procedure[] => [
@@ -64,7 +69,7 @@ const proceduresOf = (apply: ApplyEffect): Procedure[] => [
   },
 ];
 
-/** The mail of an endpoint that only calls itself. It touches no file. */
+/** An in-memory transport for an endpoint that only calls itself. */
 class LocalMail implements ReplierMail {
   readonly endpoint: string;
   private readonly clock: Clock;
@@ -116,7 +121,9 @@ class LocalMail implements ReplierMail {
 }
 
 export class KeptState {
-  /** False once the journal has failed or was closed. Another `KeptState` may then open it again. */
+  /**
+   * False once the journal has failed or been closed. A new `ProcedureState` may then reopen it.
+   */
   isOpen = true;
   private readonly mail: LocalMail;
   private readonly replier: Replier;

@@ -1,8 +1,8 @@
 /**
- * Validates procedure definitions and builds a replier's registry, which is fixed before the
- * replier starts.
+ * Validates procedure definitions and builds the registry of the procedures that a master serves.
+ * The registry cannot change once serving starts.
  *
- * A faulty definition is rejected at once, with a one-line error that names the procedure.
+ * An invalid definition is rejected immediately, with a one-line error that names the procedure.
  * Arguments and results are checked against the compiled schemas.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';

@@ -1,10 +1,11 @@
 /**
- * Publishes and withdraws a replier's answers.
+ * Publishes and withdraws the answers (replies and refusals) of a replier, the callee side of RPC.
  *
  * At most one reply and one refusal are published per slot, and the older one is withdrawn before a
- * newer one is posted. At most OPENING_REPLIES_MAX replies to one sender's openings are published.
- * A failed post is retried while the answer is still needed. Other content under an answer's name
- * is never overwritten: the conflict is logged and counted.
+ * newer one is posted. Openings, the requests that set up or tear down a session, have no slot; at
+ * most OPENING_REPLIES_MAX replies to them are published per sender. A failed post is retried while
+ * the answer is still needed. If different content already exists under an answer's name, it is
+ * never overwritten: the conflict is logged and counted.
  */
 import { isFlockstepError, messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -21,9 +22,9 @@ type AnswerKind = 'reply' | 'refusal';
 interface Item {
   readonly kind: AnswerKind;
   readonly to: string;
-  /** The mail name of the call that this answers. */
+  /** The name of the call that this answers. */
   readonly name: string;
-  /** The sealed envelope. */
+  /** The encoded message, including its digest. */
   readonly text: string;
   /** False until a post has succeeded. */
   isPosted: boolean;
@@ -48,8 +49,8 @@ export interface PublisherContext {
 const isOpening = (name: string): boolean => name.charAt(name.lastIndexOf('.') + 1) === 'o';
 
 /**
- * The key under which answers replace each other: one per slot, and one for all openings of a
- * requester's life.
+ * The key under which answers replace each other: one per slot, and one for all openings from the
+ * same caller process.
  */
 const keyOf = ({ to, name }: Pick<Item, 'to' | 'name'>): string =>
   `${to} ${name.slice(0, name.lastIndexOf('.') + (isOpening(name) ? 2 : 0))}`;
@@ -96,8 +97,8 @@ export class Publisher {
     const items = this.byKey.get(keyOf({ to, name })) ?? [];
     const before = items.find((item) => isOf(item, kind, name));
     const replaced = replacedBy(items, kind, name);
-    // Different text under the same name, for example with a new xid or slot limit, replaces the
-    // old text.
+    // Different text under the same name, for example with a new transaction id (xid) or slot
+    // limit, replaces the old text.
     const isSame = before !== undefined && before.text === text;
     if (before !== undefined && !isSame) replaced.push(before);
     const item: Item = isSame
@@ -119,7 +120,7 @@ export class Publisher {
     return true;
   }
 
-  /** Withdraws the answers to a call that is no longer announced. */
+  /** Withdraws the answers to a call that its caller has withdrawn. */
   withdraw(to: string, name: string): void {
     for (const kind of ['reply', 'refusal'] as const) {
       const item = this.find(kind, to, name);
@@ -213,7 +214,8 @@ export class Publisher {
       await mail.withdraw(to, kind, name);
     } catch (error) {
       if (isProgrammingError(error)) this.context.failed(error);
-      // A leftover answer is harmless: it was true, and its requester either has it or ignores it.
+      // A leftover answer is harmless: it is still correct, and the caller has either received it
+      // or will ignore it.
       log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be withdrawn');
     }
     onPoint('withdraw.end');

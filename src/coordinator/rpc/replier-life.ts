@@ -1,13 +1,14 @@
 /**
- * One life of a replier is its state in memory, from the recovery of its journal until the journal
- * fails or the replier stops.
+ * The in-memory state of a replier (the callee side of RPC) for one journal generation, stored as
+ * `life`. A generation lasts from the recovery of the journal until the journal fails or the
+ * replier stops.
  *
- * Its first snapshot is durable before it is used. This settles the writes of an earlier life whose
- * durability was uncertain: each is now either durable or gone. Once a life has ended,
- * nothing that it committed may be published.
+ * A generation starts by writing a durable snapshot. That resolves any writes of the previous
+ * generation whose durability was uncertain: each is now either durable or gone. Once a generation
+ * has ended, nothing that it committed may be published.
  *
- * All changes from one turn of the event loop go into one line of the journal, in order. Snapshots
- * keep the journal bounded.
+ * All changes from one event loop turn go into one journal line, in order. Snapshots keep the
+ * journal's size bounded.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
@@ -23,7 +24,7 @@ import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type Change } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';
 
-/** Called after a failed write of the journal. It must end the life, if that is in use. */
+/** Called after a journal write fails. It must end the generation, if that is already in use. */
 type OnFailure = (error: unknown) => void;
 
 export class ReplierLife {
@@ -33,15 +34,17 @@ export class ReplierLife {
   private position: JournalPosition;
   /** Resolves when the latest write is durable or its failure was reported. */
   private written = Promise.resolve();
-  /** The changes collected in this turn. `end` appends them to the journal. */
+  /** The changes collected in this event loop turn. `end` appends them to the journal. */
   private turn: { readonly changes: Change[]; readonly end: () => void } | null = null;
   private snapshotBytes = 0;
   private isCompacting = false;
   private readonly ending = new AbortController();
   private readonly stopping = new AbortController();
-  /** Aborted when the life ends. Work that is still running for it is discarded. */
+  /**
+   * Aborted when the generation ends. The results of work that is still running are then discarded.
+   */
   readonly signal: AbortSignal = this.ending.signal;
-  /** Aborted earlier, when the replier begins to stop, so that procedures can finish early. */
+  /** Aborted as soon as the replier starts to shut down, so that procedures can finish early. */
   readonly stopSignal: AbortSignal = this.stopping.signal;
 
   constructor(
@@ -61,8 +64,9 @@ export class ReplierLife {
   }
 
   /**
-   * Resolves when these and all earlier changes are durable, or when the journal has failed: check
-   * `hasEnded`. It may take a snapshot, so the table must hold no other uncommitted change.
+   * Resolves when these and all earlier changes are durable, or when the journal has failed, so
+   * callers must check `hasEnded`. This may write a snapshot of the state, which therefore must
+   * contain no other uncommitted change.
    */
   commit(changes: readonly Change[]): Promise<void> {
     if (this.journal === null) return this.written;
@@ -127,7 +131,8 @@ interface Recovered {
 
 const readJournal = async (context: ReplierContext, rules: ReplierRules): Promise<Recovered> => {
   const { journal, log, random } = context;
-  // Without a journal, a random life number keeps ids distinct from those of other lives.
+  // Without a journal, a random generation number keeps ids distinct from those issued by other
+  // processes.
   if (journal === null)
     return {
       table: emptyTable(Number.parseInt(random.hex(4), 16)),
@@ -160,7 +165,7 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
 };
 
 /**
- * Recovers the table from the journal, resolves interrupted requests, and makes the result durable.
+ * Recovers the state from the journal, resolves interrupted requests, and makes the result durable.
  */
 export const beginReplierLife = async (
   context: ReplierContext,

@@ -1,4 +1,4 @@
-/** The dependencies and default settings of a replier. */
+/** The dependencies and default settings of a replier, the callee side of RPC. */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
@@ -12,7 +12,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** Session limits and timeouts. */
 export interface ReplierSettings extends ReplierLimits {
-  /** How long a call that seems torn is given to become complete before it is refused. */
+  /** How long to wait for a partially written call to become complete before refusing it. */
   readonly growMs: number;
   /** How long a stopping replier waits for running procedures. */
   readonly drainMs: number;
@@ -37,7 +37,7 @@ export const REPLIER_SETTINGS: ReplierSettings = {
   attemptsMax: 3,
 };
 
-/** The steps of a replier, so that a test can stop the process at each. */
+/** Points in a replier's processing at which a test can stop the process. */
 export type ReplierPoint =
   | PublisherPoint
   | 'pick'
@@ -56,7 +56,7 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly epoch: string;
   /** The replier's endpoint, which must equal that of `mail`. */
   readonly endpoint: string;
-  /** The incarnation of this process. */
+  /** The unique id of this master. */
   readonly incarnation: string;
   readonly mail: ReplierMail;
   /** With null, nothing survives a restart and no session is persistent. */
@@ -64,12 +64,18 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly key: ClusterKey;
   readonly procedures: readonly Procedure[];
-  /** While true, the replier takes no call. Default: never. */
+  /** While this returns true, the replier accepts no calls. Default: never paused. */
   readonly isPaused?: () => boolean;
-  /** Whether a requester is known to be alive, so that its lease does not expire. Default: none is. */
+  /**
+   * Whether a caller is known to be alive, in which case its sessions do not expire. Default: false
+   * for all.
+   */
   readonly isAlive?: (endpoint: string) => boolean;
   readonly settings?: Partial<ReplierSettings>;
-  /** Called when a call that is repeated, or still announced, gets its slot's reply again. */
+  /**
+   * Called when a cached reply is sent again, for a call that was retransmitted or has not been
+   * withdrawn.
+   */
   readonly onReplayed?: () => void;
   readonly onPoint?: (point: ReplierPoint) => void;
 }

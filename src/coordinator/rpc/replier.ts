@@ -1,7 +1,8 @@
 /**
- * Drives a replier: reads announced calls, runs their procedures, commits their changes, and only
- * then answers. The decisions are in rules/replier; this file adds the clock, the
- * journal and the mail.
+ * The replier, the callee side of RPC. It reads incoming calls, runs their procedures, commits
+ * their changes, and only then answers. A call stays announced (visible to the replier) until its
+ * caller withdraws it. The decision logic is in rules/replier; this file adds the clock, the
+ * journal and the message transport.
  *
  *   announced -> admit -> run steps -> finish -> commit ... durable -> apply marked -> publish
  *
@@ -9,9 +10,9 @@
  * share one sync, and later requests run during that sync.
  *
  * If the journal fails, all changes that are not durable are discarded, and the state is recovered
- * in a new life. Sessions that are not persistent end, as at a restart. If recovery is impossible,
- * because another process has begun a later life or an essential line is damaged, `run` rejects and
- * nothing more is answered.
+ * in a new journal generation. Non-persistent sessions end, as they would at a restart. If recovery
+ * is impossible, because another process has started a later generation or an essential line is
+ * damaged, `run` rejects and nothing more is answered.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -44,9 +45,9 @@ import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
-/** The longest interval between checks for expired leases. */
+/** The longest interval between checks for callers whose session leases have expired. */
 const EXPIRY_MS_MAX = 1_000;
-/** The interval at which a paused replier checks whether it may go on. */
+/** The interval at which a paused replier checks whether it may resume. */
 const PAUSED_MS = 50;
 
 /** File errors that may clear up, by themselves or when space is freed. */
@@ -111,7 +112,8 @@ export class Replier {
   }
 
   /**
-   * Recovers from the journal and removes the answers of an earlier life. Call this before `run`.
+   * Recovers from the journal and removes the answers left by a previous process. Call this before
+   * `run`.
    */
   async start(): Promise<void> {
     await this.begin();
@@ -140,7 +142,7 @@ export class Replier {
   }
 
   /**
-   * Does one round of work. Returns the time of the next round, unless a call is announced earlier.
+   * Handles all work that is due. Returns the time at which to poll again if no call arrives first.
    */
   poll(): number {
     const { life } = this;
@@ -180,7 +182,7 @@ export class Replier {
     } while (this.tasks.size > 0);
   }
 
-  /** Sets a session's target highest slot. */
+  /** Sets the highest slot number that a session's caller is asked to use. */
   setTarget(session: string, target: number): void {
     const { life } = this;
     if (life !== null) void life.commit(setTarget(life.state, session, target));
@@ -206,20 +208,21 @@ export class Replier {
   }
 
   /**
-   * The current life, or null if there is none. It is for diagnostics, tests and reading the
-   * state of procedures, and must not be modified.
+   * The current journal generation, or null if there is none. Read-only; used for diagnostics,
+   * tests and reading the state of procedures.
    */
   get current(): ReplierLife | null {
     return this.life;
   }
 
-  // --- Lives ---
+  // --- Journal generations ---
 
   private async begin(): Promise<void> {
     const life = await beginReplierLife(this.context, this.rules, (error) =>
       this.journalFailed(error),
     );
-    // Retries of a request stay unanswered until its effect is applied.
+    // Apply the effects that were committed but not yet applied. Retries of those requests go
+    // unanswered until then.
     for (const pending of life.state.table.pending.values())
       this.track(applyPending(this.stepContext(life), pending));
     this.life = life;
@@ -227,7 +230,7 @@ export class Replier {
   }
 
   /**
-   * Withdraws the answers of an earlier life. A requester that still waits keeps its call
+   * Withdraws the answers left by a previous process. A caller that is still waiting keeps its call
    * announced, and is answered again.
    */
   private async clearLeftovers(): Promise<void> {
@@ -242,7 +245,7 @@ export class Replier {
 
   /**
    * Discards the changes that are not durable. No answer has revealed them, so all announced calls
-   * are simply judged again.
+   * are simply evaluated again.
    */
   private journalFailed(error: unknown): void {
     if (this.life === null) return;
@@ -273,8 +276,8 @@ export class Replier {
   }
 
   /**
-   * Ends the replier for good. This also covers bugs here or in a reducer, after which the state
-   * cannot be trusted.
+   * Stops the replier permanently. Also used after a bug here or in a reducer, when the state can
+   * no longer be trusted.
    */
   private fail(error: unknown): void {
     this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'a failure without a reason');
@@ -287,7 +290,7 @@ export class Replier {
 
   private take(life: ReplierLife, picked: Picked, nowMs: number): void {
     const { from, name, isStable } = picked;
-    // An earlier call in this round may have ended the life.
+    // An earlier call in this poll may have ended the generation.
     if (life.hasEnded) return;
     this.reach('pick');
     const admission = admit(life.state, picked, nowMs);
@@ -393,7 +396,8 @@ export class Replier {
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
     for (const renewedAtMs of life.state.leases.values()) {
       const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
-      // An expired lease that remains belongs to a client with a running request.
+      // Skip leases that have already expired. They remain only because their callers have a
+      // running request.
       if (endMs > nowMs) this.expiryAtMs = Math.min(this.expiryAtMs, endMs);
     }
     if (gone.length === 0 && changes.length === 0) return;
@@ -407,8 +411,8 @@ export class Replier {
   }
 
   /**
-   * Removes the mail of ended sessions. It spares the call of `last`, which may have ended its own
-   * session and still needs its answer.
+   * Removes the messages of ended sessions. The call that `last` answers is exempt, because it may
+   * have ended its own session and still needs its answer.
    */
   private clear(gone: readonly GoneSession[], last?: Answer): void {
     for (const { session, requester } of gone) {

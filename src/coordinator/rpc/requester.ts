@@ -1,11 +1,15 @@
 /**
- * Drives the requester for one peer: feeds it mail and timer events, and carries out its effects in
- * order. The decisions are in rules/requester/requester.ts.
+ * The requester, the caller side of RPC, for one peer. Feeds incoming messages (mail) and timer
+ * events to the state machine in rules/requester/requester.ts, and carries out its effects in
+ * order.
  *
- * Every call is settled. With an outbox, a call is posted only after its line is durable. All
- * waiting goes through the clock and the mail, and no timer runs while no call is outstanding. A
- * failed post is retried like lost mail. After an outbox failure, nothing is posted until the
- * outbox has been reopened. If another process has opened it, this requester closes.
+ * Every call is eventually settled. All waiting goes through the clock and mail ports, and no timer
+ * runs unless a call is outstanding. A failed send is retried like a lost message.
+ *
+ * The optional outbox is a journal of outstanding calls that lets a later process resume them. With
+ * an outbox, a call is sent only after its journal line is durable. After an outbox failure,
+ * nothing is sent until the outbox has been reopened. If another process has opened it, this
+ * requester closes.
  */
 import { errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
@@ -38,7 +42,7 @@ export interface RequesterOutbox {
   readonly incarnation: string;
   /** Above this size the outbox is compacted to a snapshot. */
   readonly bytesMax: number;
-  /** Receives the outcome of a call that an earlier life had posted. */
+  /** Receives the outcome of a call that a previous process sent. */
   readonly onResumed?: (call: ResumedCall, outcome: CallOutcome) => void;
 }
 
@@ -52,15 +56,15 @@ export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'>
   /** The host name in the credential, for diagnostics only. */
   readonly machine?: string;
   /**
-   * The key that signs calls and verifies replies. Without one, calls carry no verifier, and
-   * replies that carry one are ignored.
+   * The key that signs calls and verifies replies. Without a key, calls are unsigned and signed
+   * replies are ignored.
    */
   readonly key?: ClusterKey;
   readonly limits?: Partial<SessionLimits>;
   readonly persistent?: boolean;
   readonly timing?: Partial<RequesterTiming>;
   readonly outbox?: RequesterOutbox | undefined;
-  /** Gets the number of calls that were just sent again. */
+  /** Called with the number of calls that were just retransmitted. */
   readonly onResent?: (count: number) => void;
 }
 
@@ -101,7 +105,7 @@ export class Requester {
   private lastId = 0;
   private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
   private readonly resumed = new Map<number, ResumedCall>();
-  /** Serializes the posts and withdrawals of each mail name. */
+  /** Serializes sends and withdrawals that have the same message name. */
   private readonly names = new SerialQueue();
   /** Effects that wait for an outbox line to become durable. */
   private pending: RequesterEffect[] = [];
@@ -123,7 +127,8 @@ export class Requester {
     this.config = configOf(options);
     this.currentState = initialRequester(this.draw());
     this.ready = options.outbox === undefined ? null : this.open(options.outbox);
-    // `call` rethrows this error. Without a call, it must not count as an unhandled rejection.
+    // `call` rethrows this error. Catch it here too, so that it is not an unhandled rejection if no
+    // call is made.
     this.ready?.catch((error: unknown) => {
       this.lastError = `outbox: ${messageOf(error)}`;
     });
@@ -154,15 +159,18 @@ export class Requester {
     });
   }
 
-  /** Reports that the peer has left for good. Calls that it has not answered end `unknown`. */
+  /**
+   * Reports that the peer has left permanently. Calls that it has not answered get the outcome
+   * `unknown`.
+   */
   peerGone(text: string): void {
     this.takeMail();
     this.dispatch({ kind: 'peer-gone', text });
   }
 
   /**
-   * Settles all calls at once. Without an outbox, outstanding calls are withdrawn. With one, they
-   * stay posted, and the next life resumes them.
+   * Settles all calls immediately. Without an outbox, outstanding calls are withdrawn. With one,
+   * they stay posted, and the next process resumes them.
    */
   async close(): Promise<void> {
     if (this.ready !== null) await this.ready.catch(handledElsewhere);
@@ -244,7 +252,7 @@ export class Requester {
    * batch's mail.
    */
   private async flush(outbox: RequesterOutbox): Promise<void> {
-    // Lets the other effects of this turn join the batch.
+    // Yield, so that other effects in this event loop turn join the batch.
     await Promise.resolve();
     try {
       while (this.pending.length > 0) {
@@ -373,8 +381,7 @@ export class Requester {
   }
 
   /**
-   * Waits until mail may have arrived, `wakeAt` is reached, or a new call has moved `wakeAt`
-   * forward.
+   * Waits until mail may have arrived, `wakeAt` is reached, or a new call makes `wakeAt` earlier.
    */
   private async pause(): Promise<void> {
     const until = this.wakeAt;

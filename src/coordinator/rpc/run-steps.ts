@@ -1,10 +1,10 @@
 /**
- * Runs the steps of a request: calls each procedure according to its effect class, and handles
- * throws (docs/reference/calls.md).
+ * Runs the steps of an RPC request: calls each procedure according to its effect class, and handles
+ * exceptions (docs/reference/calls.md).
  *
- * From the first `journal` or control step on, `runSteps` stays within one turn of the event loop.
- * It is fully synchronous if no step is asynchronous. An `outside` step that began and has no
- * outcome leaves its request in doubt, and never runs again.
+ * From the first `journal` procedure or session control step on, `runSteps` does not yield to the
+ * event loop. It is fully synchronous if no step is asynchronous. If an `outside` step starts but
+ * produces no outcome, its request is marked in doubt and never runs again.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
@@ -43,15 +43,15 @@ export interface StepContext {
 
 export type RunEnd =
   | { readonly kind: 'answer'; readonly answer: Answer }
-  /** The request is to be retried. `changes` undo its intent record. */
+  /** The request will be retried. `changes` undo the durable record that it had started. */
   | { readonly kind: 'again'; readonly changes: readonly Change[] }
-  /** The session or the life ended while the request ran. */
+  /** The session ended, or the journal was closed, while the request ran. */
   | { readonly kind: 'gone' };
 
 const endWith = (answer: Answer | null): RunEnd =>
   answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
 
-/** Validates a procedure's outcome. A result that violates its schema is a fault. */
+/** Validates a procedure's outcome. A result that violates its schema becomes SERVERFAULT. */
 const outcomeOf = (
   procedure: Procedure,
   outcome: ProcedureOutcome,
@@ -109,8 +109,8 @@ const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<
 };
 
 /**
- * Handles a throw. Returns null if the step was given a fault and the request should continue to
- * its end.
+ * Handles an exception from a step. Returns null if the step was recorded as failed and the request
+ * should complete normally.
  */
 const afterThrow = (
   work: StepContext,
@@ -123,7 +123,8 @@ const afterThrow = (
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
   if (run.isOutside) return endWith(doubt(state, run));
-  // `decide` is pure, so it would throw again, and its request must finish in this turn.
+  // Never retry a `journal` step: `decide` is pure, so it would throw again, and its request must
+  // finish without yielding.
   if (!run.isDeciding && work.threw(run) < attemptsMax)
     return { kind: 'again', changes: abandon(state, run) };
   feed(state, run, step, { kind: 'fault', text: `${step.procedure} broke` });

@@ -1,5 +1,6 @@
 /**
- * The calls of one master during one view: it serves its procedures and calls those of others.
+ * Makes and serves one master's RPCs during one view. A replier serves this master's procedures,
+ * and one requester per peer calls the others'.
  *
  * Every call is settled, at the latest when the master leaves the view. A master that may no longer
  * act (it was evicted, was silent for too long, has failed, or its proof has expired) starts no
@@ -29,7 +30,7 @@ import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;
 const TOO_BIG = `a reply is limited to ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
-/** An outbox is compacted above this size. */
+/** An outbox (a journal of outstanding calls) is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
 /** The options of `runMaster` for serving and making calls. */
@@ -104,7 +105,7 @@ export type CallResult<Result = object> =
     }
   /** The call was not executed, and never will be. */
   | { readonly kind: 'refused'; readonly status: string; readonly text: string }
-  /** The call may have been executed, may be later, or never. */
+  /** The call may have been executed, may still be executed, or may never be. */
   | { readonly kind: 'unknown'; readonly text: string; readonly known: Known | null };
 
 /** Makes calls from a running master, within one view. */
@@ -139,7 +140,7 @@ export interface CallServiceContext extends MailContext {
   readonly tally: CallTally;
   readonly procedures: readonly Procedure[];
   readonly persistent: boolean;
-  /** With null, no posted call outlives this process. */
+  /** If null, outstanding calls are lost when this process exits. */
   readonly outbox: CallOutboxControl | null;
   /** How long a leaving master waits for running procedures. */
   readonly drainMs: number;
@@ -182,25 +183,29 @@ export class CallService implements Calls {
     });
   }
 
-  /** Whether mail was sent or received recently. */
+  /** Whether an RPC message was sent or received recently. */
   get isActive(): boolean {
     return this.mail.waiting.isActive;
   }
 
-  /** Whether mail folders exist that other masters than root must list. */
+  /**
+   * Whether any rank other than root has a mailbox directory, in which case all masters must check
+   * for calls there.
+   */
   get hasMailboxes(): boolean {
     return this.mail.hasFolders;
   }
 
-  /** Called in every turn of the main loop. Starts the replier when the first call arrives. */
+  /** Called in every iteration of the main loop. Starts the replier when the first call arrives. */
   poll(): void {
     if (this.isClosed) return;
     this.resume();
     this.closeEndedPeers();
-    // This also passes the frames that the main loop has read on to the waits for mail.
+    // As a side effect, `hasIncomingCall` wakes waiters for any messages in the peer states that
+    // the main loop has just read.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
-      // The master keeps running. Its callers get no answer, and end `unknown`.
+      // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
       this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
     });
   }
@@ -220,10 +225,12 @@ export class CallService implements Calls {
       return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
     try {
       const steps = [{ step: procedure, arguments: args }];
-      // The replier caches every reply that fits its slot. With `cacheThis` it would refuse the others.
+      // The replier caches every reply that is small enough anyway. Setting `cacheThis` would make
+      // it reject larger replies.
       return resultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
-      // Arguments that are no JSON, such as a bigint, also cause a TypeError.
+      // `ignoreFailure` treats a TypeError as a bug. Skip it if the cause is arguments that JSON
+      // cannot encode, such as a bigint.
       if ('value' in callForeign(() => JSON.stringify(args))) ignoreFailure(error);
       return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
     }
@@ -234,15 +241,15 @@ export class CallService implements Calls {
     return this.replier?.statistics() ?? null;
   }
 
-  /** Waits for running procedures, settles all calls and removes this master's mail files. */
+  /** Waits for running procedures, settles all calls and removes this master's message files. */
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
     const { clock } = this.context.ports;
     this.stopping.abort();
     this.context.ports.wakeup.nudge();
-    // A master that may not act receives no answers, so its callers need not wait for the running
-    // procedures.
+    // A master that may no longer act receives no answers, so settle its outgoing calls now instead
+    // of after the running procedures.
     await Promise.all([this.replying, this.context.mayAct() ? null : this.closeRequesters()]);
     if (this.context.mayAct()) await this.mail.delivered(clock.now() + DELIVERY_MS);
     await this.closeRequesters();
@@ -304,8 +311,8 @@ export class CallService implements Calls {
   }
 
   /**
-   * On the first poll, starts a requester for each outbox of an earlier life, so that its calls
-   * resume even without a new call to that peer.
+   * On the first poll, starts a requester for each outbox left by a previous process, so that its
+   * calls resume even without a new call to that peer.
    */
   private resume(): void {
     if (this.isResumed) return;
@@ -334,7 +341,8 @@ export class CallService implements Calls {
       key: ports.clusterKey,
       procedures: [...this.procedures.values()],
       settings: { drainMs },
-      // A client that cannot reach the server cannot renew its lease [P-233].
+      // Do not expire sessions just after an outage, because callers may not have reconnected to
+      // the file server yet [P-233].
       isAlive: () => (ports.outages?.sinceLastMs ?? Infinity) < RECONNECT_MS_MAX,
       onReplayed: tally.onReplayed,
     });

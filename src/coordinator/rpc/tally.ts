@@ -1,16 +1,16 @@
-/** Counts the retries of all calls of one master, across its views, requesters and repliers. */
+/** Counts one master's RPC retransmissions and reply cache usage, across all its views. */
 import type { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
 
-/** What a master's calls have cost so far. */
+/** The retransmission counts and reply cache size of a master's calls. */
 export interface CallCounters {
   /** How often a call was resent because no reply arrived. */
   readonly resent: number;
-  /** How often the cached reply of a call was sent again, because its requester still asked for it. */
+  /** How often a cached reply was sent again because the caller was still waiting for it. */
   readonly replayed: number;
   /** The size of the cached replies now. */
   readonly cachedBytes: number;
-  /** The size at which every slot holds the largest reply that is cached. */
+  /** The maximum size of the cache, reached if every slot holds the largest cacheable reply. */
   readonly cachedBytesMax: number;
 }
 
@@ -22,7 +22,9 @@ export class CallTally {
   readonly onResent = (count: number): void => void (this.resent += count);
   readonly onReplayed = (): void => void (this.replayed += 1);
 
-  /** Runs a replier, whose cache counts until it ends. */
+  /**
+   * Runs a replier (the callee side of RPC), and includes its cache in the counters until it stops.
+   */
   async run(replier: Replier, signal: AbortSignal): Promise<void> {
     this.repliers.add(replier);
     try {
@@ -39,7 +41,7 @@ export class CallTally {
       resent,
       replayed,
       cachedBytes: [...repliers].reduce((sum, each) => sum + each.statistics().cachedBytes, 0),
-      // A replier starts only with its first call.
+      // Count at least one replier, because none is started until the first call arrives.
       cachedBytesMax: Math.max(1, repliers.size) * slotBudget * cachedReplyBytesMax,
     };
   }

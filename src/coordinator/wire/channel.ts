@@ -1,8 +1,8 @@
-/** The client's end of the connection to its agent. */
+/** The program's end of the connection to its agent. */
 export interface AgentChannel {
   /**
-   * Sends one line, given without its newline. Lines sent after the agent has ended are dropped.
-   * `signal` is what can cancel the line's request.
+   * Sends one line, given without its newline. Lines sent after the agent has exited are dropped.
+   * `signal` is the abort signal of the request that the line carries.
    */
   send(line: string, signal?: AbortSignal): void;
   /**
@@ -16,36 +16,42 @@ export interface AgentChannel {
    */
   onProgramExit?(listener: (failure: string | Error | null, status: number) => void): void;
   /**
-   * Calls `listener` once, when the program has nothing left to do. `awaitsAgent` says whether it waits for
-   * a message of the agent.
+   * Calls `listener` once, when the program has nothing left to do. `awaitsAgent` returns whether
+   * the program is waiting for a message from the agent.
    */
   onProgramIdle?(awaitsAgent: () => boolean, listener: () => void): void;
-  /** Tells the user of a failure that no operation has reported to the program. */
+  /** Warns the user about a failure that no operation has reported to the program. */
   warn?(text: string): void;
-  /** Prints a line for the user that is no warning. */
+  /** Prints an informational line for the user. */
   tell?(text: string): void;
-  /** Absent for a member of a test cluster, which is no program of its own. */
+  /**
+   * Describes the running program. Absent for a member of a test cluster, which is not a separate
+   * program.
+   */
   mainProgram?(): MainProgram;
   /** Closes the connection, which makes the agent end. */
   close(): void;
 }
 
 export interface MainProgram {
-  /** The arguments. */
+  /** The command-line arguments. */
   readonly words: readonly string[];
   /** The text of the main file. Null if there is none, as under `node -e`. */
   readonly source: string | null;
 }
 
 /**
- * File access by host path, which the client uses to read an item's content and to write into its
- * `out`, and for the files of large values.
+ * File access by host path. The program's client library uses it to read an item's content, to
+ * write into its `out`, and to transfer large values.
  */
 export interface ItemFiles {
   read(path: string): Promise<Uint8Array>;
   write(path: string, bytes: Uint8Array): Promise<void>;
-  /** Yields a file in parts, each valid until the next is asked for. Default: `read`. */
+  /** Yields a file in chunks, each valid until the next is requested. If absent, `read` is used. */
   readParts?(path: string): AsyncIterable<Uint8Array>;
-  /** Creates a file, taking the next part while it writes one. Default: `write`. */
+  /**
+   * Creates a file from chunks, fetching the next chunk while the current one is being written. If
+   * absent, `write` is used.
+   */
   writeParts?(path: string, parts: Iterable<Uint8Array>): Promise<void>;
 }

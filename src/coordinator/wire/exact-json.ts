@@ -1,8 +1,14 @@
-/** Finds the values that would change on their way through JSON, so that they are refused instead. */
+/**
+ * Detects values that would not survive a JSON round trip, so that they are rejected instead of
+ * silently changed.
+ */
 import { types } from 'node:util';
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 
-/** Escapes are matched by themselves, because a pattern for a whole long string overflows the stack. */
+/**
+ * Matches escapes, quotes and numbers as separate tokens, because a pattern for a whole string
+ * overflows the stack on long strings.
+ */
 const TOKEN = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 const DIGITS_SHOWN = 40;
 
@@ -12,7 +18,9 @@ const isExact = (literal: string): boolean => {
   return value === 0 || String(value) === literal;
 };
 
-/** Why a number in this valid JSON would reach its receiver as another, or ''. */
+/**
+ * Returns an error message if parsing would change a number in this valid JSON text, or else ''.
+ */
 export const whyInexact = (json: string): string => {
   let isInString = false;
   for (const [token] of json.matchAll(TOKEN)) {
@@ -41,7 +49,10 @@ export const exactJson = (request: { readonly type: string }): string => {
 
 const ESCAPE = /\\u(d[89ab][0-9a-f]{2})\\u(d[c-f][0-9a-f]{2})|\\\\/gi;
 
-/** Many JSON writers escape a character above U+FFFF as two halves, which are valid only together. */
+/**
+ * Replaces escaped surrogate pairs with the characters that they encode. Many JSON writers escape a
+ * character above U+FFFF as two halves, which are valid only together.
+ */
 export const withJoinedSurrogates = (json: string): string =>
   json.replaceAll(ESCAPE, (escape, high?: string, low: string = '') =>
     high === undefined ? escape : String.fromCharCode(parseInt(high, 16), parseInt(low, 16)),

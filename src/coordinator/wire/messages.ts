@@ -1,5 +1,6 @@
 /**
- * Parses the client's requests: one JSON object per line, as defined by schemas/agent-*.json.
+ * Parses the requests that a program (the client) sends to its agent: one JSON object per line, as
+ * defined by schemas/agent-*.json.
  *
  * The parser returns either a request that matches the schema exactly, or one reason for rejecting
  * the line. The JSON need not be canonical, because clients may use any language, but duplicate
@@ -22,10 +23,10 @@ export const AGENT_LINE_BYTES_MAX = 2 * 1024 * 1024;
 /** The agent ends after this many invalid lines. */
 export const BAD_LINES_MAX = 16;
 
-/** The kinds of the notices with which an agent says that fail-fast has ended it. */
+/** The kinds of notice that an agent sends when it exits because of `--fail-fast`. */
 export const FAIL_FAST = { lost: 'fail-fast-loss', finished: 'fail-fast-finish' } as const;
 
-/** The kind of the notices that say from which state a computation goes on. */
+/** The kind of notice that reports which stored state `iterate` resumes from. */
 export const ITERATION_NOTICE = 'iterate';
 
 /** The status of a call that was not sent, because its member is gone or its rank has shifted. */
@@ -87,7 +88,7 @@ const whyTooLong = (request: object): string => {
   return '';
 };
 
-/** Null means that the line exceeded the length limit. */
+/** Parses one request. `line` is null if it exceeded the length limit. */
 export const parseRequest = (line: string | null): ParsedRequest => {
   const refused = (reason: string): ParsedRequest => ({ ok: false, reason: boundedText(reason) });
   if (line === null)

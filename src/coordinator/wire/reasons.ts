@@ -1,15 +1,19 @@
 /**
- * Shortens the texts of failures. Python ends a traceback with its cause, and JavaScript begins with it.
+ * Shortens error text by cutting out the middle. Both ends are preserved, because the cause comes
+ * last in a Python traceback and first in a JavaScript stack trace.
  */
 
-/** The limit of a reason in the ledger, and of the text of a failed call. */
+/** The maximum length of a failure reason in the ledger, and of a failed call's message. */
 export const REASON_CHARACTERS_MAX = 512;
-/** Two such texts fit a line, even if each character is escaped. */
+/** Two texts of this length fit in one request to the agent, even if every character is escaped. */
 export const DETAILS_CHARACTERS_MAX = 64 * 1024;
 
 const CUT = ' [...] ';
 
-/** The result has no NUL and no half of a character, which a record could not hold. */
+/**
+ * Cuts out the middle of a long text. Also replaces NULs and lone surrogates, which stored records
+ * cannot contain.
+ */
 export const withoutMiddle = (text: string, charactersMax: number): string => {
   const half = Math.floor((charactersMax - CUT.length) / 2);
   const kept = text.length <= charactersMax ? text : text.slice(0, half) + CUT + text.slice(-half);

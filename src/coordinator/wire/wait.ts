@@ -1,6 +1,4 @@
-/**
- * The deadline and the cancellation of one operation between members, and the errors of such operations.
- */
+/** Deadlines, cancellation and errors for group operations. */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../base/ports/clock.ts';
 import { FlockstepError, boundedText, isFlockstepError } from '../../base/errors/errors.ts';
@@ -35,8 +33,9 @@ export const noSuchRank = (rank: number | string, size: number): string =>
   `there is no rank ${rank}; ${size === 1 ? 'the only rank is 0' : `the ranks are 0 to ${size - 1}`}`;
 
 /**
- * For a request whose answer nobody awaits. It also ignores the E_INVARIANT with which a member has ended,
- * because the member's end reports that error. Thrown here, it would kill the user's program.
+ * Ignores the error of a request whose answer nobody awaits. Unlike `ignoreFailure`, it also
+ * ignores an E_INVARIANT that terminated the member. That error is reported when the member exits,
+ * and rethrowing it here would crash the user's program.
  */
 export const ignoreRefusal = (error: unknown): void => {
   if (!isFlockstepError(error)) ignoreFailure(error);

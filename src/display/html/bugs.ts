@@ -1,6 +1,7 @@
 /**
- * The section of bugs, with which the report of an exploration begins. It is markup and not data for
- * the page's script, so that `grep` and a viewer without scripts show the bugs too.
+ * Renders the Bugs section, which opens the HTML report of an exploration. It is static markup
+ * rather than data for the page's script, so that `grep` and viewers without JavaScript also show
+ * the bugs.
  *
  * Guarantee: text from the target reaches the markup only through `tag`, which escapes it.
  */
@@ -13,7 +14,7 @@ import { plural, shellWords } from '../../base/strings/words.ts';
 import { countText } from './headline.ts';
 import { momentText, zoneText } from '../text/time.ts';
 
-/** These bound the size of the page, which people send by mail. */
+/** These limits keep the page small enough to email. */
 export const BUGS_SHOWN = 200;
 export const REPORTS_SHOWN = 50;
 export const REPORT_BYTES_SHOWN = 32 * 1024;

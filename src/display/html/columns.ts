@@ -26,18 +26,18 @@ export interface EarlierAttempt {
 }
 
 /**
- * The input of `packedReport`. Inherited fields are copied as they are. Times are Unix milliseconds.
+ * The input of `packReport`. Inherited fields are copied unchanged. Times are Unix milliseconds.
  */
 export interface JobFacts extends Pick<
   ReportData,
   'madeAt' | 'place' | 'state' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
 > {
-  /** They are read twice, and none is kept. */
+  /** Iterated twice, so that the results need not be held in memory. */
   readonly results: Iterable<ItemResult>;
   readonly attempts: readonly EarlierAttempt[];
-  /** What a failed item has said, if that may be more than its last line. */
+  /** Returns the error message of a failed item, which may differ from its last line of output. */
   readonly messageOf?: (result: ItemResult) => string;
-  /** Takes the end of the last command. */
+  /** Returns the job's events, given the time at which its last command ended. */
   readonly events: (endedAt: number) => ReportData['events'];
 }
 
@@ -49,8 +49,8 @@ const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
 };
 
 /**
- * Limits on the last lines of items that did not fail, each and in total, so the file can be
- * mailed.
+ * Per-line and total limits on the last lines of items that did not fail. They keep the report
+ * small enough to email.
  */
 const LINE_CHARACTERS = 100;
 const LINES_CHARACTERS = 4_000_000;
@@ -60,7 +60,10 @@ const FIELDS_MAX = 24;
 
 const REMEMBERED_TEXTS_MAX = 100_000;
 
-/** Gives each text an index. A text is stored again only if very many others came in between. */
+/**
+ * Interns strings, assigning each an index. The lookup map is bounded, so a string may be stored
+ * twice if there are very many distinct strings.
+ */
 class StringTable {
   readonly list = new PackedList<string>();
   private readonly indexes = new Map<string, number>();
@@ -98,8 +101,9 @@ const shortLine = (line: string): string =>
   line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
 
 /**
- * A failure shows its message in place of the end of a backtrace.
- * A Python call's values, and all of its last line but the result or error, are only for its executor.
+ * Prepares a result for display. A failed item shows its error message instead of the last line of
+ * a backtrace. A Python call shows only its result or error, because its parameters and the rest of
+ * its last line are internal to the Python executor.
  */
 const forPeople = (stored: ItemResult, { messageOf }: JobFacts): ItemResult => {
   const hasMessage = stored.status === 'failed' && messageOf !== undefined;
@@ -127,7 +131,10 @@ class Failures {
     return cause.number;
   }
 
-  /** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
+  /**
+   * Sorts the causes by descending frequency, and converts the cause numbers in `numbers` to
+   * indexes into the sorted list.
+   */
   sorted(numbers: PackedList<number>): { causes: Cause[]; cause: PackedList<number> } {
     const sorted = this.examples.toSorted((a, b) => b.cause.count - a.cause.count);
     const indexes = new Map(
@@ -150,7 +157,10 @@ interface TextColumn {
   readonly store: ReturnType<typeof budgeted>;
 }
 
-/** The columns of the first parameters and of the first fields. */
+/**
+ * Builds the columns for the first PARAMETERS_MAX item parameters and the first FIELDS_MAX output
+ * fields.
+ */
 class NamedColumns {
   private readonly parameters = new Map<string, TextColumn>();
   private readonly fields = new Map<string, TextColumn>();
@@ -170,7 +180,7 @@ class NamedColumns {
 
   all(count: number): Packed<Parameter>[] {
     const headings = headingsOf(ITEM_HEADINGS, this.parameters.keys(), this.fields.keys());
-    // The fields share one budget, which the first of them use first.
+    // The fields share one size budget, and earlier fields take priority.
     const store = budgeted('…');
     const fields = [...this.fields].map(([name, column]) => {
       const words = new StringTable();
@@ -208,7 +218,7 @@ interface Survey {
   /** The earliest start. */
   readonly from: number;
   readonly endedAt: number;
-  /** The attempts that are not the last of their item, which the item columns have. */
+  /** All attempts except each item's last, which is already in the item columns. */
   readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
 }
 

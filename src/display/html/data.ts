@@ -1,14 +1,15 @@
 /**
- * The data embedded in the page of `report`. It uses columns instead of one object per item,
- * because a job may have 100 000 items. An unknown number is -1.
+ * The data embedded in the HTML page that `report` writes. It uses columns instead of one object
+ * per item, because a job may have 100 000 items. Unknown numbers are stored as -1.
  */
 
 /** Index i of each column belongs to item i. */
 export interface ItemColumns {
   readonly names: readonly string[];
   /**
-   * One letter per item: d (done), f (failed), r (running), w (waiting), or e for the earlier result of
-   * an item that is not current. That has no start, and counts in no figure.
+   * One letter per item: d (done), f (failed), r (running), w (waiting), or e for the earlier
+   * result of an item that is not current. An `e` item has no start time and is excluded from all
+   * statistics.
    */
   readonly status: string;
   /** Milliseconds since `ReportData.from`. */
@@ -21,7 +22,7 @@ export interface ItemColumns {
   readonly outcome: readonly number[];
   readonly cause: readonly number[];
   readonly line: readonly number[];
-  /** Processor time in milliseconds, and peak memory in MiB. */
+  /** CPU time in milliseconds, and peak memory in MiB. */
   readonly cpu: readonly number[];
   readonly memory: readonly number[];
 }
@@ -83,10 +84,13 @@ export interface ReportData {
   readonly place: string;
   readonly state: JobState;
   readonly items: ItemColumns;
-  /** The argument for `logs` of each item whose name cannot be typed, by the item's index. */
+  /**
+   * Maps an item's index to the argument that identifies it to `flockstep logs`. Present only for
+   * items whose name cannot be typed as it is.
+   */
   readonly words: Readonly<Record<number, string>>;
   readonly retried: AttemptColumns;
-  /** The parameters of the items, then the fields of their last lines. */
+  /** The parameters of the items, followed by the fields parsed from their last lines of output. */
   readonly parameters: readonly Parameter[];
   readonly hosts: readonly string[];
   readonly outcomes: readonly string[];
@@ -97,13 +101,13 @@ export interface ReportData {
   readonly machines: readonly Machines[];
   readonly proof: string;
   readonly coverage?: CoverageHistory;
-  /** The number of open bugs, if the job explores. */
+  /** The number of open bugs, if the job is an exploration. */
   readonly bugs?: number;
 }
 
 /**
- * The headings of the table of items. The page can use no other, so none is also a parameter's or
- * field's.
+ * The built-in headings of the item table. The page may use only these, which makes it possible to
+ * keep parameter and field headings from colliding with them.
  */
 export const ITEM_HEADINGS = [
   'item',

@@ -1,6 +1,6 @@
 /**
- * Events of the masters of a job, in words: views, proofs of the lock, losses, outages, ends by a failure.
- * Pure.
+ * Builds the list of events in the HTML report: membership changes, lock proofs, lost masters, file
+ * system outages and aborts. Performs no I/O.
  */
 import { lockText } from '../text/status-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
@@ -41,10 +41,17 @@ const viewEvents = (
     ];
   });
 
-/** The files of a copied directory may all be as old as the copy. */
+/**
+ * Event times come from file times, which copying a job's directory may reset. If every event is
+ * more than this long after the last command, the directory is assumed to be a copy, and the times
+ * are dropped.
+ */
 const COPIED_MS = 60_000;
 
-/** `endedAt`: of the last command. Oldest first; what has no time stands last. */
+/**
+ * Returns the events oldest first, followed by those whose time is unknown. `endedAt` is when the
+ * last command ended.
+ */
 export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
   const hosts = new Map(
     records.views.flatMap(({ record }) =>
@@ -63,7 +70,7 @@ export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
   ];
   const isCopied = events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
   const dated = isCopied ? events.map((event) => ({ ...event, at: null })) : events;
-  // These have times of their own, which a copy preserves.
+  // Outage records contain their own timestamps, so copying the directory does not affect them.
   const outages = (records.outages ?? []).map((outage): JobEvent => ({
     at: outage.beganAt,
     kind: 'outage',
@@ -72,7 +79,10 @@ export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
   return [...dated, ...outages].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity));
 };
 
-/** Where the masters ran, from the newest evidence that has each host. */
+/**
+ * Groups the masters' hosts by kernel and mount. Each host's details come from the newest lock
+ * proof that includes it.
+ */
 export const machinesOf = (
   views: readonly Dated<View>[],
   evidence: readonly Dated<Evidence>[],

@@ -67,7 +67,8 @@ export const totalsOf = (
     last = Math.max(last, end);
   }
   const wallMs = state === 'running' ? Math.max(last, madeAt - from) : last;
-  // Uses `last` and not `wallMs`, because the start times of running commands are unknown.
+  // Use `last` rather than `wallMs`, because running commands have no known start time and are
+  // therefore missing from `commandMs`.
   const atOnce = last > pausedMs ? commandMs / (last - pausedMs) : 0;
   return {
     ...statusCounts(items.status),
@@ -102,7 +103,10 @@ export const progressOf = (spans: readonly Span[], wallMs: number, steps: number
   const done = new Float64Array(steps + 1);
   const failed = new Float64Array(steps + 1);
   const busy = new Float64Array(steps + 1);
-  /** A difference array for the steps that executions cover fully. `busy` has the partial steps. */
+  /**
+   * A difference array of busy time, for the time steps that an execution covers completely. Partly
+   * covered steps are added to `busy`.
+   */
   const changes = new Float64Array(steps + 1);
   const placeOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));
   for (const { start, end, kind } of spans) {
@@ -189,7 +193,8 @@ const STEPS = [
   ...[1, 2, 5, 10, 24, 48, 120, 240].map((hours) => hours * HOUR),
 ];
 /**
- * Durations within this ratio get bins of equal width; otherwise the bins grow with the duration.
+ * If the longest duration is at most this many times the shortest, the bins have equal widths.
+ * Otherwise, they grow with the duration.
  */
 const WIDE = 20;
 const PARTS_MAX = 12;
@@ -209,7 +214,7 @@ const boundariesOf = (least: number, most: number): number[] => {
   return Array.from({ length: count + 1 }, (_, part) => (first + part) * step);
 };
 
-/** Covers the current items that have ended. */
+/** Computes duration statistics for the current items that have finished. */
 export const timesOf = ({ items }: ReportData): Times => {
   const times = items.took.map((took, item) => (items.status[item] === 'e' ? -1 : took));
   const ended = Float64Array.from(times.filter((took) => took >= 0)).sort();

@@ -1,4 +1,7 @@
-/** Texts that both the `report` command and the page use: the title, counts and lists of hosts. */
+/**
+ * Formats the text that both the `report` command and its HTML page show: the title, counts and
+ * lists of hosts.
+ */
 import { plural, printable } from '../../base/strings/words.ts';
 import type { ReportData } from './data.ts';
 import type { StatusCounts } from './figures.ts';

@@ -1,11 +1,17 @@
-/** Collects from the ledger's transactions what results lack: earlier attempts and lost leases. */
+/**
+ * Replays the ledger's transactions to collect two things that the report cannot get from results:
+ * earlier attempts and lost leases.
+ */
 import { isOnItem } from '../../base/records/items/item.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 import type { EarlierAttempt } from './columns.ts';
 
 export class History {
   readonly attempts: EarlierAttempt[] = [];
-  /** Number of items that a master held when it left the view, by view and incarnation. */
+  /**
+   * The number of items that each master held when it left the view, indexed by view number and
+   * then by master ID (incarnation).
+   */
   readonly losses = new Map<number, Map<string, number>>();
   /** The holder of each leased item, by shard. */
   private readonly holders = new Map<number, Map<string, string>>();

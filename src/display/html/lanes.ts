@@ -1,7 +1,7 @@
 /**
- * Assigns executions to the lanes of the timeline, one lane per worker of each host. Masters on one
- * host share worker numbers, and results do not name the master, so executions that overlap get
- * separate lanes.
+ * Assigns executions to the lanes of the report's timeline, one lane per worker of each host.
+ * Several masters on one host use the same worker numbers, and results do not identify the master,
+ * so overlapping executions with the same worker number get separate lanes.
  */
 import { compareNames } from '../../base/strings/name-order.ts';
 import type { Span } from './figures.ts';
@@ -12,7 +12,10 @@ export interface HostLanes {
   readonly lanes: readonly (readonly Span[])[];
 }
 
-/** Overlap that is tolerated: times are whole milliseconds of a host clock that may be adjusted. */
+/**
+ * Executions may overlap by this much and still share a lane, because times are rounded to
+ * milliseconds and the host's clock may be adjusted.
+ */
 const OVERLAP_MS = 20;
 
 /** `spans` must be sorted by start. */

@@ -9,7 +9,10 @@ const escaped = (text: string): string =>
     .replaceAll(/[^\n\t]+/g, printable)
     .replaceAll(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-/** `opening` is the name, with any fixed attributes. */
+/**
+ * Creates an element. `opening` is the tag name, optionally followed by constant attributes, and is
+ * not escaped.
+ */
 export const tag = (opening: string, ...children: readonly Child[]): Markup => {
   const inner = children.map((child) => (typeof child === 'string' ? escaped(child) : child.html));
   return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };

@@ -1,9 +1,12 @@
-/** Holds the columns of a report compressed while they are made, and writes their JSON in parts. */
+/**
+ * Keeps the columns of a report compressed in memory while they are being built, and serializes
+ * them to JSON in chunks.
+ */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 
 const BLOCK_VALUES = 4096;
 
-/** A list that only grows. */
+/** An append-only list that is compressed in blocks. */
 export class PackedList<T extends string | number> {
   length = 0;
   private readonly blocks: Uint8Array[] = [];
@@ -13,7 +16,7 @@ export class PackedList<T extends string | number> {
     this.length += 1;
     if (this.values.length === BLOCK_VALUES) {
       const block = deflateRawSync(JSON.stringify(this.values), { level: constants.Z_BEST_SPEED });
-      // The copy lets go of zlib's larger output buffer.
+      // Copy the block so that zlib's larger output buffer can be garbage-collected.
       this.blocks.push(new Uint8Array(block));
       this.values = [];
     }
@@ -43,7 +46,7 @@ export class PackedList<T extends string | number> {
   }
 }
 
-/** Like `T`, but any list of texts or numbers in it may be packed. */
+/** Like `T`, but any array of strings or numbers in it may be a PackedList. */
 export type Packed<T> = T extends readonly (infer Value extends string | number)[]
   ? T | PackedList<Value>
   : { readonly [Key in keyof T]: Packed<T[Key]> };

@@ -1,7 +1,8 @@
 /**
- * Inserts the data of a report into the built page. Names and output from users are stored as
- * compressed base64, which a browser cannot mistake for markup, and are displayed only as text. The
- * sections of bugs and of outdated results are markup, which markup.ts has escaped.
+ * Inserts the data of a report into the prebuilt HTML page. Item names and command output are
+ * embedded as compressed base64, which a browser cannot mistake for markup, and are displayed only
+ * as text. The sections on bugs and outdated results are inserted as HTML, already escaped by
+ * markup.ts.
  */
 import { createGzip } from 'node:zlib';
 import type { ReportData } from './data.ts';

@@ -28,7 +28,10 @@ const NUMBER_DIGITS = 15;
 const naturalOrderKey = (text: string): string =>
   text.toLowerCase().replaceAll(/\d+/g, (digits) => digits.padStart(NUMBER_DIGITS, '0'));
 
-/** The position of each text: numbers by value, then the other texts in natural order. */
+/**
+ * The sort position of each string. Numbers come first, ordered by value, followed by other strings
+ * in natural order.
+ */
 const ranksOf = (texts: readonly string[]): Float64Array => {
   const keys = texts.map(naturalOrderKey);
   const numbers = texts.map((text) => (text.trim() === '' ? Number.NaN : Number(text)));
@@ -56,7 +59,10 @@ export class Selection {
     this.data = data;
   }
 
-  /** Built on first use. Sorting waits for a click, because it would block the opening page. */
+  /**
+   * Builds the search index on first use. Sort orders are not precomputed here, because that would
+   * block the page while it loads.
+   */
   searchIndex(): readonly string[] {
     const { items, lines, hosts, outcomes, parameters } = this.data;
     this.texts ??= items.names.map((name, index) => {

@@ -1,6 +1,7 @@
 /**
- * The event `bug` of `--notify-bugs`. One command runs at a time, and the bugs that are found meanwhile
- * share the next one, so that many bugs neither start many commands nor delay the end of the run.
+ * Sends the `bug` event for `--notify-bugs`. Only one notification command runs at a time, and bugs
+ * found in the meantime are combined into the next notification. A burst of bugs therefore neither
+ * starts many commands nor delays the end of the run.
  */
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';

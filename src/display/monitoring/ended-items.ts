@@ -1,9 +1,9 @@
 /**
- * Reports each item that has ended for good on this master, with its command's output, to `--print`
- * and `--joblog`.
+ * Reports each item that finishes on this master, with its command's output, for `--print` and
+ * `--joblog`.
  *
- * Guarantee: an item is reported once, after its result is decided. Not guaranteed: that it is
- * reported if the master is killed at that moment. output-gaps.ts detects that case.
+ * Each item is reported at most once, after its result is final. If the master is killed at that
+ * moment, the item is not reported; output-gaps.ts detects this case.
  */
 import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
@@ -35,7 +35,10 @@ export interface OutputWishes {
   readonly joblog: string | null;
 }
 
-/** A tab would begin another column of the job log, and for many readers a return another line. */
+/**
+ * In the job log, a tab would start a new column, and many parsers would treat a carriage return as
+ * a new line.
+ */
 const needsEscapes = (word: string): boolean => /[\t\r]/.test(word) || hasRawBytes(word);
 
 export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] =>
@@ -45,8 +48,8 @@ export type EndedCommand = Extract<MasterMessage, { kind: 'ended' }>;
 type Stream = EndedCommand['stdout'];
 
 /**
- * Lets `write` store an output that waits to be printed, and returns its path. `gc --retire` removes
- * what a killed run has left there.
+ * Calls `write` to save output that is waiting to be printed, and returns the path of the file.
+ * `gc --retire` removes any such files that a killed run leaves behind.
  */
 export const keepForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
@@ -78,7 +81,7 @@ export class EndedItems implements AttemptListener {
   private readonly host = hostname().slice(0, 128);
   private master: MasterId | null = null;
   private beginning: Promise<void> = Promise.resolve();
-  /** Commands that have ended and whose outcome is not yet known, by lease. */
+  /** Commands that have exited but whose results are not yet final, by lease. */
   private readonly ended = new Map<string, Ended>();
   private hasSkipped = false;
 
@@ -89,7 +92,8 @@ export class EndedItems implements AttemptListener {
   }
 
   begin(master: MasterId): Promise<void> {
-    // A master that joins again begins once more, as another incarnation. The same one is a retry.
+    // A master that rejoins calls this again with a new ID (incarnation). A call with the same ID
+    // is only a retry.
     if (master.incarnation !== this.master?.incarnation) this.reportComplete();
     this.ended.clear();
     this.hasSkipped = false;
@@ -109,7 +113,8 @@ export class EndedItems implements AttemptListener {
     const ended = this.ended.get(key);
     if (ended === undefined) return;
     if (settlement === 'published' || settlement === 'failed') this.report(lease, ended);
-    // Another master has published this result, and does not report it.
+    // Another master published this result. That master does not report the item either, so the
+    // output has a gap.
     else if (settlement === 'duplicate') this.hasSkipped = true;
     this.ended.delete(key);
   }
@@ -148,7 +153,8 @@ export class EndedItems implements AttemptListener {
     const published = join(output, outputLayout.file(sha256));
     if (kept === bytes && existsSync(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };
-    // The output was truncated or not published, and the stage that holds it is about to be removed.
+    // The output was truncated or not published, and its staging directory is about to be removed,
+    // so save a copy.
     const staged = join(assignment.spool.directory, stream);
     const path = keepForPrinting(output, (target) => {
       try {
@@ -161,9 +167,12 @@ export class EndedItems implements AttemptListener {
     return { bytes, base64: '', file: { path, bytes: kept, isOwn: true } };
   }
 
-  /** Call this when the master has ended. Reports `complete` unless a stored result may be unreported. */
+  /**
+   * Call this after the master has stopped. Sends a `complete` message, unless a stored result may
+   * have gone unreported.
+   */
   async end(): Promise<void> {
-    // A failure of `begin` has ended the master, which reports it.
+    // If `begin` failed, the master has stopped with that error and reports it.
     await this.beginning.catch(handledElsewhere);
     this.reportComplete();
   }

@@ -1,12 +1,12 @@
 /**
- * Makes one master at a time the writer of a job log. NFS does not append atomically: a client writes
- * at the size that it knows. It does promise that a client which opens a file sees all that another
- * one wrote before closing it, so each writer opens, appends and closes while it holds this lock.
+ * Ensures that only one master at a time writes to the `--joblog` file. NFS appends are not atomic,
+ * because each client writes at its cached file size. NFS does guarantee close-to-open consistency,
+ * so each writer opens, appends to and closes the file while holding this lock.
  *
- * The lock file is in the coordination directory, where the job has proved that locks exclude. A dead
- * or suspended host can keep a lock for ever, so after one member TTL the waiting masters move on to a
- * lock file with the next number. Not guaranteed: exclusion from a master that wakes up in the middle
- * of its append after that, or from the masters of another job.
+ * The lock file is in the coordination directory, where the lock proof has shown that locks work. A
+ * dead or suspended host can hold a lock indefinitely, so after one member TTL, the waiting masters
+ * switch to a new lock file with the next number. The lock does not protect against a master that
+ * later wakes up in the middle of an append, or against the masters of another job.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -75,9 +75,13 @@ export class JoblogLock {
     }
   }
 
-  /** False if the lock stays taken for the member TTL, or another master has given it up. */
+  /**
+   * Returns false if the lock is still held after the member TTL, or if another master has switched
+   * to a newer lock file.
+   */
   private async waitFor(lock: LockDescriptor, number: number): Promise<boolean> {
-    // Counts pauses and not the clock, so that time in which this process was suspended is left out.
+    // Add up the pauses instead of reading the clock, so that time during which this process is
+    // suspended does not count.
     for (let waitedMs = 0; waitedMs < this.memberTtlMs;) {
       const outcome = await lock.tryExclusive();
       if (outcome.kind === 'acquired') return true;

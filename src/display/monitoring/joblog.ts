@@ -1,8 +1,8 @@
 /**
- * `--joblog`: a line for each item that has ended, in the columns of GNU parallel.
+ * Implements `--joblog`: one line per finished item, in the format of GNU parallel.
  *
- * Guarantee: the masters of a job write to a regular file one at a time (joblog-lock.ts), and only whole
- * lines. After a failure nothing more is written.
+ * Guarantee: the masters of a job write to a regular file one at a time (joblog-lock.ts), and write
+ * only whole lines. Nothing more is written after a write fails.
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -14,7 +14,7 @@ import { appendLines, isClosedPipe, writeAll } from '../../host/fs/user-files.ts
 import type { JoblogLock } from './joblog-lock.ts';
 import type { EndedCommand } from './ended-items.ts';
 
-/** Between two appends, so that quick items share one sync. */
+/** The minimum pause between appends, so that the lines of fast items share one sync. */
 const PAUSE_MS_MIN = 20;
 
 const TITLES = [
@@ -32,7 +32,7 @@ const TITLES = [
 /** GNU parallel logs a timeout with these values. */
 const TIMED_OUT = { exit: -1, signal: constants.signals.SIGTERM };
 
-/** 0 for none. The name of a real-time signal is its number: SIG35. */
+/** Returns 0 if there is no signal. Real-time signals are named by number, such as SIG35. */
 const signalNumber = (name: string | null): number => {
   const signals = constants.signals as Readonly<Record<string, number | undefined>>;
   return name === null ? 0 : (signals[name] ?? Number(name.slice('SIG'.length)));

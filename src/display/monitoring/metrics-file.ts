@@ -1,8 +1,9 @@
 /**
- * `--metrics`: writes the figures of one master, or of all that `run` has started on this host.
+ * Implements `--metrics`: writes the statistics of one master, or of all masters that `run` started
+ * on this host.
  *
  * Guarantee: a reader always sees a complete file. A write failure is reported once and does not
- * stop the job. The file is never removed: its last version says how the job ended.
+ * stop the job. The file is never removed, and its final version records how the job ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FlockstepError, storeError } from '../../base/errors/errors.ts';
@@ -17,8 +18,8 @@ const RECENT_MS = 60_000;
 const FINAL_WRITE_MS = 30_000;
 
 /**
- * All masters take part in the same renewals, so their counts are not summed. Each counter is the highest
- * of any master, because Prometheus takes a decrease for a restart.
+ * All masters take part in the same renewals, so their counts are not summed. Each counter is the
+ * maximum over all masters, because Prometheus interprets a decrease as a restart.
  */
 const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
   const each = all.flatMap((figures) => figures.renewals ?? []);
@@ -73,10 +74,13 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   };
 };
 
-/** The job's counts in the last report of a process. */
+/** The job's item counts from the run's final report. */
 export type FinalCounts = Pick<Figures, 'done' | 'failed'> & { readonly items: number };
 
-/** The masters' last figures are older than the report, which has no counts if it has no items. */
+/**
+ * Prefers the counts in the final report, which are newer than the masters' last statistics. A
+ * report with zero items has no usable counts.
+ */
 const finalFigures = (figures: Figures, counts: FinalCounts | null): Figures => {
   const { done, failed, pending, running } = figures;
   const reported = counts !== null && counts.items > 0 ? counts : null;
@@ -123,7 +127,10 @@ export class MetricsFile {
     });
   }
 
-  /** Zeroes the master's workers here, because a killed master sends no final figures. */
+  /**
+   * Records that a master has exited. Its worker counts are zeroed here, because a killed master
+   * sends no final statistics.
+   */
   hasEnded(master: number): void {
     const figures = this.known.get(master);
     if (figures === undefined) this.awaited -= 1;
@@ -147,10 +154,10 @@ export class MetricsFile {
     const text = metricsText({
       labels: { output: this.output, master: `${figures.rank}` },
       figures,
-      // The figures count committing items as done.
+      // `figures.done` already includes the items that are being committed.
       items: { items, pending, leased: running, committing: 0, done, failed },
-      // The final file stays in place, so a rate in it would soon be wrong. Before the first
-      // counts there is none either, because those include the items of earlier runs.
+      // Omit the rate from the final file, where it would soon be stale. Also omit it until the
+      // first counts arrive, because they include items from earlier runs and would inflate it.
       recent: exitStatus === null && items > 0 ? this.recent(figures) : null,
       ...(figures.campaign === undefined ? {} : { campaign: figures.campaign }),
       proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,

@@ -1,9 +1,9 @@
 /**
- * `--notify`: runs a command when the job has ended or needs attention, with the facts in its
- * environment and the message on its standard input.
+ * Implements `--notify`: runs a command when the job ends or needs attention. The command receives
+ * the details in environment variables and the message on standard input.
  *
- * This process sends each kind of event once, except `bug`, and the job does not wait for the command.
- * A command that fails or times out causes a one-line warning.
+ * This process sends each kind of event once, except `bug`, and the job does not wait for the
+ * command. A command that fails or times out causes a one-line warning.
  */
 import { Child } from '../../host/process/child.ts';
 import { withoutLauncher } from '../../host/workers/launcher-variables.ts';
@@ -58,7 +58,10 @@ const EVENTS: Readonly<Record<string, Event>> = {
   E_EARLIER_UNFINISHED: 'stopped',
 };
 
-/** `isTimeUp` says whether the time limit has asked a master of this run to leave. */
+/**
+ * Chooses the event for the end of a run. `isTimeUp` is true if a master of this run was stopped by
+ * the time limit.
+ */
 export const endEvent = (
   { error, renewals }: Pick<Report, 'error' | 'renewals'>,
   isTimeUp: boolean,
@@ -70,8 +73,8 @@ export const endEvent = (
 };
 
 /**
- * FLOCKSTEP_NOTIFY and FLOCKSTEP_METRICS are removed, so that a flockstep in the command does not
- * notify again.
+ * FLOCKSTEP_NOTIFY and FLOCKSTEP_METRICS are removed, so that a notification command that itself
+ * runs flockstep does not trigger another notification.
  */
 const environmentOf = (
   { event, message, counts, exitStatus, campaign }: Notice,
@@ -107,7 +110,8 @@ const runCommand = async (
 ): Promise<string> => {
   const child = new Child('/bin/sh', ['-c', command], {
     env: environment,
-    // In its own group, the command can be killed whole and does not get the terminal's signals.
+    // A separate process group lets us kill the command with all its children, and shields it from
+    // terminal signals.
     detached: true,
     signalsGroup: true,
     stdio: ['pipe', 'ignore', 'pipe'],
@@ -132,7 +136,7 @@ export class Notifier {
   private readonly settings: JobDirectories;
   private readonly print: (line: string) => void;
   private readonly limitMs: number;
-  /** The command of each kind of event that was sent. */
+  /** For each kind of event already sent, a promise that resolves when its command ends. */
   private readonly sent = new Map<Event, Promise<void>>();
 
   constructor(
@@ -159,7 +163,7 @@ export class Notifier {
     if (why !== '') this.print(`flockstep: warning: the --notify command ${printable(why)}\n`);
   }
 
-  /** Resolves when every command of `notify` has ended or timed out. */
+  /** Resolves when every command started by `notify` has exited or timed out. */
   async settled(): Promise<void> {
     await Promise.all(this.sent.values());
   }

@@ -1,14 +1,14 @@
 /**
- * `--keep-order`: holds ended items back and passes them on in the order of the inputs. Each master
- * reports its first open position, so that an item that will never come (it ended in an earlier
- * run, or was refused) is not waited for.
+ * Implements `--keep-order`: buffers finished items and emits them in input order. Each master
+ * reports the position of its first unfinished item. This avoids waiting for an item that will
+ * never arrive, because it finished in an earlier run or was rejected.
  */
 export class InOrder<T> {
   private readonly held = new Map<number, T>();
   private next = 1;
   /**
-   * The last two positions that each master reported. The earlier one counts too, because another
-   * master's item may still be in transit.
+   * The last two positions that each master reported. The lower of the two is used, because an item
+   * finished by another master may still be in transit.
    */
   private readonly open: { latest: number; before: number }[];
   private readonly pass: (value: T) => void;
@@ -18,7 +18,7 @@ export class InOrder<T> {
     this.pass = pass;
   }
 
-  /** An item without a position is passed on at once. */
+  /** An item without a position is emitted immediately. */
   add(position: number | null, value: T): void {
     if (position === null || position < this.next || this.held.has(position)) {
       this.pass(value);
@@ -28,13 +28,16 @@ export class InOrder<T> {
     this.follow();
   }
 
-  /** The master sends no more items. */
+  /** Records that the master will send no more items. */
   onMasterEnd(master: number): void {
     this.setFirstOpen(master, Infinity);
     this.setFirstOpen(master, Infinity);
   }
 
-  /** The master has no open item before `position`. Infinity means that it has none at all. */
+  /**
+   * Records that the master has no unfinished item before `position`. Infinity means that it has
+   * none at all.
+   */
   setFirstOpen(master: number, position: number): void {
     const reported = this.open[master];
     if (reported === undefined) return;
@@ -48,7 +51,7 @@ export class InOrder<T> {
     this.follow();
   }
 
-  /** Passes on everything that is still held. */
+  /** Emits all items that are still buffered. */
   end(): void {
     for (const position of [...this.held.keys()].toSorted((a, b) => a - b)) this.release(position);
   }

@@ -1,12 +1,12 @@
 /**
- * Reports items that have ended but may be missing from `--print` or `--joblog`.
+ * Warns when finished items may be missing from the output of `--print` or `--joblog`.
  *
- * Before its first command a master creates a marker for each of the two flags. The process that
- * writes the output removes the marker when all of that master's items are written. A marker that
- * outlives its master therefore stands for a possible gap, and every run with the flag reports it
- * until one of them completes the job.
+ * Before its first command, a master creates a marker file for each of these flags that is in use.
+ * The process that writes the output removes the marker once all of that master's items are
+ * written. A marker that outlives its master therefore indicates a possible gap. Every run with the
+ * flag warns about it, until one of those runs completes the job.
  *
- * Not guaranteed: that a reported gap is real. The master may have been killed with nothing left to
+ * The warning can be a false alarm, because the master may have been killed with nothing left to
  * write.
  */
 import { join } from 'node:path';
@@ -33,7 +33,10 @@ export interface MasterId {
 const markerPath = (dir: string, { epoch, incarnation }: MasterId, flag: OutputFlag): string =>
   join(dir, layout.outputMarker(epoch, incarnation, flag));
 
-/** The markers are durable, because the results that follow them are. */
+/**
+ * The markers are synced to disk, so that a crash cannot lose them while preserving results that
+ * were stored later.
+ */
 export const createMarkers = async (
   dir: string,
   master: MasterId,
@@ -47,7 +50,10 @@ export const createMarkers = async (
   await fsyncDirectory(folder);
 };
 
-/** The process that writes the output may have no master, and so no retry policy. */
+/**
+ * Retries transient errors. A master's retry policy cannot be used, because the process that writes
+ * the output may not be a master.
+ */
 const retried = <T>(step: () => Promise<T>): Promise<T> =>
   retryBriefly(step, sleep, (error) => isMomentary(storeErrnoOf(error)));
 
@@ -55,8 +61,9 @@ export const removeMarker = (dir: string, master: MasterId, flag: OutputFlag): P
   retried(() => unlinkIfPresent(markerPath(dir, master, flag)));
 
 /**
- * The masters that have left a marker. Members of the latest view may still be writing and do not count,
- * except those in `own`, whose output this process writes.
+ * Lists the masters that have left a marker behind. Members of the latest view are excluded,
+ * because they may still be writing, unless they are in `own`: the masters whose output this
+ * process writes.
  */
 export const mastersWithGaps = async (
   dir: string,
@@ -74,7 +81,7 @@ export const mastersWithGaps = async (
     .filter(({ incarnation }) => own.has(incarnation) || !members.has(incarnation));
 };
 
-/** `line` is the command line that gives what may be missing. */
+/** `line` is the command line that the user can run to get the missing output. */
 export const gapWarning = (flag: OutputFlag, line: string): string => {
   const cause = 'a master of this job was interrupted, or could not write';
   return flag === 'print'

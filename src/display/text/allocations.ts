@@ -1,4 +1,7 @@
-/** Adds the batch jobs of `submit` to the records of `status` and `why`, and renders them as text. */
+/**
+ * Adds the state of the batch jobs that `submit` created to the output of `status` and `why`, and
+ * renders it as text.
+ */
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
@@ -26,27 +29,33 @@ export const allocationsText = (allocations: Allocations): string => {
   return `${running - suspended} running${stopped}${queued}`;
 };
 
-/** True if all batch jobs wait, each for a permanent reason. */
+/** True if all batch jobs are queued for reasons that will never clear. */
 export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean =>
   running === 0 && waiting > 0 && reasons.every(({ isStuck }) => isStuck);
 
-/** True if none is left, and one has exceeded its memory limit. The same request would fail again. */
+/**
+ * True if no batch job remains and one of them exceeded its memory limit. Resubmitting with the
+ * same limit would fail again.
+ */
 const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
   lastEnd?.endsWith(MEMORY_REMEDY) === true;
 
 const GENERAL_REMEDY = 'Submit again with different limits.';
 
-/** The batch jobs with such a reason do not start unless somebody acts. */
+/** Whether batch jobs that are queued for this reason need manual intervention to start. */
 const needsAction = ({ isStuck, remedy }: Allocations['reasons'][number]): boolean =>
   isStuck || remedy !== undefined;
 
-/** In whole sentences. Empty if all batch jobs start by themselves. */
+/** Advice for blocked batch jobs, in complete sentences. Empty if none needs intervention. */
 const remedyOf = ({ reasons }: Allocations): string => {
   const shown = reasons.filter(needsAction).slice(0, REASONS_SHOWN);
   return [...new Set(shown.map(({ remedy = GENERAL_REMEDY }) => remedy))].join(' ');
 };
 
-/** The message of `submit` and `wait` about batch jobs that do not start by themselves, or ''. */
+/**
+ * The message that `submit` and `wait` print about batch jobs that cannot start without
+ * intervention, or '' if there are none.
+ */
 export const stuckText = (allocations: Allocations): string => {
   const { running, reasons } = allocations;
   const blocked = reasons.filter(needsAction);
@@ -57,7 +66,7 @@ export const stuckText = (allocations: Allocations): string => {
   return `${who} batch jobs ${how}: ${state}. ${remedyOf(allocations)}`;
 };
 
-/** The status of a submitted job before its first master has arrived. */
+/** The status of a submitted job before its first master has started. */
 export const statusBeforeJob = (isPaused: boolean): Status => ({
   schema: 'flockstep-status-v1',
   exitCode: 1,
@@ -76,14 +85,15 @@ export const statusBeforeJob = (isPaused: boolean): Status => ({
 
 export const statusWithAllocations = (status: Status, allocations: Allocations | null): Status => {
   if (allocations === null) return status;
-  // A paused job gets its batch jobs back with `resume`, so it needs no new start.
+  // A paused job counts as queued, because `resume` restores its batch jobs without another
+  // `submit`.
   const isHeld = status.paused === true && status.state !== 'done';
   const isExpected = allocations.running + allocations.waiting > 0 || isHeld;
   if (status.state === 'running' || !isExpected) return { ...status, allocations };
   return { ...status, state: 'queued', exitCode: areAllStuck(allocations) ? 1 : 0, allocations };
 };
 
-/** Gives the option that keeps batch jobs off a host in the batch system of this name, if it has one. */
+/** Returns the named batch system's option for excluding a host, if it has one. */
 type ExcludeHostAdvice = (system: string) => string | undefined;
 
 const afterRefusal = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
@@ -95,13 +105,16 @@ const afterRefusal = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): str
   return `Its batch job is not replaced. Submit again with ${how}; if that host is in use, stop the job first.`;
 };
 
-/** A node that was refused before any job had begun is not among the absent hosts. */
+/**
+ * Returns the message for a node that was rejected before the job started. Such a node is not
+ * listed in `absent`.
+ */
 export const earlyRefusals = ({ absent = [], allocations }: Status): string[] =>
   allocations?.refusal === undefined || absent.some(({ cause }) => cause === 'refused')
     ? []
     : [allocations.refusal];
 
-/** One text for each host that a running job has refused. */
+/** One warning for each host that a running job has rejected. */
 export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): string[] => {
   const { state, absent = [], allocations } = status;
   const refused = absent.filter(({ cause }) => state === 'running' && cause === 'refused');
@@ -149,10 +162,12 @@ const causeOf = (allocations: Allocations): Cause => {
   return jobCause(cause, text, `${verdict}${remedyOf(allocations)}`);
 };
 
-/** These causes say that no master is alive. While allocations are queued, that is no fault. */
+/** The causes that mean that no master is alive, which is normal while batch jobs are queued. */
 export const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
 
-/** Nobody starts the masters of a submitted job by hand. */
+/**
+ * Replaces advice that does not apply to a submitted job, whose masters are not started manually.
+ */
 const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHostAdvice): Cause => {
   const remedies: Partial<Record<Cause['cause'], string>> = {
     'refused-hosts': afterRefusal(allocations, adviceOf),
@@ -167,7 +182,10 @@ const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
   return [...causes, jobCause('refused-hosts', `It has refused a node: ${refusal}`)];
 };
 
-/** `end` is why a submission has ended before any of its masters began, or ''. */
+/**
+ * Adds a cause for a submission that ended before any master started. `end` is the reason, or '' if
+ * this did not happen.
+ */
 export const whyWithEarlyEnd = (why: Why, end: string): Why => {
   if (end === '') return why;
   const text = `The submission ended before any node started: ${end.replace(/\.$/, '')}.`;
@@ -176,7 +194,10 @@ export const whyWithEarlyEnd = (why: Why, end: string): Why => {
   return { ...why, exitCode: 1, causes: [cause, ...others] };
 };
 
-/** How the master of a suspended batch job appears on its own host, and on the others. */
+/**
+ * The causes reported for the master of a suspended batch job: the first on its own host, and the
+ * second on other hosts.
+ */
 const SILENT: ReadonlySet<Cause['cause']> = new Set(['sleeping-master', 'silent-master']);
 
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
@@ -223,7 +244,8 @@ export const whyWithAllocations = (
       return { ...why, causes: others };
     if (hasExceededMemory(allocations))
       return { ...why, causes: [cause, ...others.filter((each) => !SILENT.has(each.cause))] };
-    // Without an answer, the advice to start the job again may be wrong.
+    // If the batch system did not respond, drop the advice to restart the job, because batch jobs
+    // may still exist.
     return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
   }
   const main = { ...cause, text: `It is waiting for its nodes. ${cause.text}` };

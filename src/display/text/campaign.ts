@@ -1,16 +1,22 @@
-/** The figures of an exploration as text, for progress, the final report, `status` and `top`. */
+/**
+ * Formats the statistics of an exploration for progress output, the final report, `status` and
+ * `top`.
+ */
 import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { duration, plural, printable, shellWords } from '../../base/strings/words.ts';
 import { compact } from '../../base/records/collections.ts';
 
-/** A title may hold the whole name of a C++ template. */
+/** Bug titles need a limit, because they may include the full name of a C++ template. */
 const TITLE_CHARACTERS_MAX = 160;
 
 export const crashesText = (count: number): string =>
   `${count} ${count === 1 ? 'crash' : 'crashes'}`;
 
-/** A title comes from the target. Its type is at the beginning, and its file and line at the end. */
+/**
+ * Sanitizes a bug title, which is derived from the target's output. A long title is shortened in
+ * the middle, to preserve the crash type at its start and the file and line at its end.
+ */
 export const shownTitle = (title: string): string => {
   const characters = Array.from(printable(title));
   const half = TITLE_CHARACTERS_MAX / 2;
@@ -19,7 +25,9 @@ export const shownTitle = (title: string): string => {
   return characters.join('');
 };
 
-/** Undefined if the crashes were found in format 4, which did not group them. */
+/**
+ * Undefined if the crashes were recorded in storage format 4, which does not group them into bugs.
+ */
 export const bugCountOf = ({ bugs, crashes }: Campaign): number | undefined =>
   bugs ?? (crashes === 0 ? 0 : undefined);
 
@@ -35,7 +43,7 @@ export const findingsText = (campaign: Campaign): string => {
   return counts.join(', ') + (fixedBugs === 0 ? '' : `; ${plural(fixedBugs, 'bug')} fixed`);
 };
 
-/** What the limits on findings have discarded. */
+/** Describes the findings that were discarded or not examined because of limits. */
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
@@ -43,7 +51,7 @@ export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign):
     unexamined !== 0 && `${crashesText(unexamined)} not examined: the same edges as a frequent bug`,
   ]);
 
-/** `place` holds the arguments that name the job. */
+/** `jobArguments` are the command-line arguments that identify the job. */
 export const findingsHint = (
   { crashes, hangs, fixedBugs = 0 }: Campaign,
   place: readonly string[],
@@ -52,7 +60,7 @@ export const findingsHint = (
     ? [`findings:         ${shellWords(['flockstep', 'findings', ...place])}`]
     : [];
 
-/** The short form, for a line that has other figures too. */
+/** A short summary, for lines that also show other statistics. */
 export const campaignBrief = ({ edges, bugs, crashes, hangs }: Campaign): string =>
   [
     plural(edges, 'edge'),
@@ -67,7 +75,7 @@ export const newBugsText = ({ count, id, title }: NewBugs): string =>
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
 
-/** Each line has a label of seven columns. */
+/** Each line starts with a label that is seven characters wide. */
 export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']): string[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;
@@ -78,13 +86,13 @@ export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']):
     `kept   ${kept} ${kept === 1 ? 'child' : 'children'}, ${discarded} discarded${imports}`,
     `found  ${findingsText(campaign)}`,
     ...limitTexts(campaign).map((text) => `       ${text}`),
-    // Once all bugs are fixed, a title would read as if one were left.
+    // Omit the title once all bugs are fixed, because it would suggest that one is still open.
     newestBug !== undefined && campaign.bugs !== 0 && `newest ${shownTitle(newestBug.title)}`,
     fuzzers !== undefined && fuzzersLine(fuzzers),
   ]);
 };
 
-/** Names the likely mistake if executions have run and the figures show nothing. */
+/** Suggests the likely setup mistake if the executor has run without making any progress. */
 export const campaignHints = (campaign: Campaign, executions: number): string[] => {
   const { edges, kept, discarded, imported, crashes, hangs } = campaign;
   if (executions === 0) return [];

@@ -8,7 +8,10 @@ const LETTER = /\p{L}/u;
 const LETTER_OR_DIGIT = /[\p{L}\d]/u;
 const PLACEHOLDERS = /\u2026[\u2026./]*/g;
 
-/** A shorter word of an item is more likely than others to be an ordinary word of the message. */
+/**
+ * Item-specific words shorter than this are removed only as a last resort, because they often occur
+ * in a message by coincidence.
+ */
 const WORD_MIN = 3;
 
 export interface Failure {
@@ -21,7 +24,10 @@ export interface Failure {
   readonly message: string;
 }
 
-/** What a message may repeat of its item, longest first. Numbers are replaced in any case. */
+/**
+ * The item-specific words that may appear in a message, longest first: the item's name and values,
+ * and their base names. Plain numbers are omitted, because they are always replaced.
+ */
 const wordsOf = ({ name, values }: Failure): string[] =>
   [name, ...values]
     .flatMap((own) => {
@@ -31,7 +37,7 @@ const wordsOf = ({ name, values }: Failure): string[] =>
     .filter((word) => LETTER.test(word))
     .toSorted((a, b) => b.length - a.length);
 
-/** Replaces whole words only, so that the sample "ann" leaves "cannot" as it is. */
+/** Replaces whole words only, so that an item named "ann" does not affect "cannot". */
 const without = (text: string, words: readonly string[]): string =>
   words.reduce(
     (rest, word) =>
@@ -41,7 +47,7 @@ const without = (text: string, words: readonly string[]): string =>
     text,
   );
 
-/** The text with these words, and with paths, ids and numbers, replaced by placeholders. */
+/** Replaces `words`, paths, IDs and numbers in the text with placeholders. */
 const folded = (text: string, words: readonly string[]): string =>
   without(text.replaceAll(QUOTED, "'…'"), words)
     .replaceAll(PATH, '…')
@@ -58,11 +64,14 @@ const textOf = ({ reason, finding, message }: Failure, words: readonly string[])
   return said === '' ? why : `${why}: ${said}`;
 };
 
-/** One item may have a number where another has a word or a path. */
+/**
+ * Treats the placeholders as equal, because one item's message may have a number where another's
+ * has a word or path.
+ */
 const comparable = (text: string): string => text.replaceAll(/\bN\b/g, '…');
 
 export interface FailureCause {
-  /** Causes are counted from 0, in the order of their first failures. */
+  /** Causes are numbered from 0, in order of first occurrence. */
   readonly number: number;
   readonly count: number;
   /** The reason and the message, without the item-specific parts. */
@@ -72,15 +81,18 @@ export interface FailureCause {
 interface KnownCause extends FailureCause {
   count: number;
   text: string;
-  /** Those of the first failure: with all words of its item, with the short ones, and with none. */
+  /**
+   * Three forms of the first failure's text: with no item-specific words removed, with the long
+   * ones removed, and with all removed.
+   */
   readonly texts: readonly string[];
-  /** The index of the first of them that fits all failures. */
+  /** The index of the first entry in `texts` that matches all failures with this cause. */
   form: number;
 }
 
 /**
- * A word of an item may be in a message by chance, as "file" is in "No such file". So a failure is
- * compared first with those words, and then without them.
+ * An item's name or value may appear in a message by coincidence, as "file" does in "No such file".
+ * Failures are therefore compared with these words left in first, and only then with them removed.
  */
 export class FailureCauses {
   private readonly byText = new Map<string, KnownCause>();

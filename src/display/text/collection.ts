@@ -1,4 +1,4 @@
-/** The text of `gc`. */
+/** Formats the output of `gc`. */
 import type { Collection } from '../../base/records/generated/collection.ts';
 import { plural, sizeText } from '../../base/strings/words.ts';
 import { abridged } from './format.ts';
@@ -28,7 +28,8 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   return [
     '',
     line('disk usage', 'size', 'inodes', 'freed by'),
-    // The directory of the attempts itself stays.
+    // Omit the row for unfinished attempts if it counts only their parent directory, which is never
+    // removed.
     ...ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
       ([key, title, option]) =>
         line(title, bytesText(space[key].bytes), String(space[key].inodes), freedBy(key, option)),

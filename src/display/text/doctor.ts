@@ -1,8 +1,9 @@
 /**
- * The output of `doctor`: the JSON record (flockstep-doctor-v1), and the text with the verdict
- * first.
+ * Builds the output of `doctor`: the JSON record (flockstep-doctor-v1), and the text, which starts
+ * with the overall conclusion (`verdict`).
  *
- * Guarantee: the record fits its schema. The worst diagnosis alone decides verdict and exit status.
+ * Guarantee: the record matches its schema. The most severe diagnosis alone determines the
+ * conclusion and the exit status.
  */
 import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
 import { type HostFacts, optionsThatMatter, versionOf } from '../../base/mounts/mount-diagnoses.ts';
@@ -72,7 +73,10 @@ const distinct = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Docto
     .toSorted((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
 };
 
-/** Where `--lock auto` ends up with fcntl, what is wrong with flock stops no job. */
+/**
+ * If `--lock auto` would fall back to fcntl, problems with flock do not stop a job, so they are
+ * downgraded to remarks.
+ */
 const severityWith = (lock: LockKind | null, code: Diagnosis['code']): Severity =>
   lock === 'fcntl' && LEADS_TO_FCNTL.has(code) ? 'remark' : severityOf(code);
 
@@ -80,8 +84,8 @@ const worstOf = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Severi
   worstSeverity(diagnoses, (code) => severityWith(lock, code));
 
 /**
- * A lock that excludes on one host may not exclude between two, unless a second client has shown
- * it.
+ * Adds the `lock-unproven` diagnosis unless a second client has confirmed the lock. A lock that
+ * works within one host may not work across hosts.
  */
 const unproven = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
   const isUnfit = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;

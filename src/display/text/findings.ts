@@ -1,4 +1,7 @@
-/** The text of `findings`. Types, frames and reports come from the target, and are not trusted. */
+/**
+ * Formats the output of `findings`. Crash types, stack frames and reports come from the target, and
+ * are not trusted.
+ */
 import type { Bug } from '../../jobs/reader/exploration/bugs.ts';
 import {
   byLocation,
@@ -17,13 +20,13 @@ import { aligned } from './format.ts';
 export type ListedBug = Findings['bugs'][number];
 
 export interface FindingsView {
-  /** The arguments by which an advised command finds the job. */
+  /** The arguments that identify the job in suggested commands. */
   readonly place: readonly string[];
-  /** The number of digits that tell all ids of the job apart. */
+  /** The number of leading digits needed to distinguish all bug IDs in the job. */
   readonly idCharacters: number;
   readonly canMinimize: boolean;
   readonly momentText: (milliseconds: number) => string;
-  /** What `status` counts. */
+  /** The totals that `status` shows. */
   readonly totals: Pick<Campaign, 'crashes' | 'hangs'>;
 }
 
@@ -55,7 +58,7 @@ const textOf = (lines: readonly string[]): string =>
 const command = ({ place }: FindingsView, ...words: string[]): string =>
   shellWords(['flockstep', 'findings', ...place, ...words]);
 
-/** Adds as many callers as tell the bug from the others with its title. */
+/** Appends just enough calling frames to distinguish the bug from others with the same title. */
 const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string => {
   const depth = sameTitled.reduce((most, { frames }) => {
     const at = bug.frames.findIndex((frame, index) => frame.function !== frames[index]?.function);
@@ -64,13 +67,16 @@ const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string
   return [titleOf(bug), ...bug.frames.slice(1, depth + 1).map(frameText)].join(' from ');
 };
 
-/** The lines of a recursion belong to several functions. */
+/**
+ * Lists the other source lines at which the bug crashed. Stack overflows are skipped, because their
+ * lines may belong to different functions in the recursion.
+ */
 const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
   const others = lines.filter((line) => line !== top?.line);
   return type === OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
 };
 
-/** The title comes last and is never cut, because it ends with the line number. */
+/** The title comes last and is never truncated, because it ends with the line number. */
 const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] => {
   const head = ['id', 'state', 'count', 'first seen', 'smallest', 'bug'];
   const byTitle = groupBy(bugs, titleOf);
@@ -165,7 +171,7 @@ export const detailText = (bug: ListedBug, view: FindingsView): string => {
   return textOf(lines);
 };
 
-/** One line about a bug on which --minimize has worked. */
+/** Summarizes in one line the result of running --minimize on a bug. */
 export const minimizationText = (bug: ListedBug, { idCharacters }: FindingsView): string => {
   const { minimization, bytes, input } = bug;
   if (minimization === undefined) return '';

@@ -28,7 +28,7 @@ export const wrap = (text: string, width: number): string[] => {
   return lines;
 };
 
-/** The first `max` entries, then the number of any others. */
+/** Returns the first `max` entries, followed by "and N more" if any were omitted. */
 export const abridged = (entries: readonly string[], max: number): readonly string[] =>
   entries.length > max ? [...entries.slice(0, max), `and ${entries.length - max} more`] : entries;
 

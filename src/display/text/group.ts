@@ -1,4 +1,4 @@
-/** Says what the members of a group do, for `status`, `top` and `why`. */
+/** Describes what the members of a group are doing, for `status`, `top` and `why`. */
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural, sentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
@@ -10,7 +10,10 @@ import { groupBy } from '../../base/records/collections.ts';
 
 const NAMES_SHOWN = 6;
 const SENTENCES_MAX = 6;
-/** Longer chains of "which" are hard to read. */
+/**
+ * Limits sentences of the form "rank 0 waits for rank 1, which waits for ...", because longer
+ * chains are hard to read.
+ */
 const CHAIN_MAX = 3;
 const HOST_COLUMNS_MAX = 24;
 
@@ -41,7 +44,10 @@ const withHosts = ({ members }: Group, ranks: readonly number[]): string => {
 const messagesText = ({ count, tag }: { count: number; tag?: number }): string =>
   `${count === 1 ? 'a message' : `${count} messages`}${tag === undefined ? '' : ` with tag ${tag}`}`;
 
-/** Continues "waits". `whom` names the wait's ranks. */
+/**
+ * Returns the phrase that follows "waits", such as "for a message from rank 2". `whom` is the text
+ * for the ranks being waited for.
+ */
 const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
   const { type, name, ranks, count } = wait;
   if (type === 'claim') return 'for an item';
@@ -56,18 +62,21 @@ const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
   return `in ${calls} on ${partner}`;
 };
 
-/** Continues "has". */
+/** Returns the phrase that follows "has", such as "waited 5 s for an item". */
 const lastingOf = (wait: Wait, whom?: string): string =>
   `${wait.type === 'probe' ? 'polled' : 'waited'} ${roughly(wait.seconds)} ${objectOf(wait, whom)}`;
 
-/** The wait that says most about a member that has several. */
+/** Picks the most informative of the operations that a member is waiting on. */
 const mainWaitOf = ({ state, waits }: Member): Wait | undefined => {
   if (state !== 'waits' && state !== 'computes') return undefined;
   const round = waits.find(isRound);
   return round ?? waits.find(({ type }) => type !== 'claim' && type !== 'probe') ?? waits[0];
 };
 
-/** What a member does apart from waiting. It continues "rank 1" or, in the plural, "ranks 1 and 2". */
+/**
+ * Describes a member's state, without the details of its waits. The phrase follows "rank 1" or, in
+ * the plural, "ranks 1 and 2".
+ */
 const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string => {
   const [has, is] = isPlural ? ['have', 'are'] : ['has', 'is'];
   const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
@@ -81,7 +90,7 @@ const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string
   }[state];
 };
 
-/** Writes sentences that follow each wait to the member that it is for. Each member appears once. */
+/** Builds sentences that trace who is waiting for whom. Each member is described only once. */
 class Explanation {
   private readonly group: Group;
   private readonly remaining: Set<Member>;
@@ -102,7 +111,10 @@ class Explanation {
     return sentences;
   }
 
-  /** Tells of the largest set of members that do the same. Members that wait come first. */
+  /**
+   * Describes the largest remaining set of members that are doing the same thing. Waiting members
+   * take priority.
+   */
   private tellAlike(): string {
     const sets = groupBy(this.remaining, (member) => {
       const wait = mainWaitOf(member);
@@ -126,7 +138,10 @@ class Explanation {
     return `${ranksText(ranks)} ${meanwhile}${isPlural ? 'have' : 'has'} ${lasting}`;
   }
 
-  /** Names the ranks of a wait. If it has one, also says what that member does. */
+  /**
+   * Names the ranks being waited for. If there is only one, also describes what that member is
+   * doing.
+   */
   private tellAwaited({ ranks }: Wait, depth: number): string {
     const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));
     if (member === undefined) return ranksText(ranks);
@@ -141,7 +156,10 @@ class Explanation {
   }
 }
 
-/** A message that nobody takes often has the wrong tag or the wrong receiver. */
+/**
+ * Points out messages that were delivered but never received, which often indicates a wrong tag or
+ * destination.
+ */
 const unreceivedSentences = ({ members }: Group): string[] =>
   members
     .filter(({ state, unreceived }) => state === 'waits' && unreceived.length > 0)
@@ -156,7 +174,7 @@ const unreceivedSentences = ({ members }: Group): string[] =>
       } in its inbox.`;
     });
 
-/** Each continues "has held". */
+/** Returns one phrase per lock, to follow "has held". */
 const heldLockTexts = ({ locks = [] }: Member): string[] =>
   locks.map(({ name, seconds }) => `${describeLock(name)} for ${roughly(seconds)}`);
 
@@ -184,7 +202,10 @@ export const groupText = (group: Group): string =>
     ...unreceivedSentences(group),
   ].join(' ');
 
-/** Says which programs of an interrupted group had not finished, and what they were waiting for. */
+/**
+ * Describes which programs of an interrupted group had not finished, and what they were waiting
+ * for.
+ */
 export const interruptionText = (group: Group): string => {
   const ranks = [...new Set(group.members.map(({ rank }) => rank))];
   const which = ranks.length === 0 ? 'its programs' : withHosts(group, ranks);
@@ -247,8 +268,9 @@ const activityOf = (member: Member): string => {
 };
 
 /**
- * A table with a row for each member, of at most `rowsMax` rows below its head. If not all fit, the
- * holders of locks and the members that do not wait are shown, because the others wait for them.
+ * Renders a table with one row per member, and at most `rowsMax` rows below the header. If some
+ * must be omitted, lock holders and members that are not waiting take priority, because the others
+ * are waiting for them.
  */
 export const memberLines = ({ members }: Group, rowsMax: number): string[] => {
   const isCut = members.length > rowsMax;

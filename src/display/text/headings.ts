@@ -1,14 +1,15 @@
 /** Gives each parameter and field a heading that no other column has, in `results` and in the report. */
 
 interface Headings {
-  /** By the name of the parameter or field. */
+  /** Maps the name of each parameter or field to its heading. */
   readonly parameters: Map<string, string>;
   readonly fields: Map<string, string>;
 }
 
 /**
- * `builtIn` are the headings of the built-in columns. A parameter whose name is taken is `{name}`, and
- * a field is `.name`. A field also gets the dot if its name is empty or looks like one of these forms.
+ * `builtIn` lists the headings of the built-in columns. If a name is already taken, a parameter's
+ * heading becomes `{name}` and a field's becomes `.name`. A field also gets the dot if its name is
+ * empty or already starts with `.` or `{`.
  */
 export const headingsOf = (
   builtIn: Iterable<string>,

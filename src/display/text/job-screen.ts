@@ -28,10 +28,10 @@ export interface Line {
   readonly how?: 'red' | 'green' | 'yellow' | 'bold' | 'inverse';
 }
 
-/** A selectable row: a host, which opens its slowest item, or a failure. */
+/** A selectable row: a host or a failure. Selecting a host shows the output of its slowest item. */
 export interface Entry {
   readonly key: string;
-  /** The item whose output the row opens; null if the host runs none. */
+  /** The item whose output is shown when the row is opened; null if the host is not running any. */
   readonly item: string | null;
   readonly name: string;
   readonly isRunning?: true;
@@ -44,7 +44,7 @@ export interface JobScreen {
   readonly chosen: string;
   /** The command that lists the results, shown once the job has ended. */
   readonly results: string;
-  /** Shown instead of the key help unless it is ''. */
+  /** If not empty, this message replaces the key help. */
   readonly remark: string;
 }
 
@@ -76,7 +76,10 @@ export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): Entry[] =
 
 const KEYS = 'q quit   up/down choose   enter output   s sort   p pause   c cancel   ? keys';
 const ABSENT_LINES_MAX = 3;
-/** The lines around the rows of a group's members: two headlines, a head, an empty line and the keys. */
+/**
+ * The number of screen lines unavailable for member rows: two headlines, the table header, a blank
+ * line and the key help.
+ */
 const GROUP_SCREEN_LINES = 5;
 const MARK = '> ';
 const INDENT = '  ';
@@ -88,8 +91,8 @@ const windowOf = <T>(rows: readonly T[], room: number, chosen: number): readonly
 };
 
 /**
- * Divides `room` lines between hosts and failures. Hosts come first, but leave a third for
- * failures.
+ * Divides `room` lines between hosts and failures. Hosts take priority, but up to a third of the
+ * lines are reserved for failures.
  */
 export const divideRows = (room: number, hosts: number, failures: number): [number, number] => {
   const least = Math.min(failures, Math.max(1, Math.floor(room / 3)));
@@ -168,7 +171,7 @@ const headLines = (status: Status, columns: number): Line[] => {
   return parts.map((text) => ({ text, how: 'bold' }));
 };
 
-/** The members take the screen, or half of it if the job has items too. */
+/** The member table fills the screen, or half of it if the job also has items. */
 const groupLines = (status: Status, rows: number): Line[] => {
   const { group, state, iteration } = status;
   const round = iteration === undefined ? [] : [{ text: iterationText(iteration) }];

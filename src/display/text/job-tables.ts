@@ -8,11 +8,11 @@ import { groupBy, total } from '../../base/records/collections.ts';
 export type Master = Status['masters'][number];
 export type Failure = NonNullable<Status['failures']>[number];
 
-/** The sum over the masters of one host. */
+/** Totals over all masters on one host. */
 export interface HostRow {
   readonly host: string;
   readonly masters: number;
-  /** Number of its masters that give no sign of life. */
+  /** The number of masters on the host that have stopped sending heartbeats. */
   readonly silent: number;
   readonly workers: number;
   readonly busy: number;
@@ -80,7 +80,7 @@ const nameColumns = (names: readonly string[], columns: number): number =>
 
 type HostTexts = Readonly<Record<Sort, string>>;
 
-/** A table without the two columns of its indentation. */
+/** Formats a table's header and rows. The caller adds two spaces of indentation. */
 export interface Table<Row> {
   readonly head: string;
   readonly line: (row: Row) => string;

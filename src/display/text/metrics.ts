@@ -20,9 +20,9 @@ export const NO_FIGURES: Figures = {
 };
 
 export interface MetricsFacts extends JobProgress {
-  /** These distinguish the files of two runs on one host. */
+  /** Labels that distinguish the metrics of different runs on the same host. */
   readonly labels: Readonly<Record<string, string>>;
-  /** What only this process knows. */
+  /** Statistics that are available only within this process. */
   readonly figures: Pick<
     Figures,
     'masters' | 'workers' | 'busy' | 'failures' | 'commandMs' | 'renewals' | 'calls'
@@ -42,7 +42,10 @@ const labelText = (labels: Readonly<Record<string, string>>): string =>
     .join(',');
 
 interface Metric {
-  /** As is usual in Prometheus, the name ends in `_total` exactly if the metric is a counter. */
+  /**
+   * Following Prometheus convention, the name ends in `_total` if and only if the metric is a
+   * counter.
+   */
   readonly name: string;
   readonly help: string;
   /** Either one sample, or one per value of an additional label. */
@@ -190,7 +193,7 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
 const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metric[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, crashes, hangs, secondsSinceNewEdge } = campaign;
-  // The final file stays in place, so an age in it would soon be wrong.
+  // Omit the age from the final metrics file, which is never updated again.
   const hasAge = secondsSinceNewEdge !== undefined && exitStatus === null;
   return [
     {

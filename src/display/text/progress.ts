@@ -1,7 +1,8 @@
 /**
- * Progress output of a running master: one rewritten line on a terminal, and otherwise a new line
- * every few seconds, if the counts have changed. Only root has counts for the whole job, so only
- * root shows them. Each master prints its own failed items and refused inputs.
+ * Prints the progress of a running master. On a terminal, one line is updated in place. Elsewhere,
+ * a new line is printed every few seconds if the counts have changed. Only the root master has
+ * counts for the whole job, so only it shows them. Each master prints its own failed items and
+ * rejected inputs.
  *
  * Guarantee: the counters are written at most once per refresh interval. Control characters are
  * removed from untrusted text such as names and reasons.
@@ -32,7 +33,8 @@ export interface ProgressOptions {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   /**
-   * False if this master knows that it will not be root. Only root prints what all are waiting for.
+   * False if this master cannot become the root master. It then prints no "waiting" messages, which
+   * would be the same on every master.
    */
   readonly mayLead?: boolean;
 }
@@ -64,7 +66,7 @@ export const bar = (ended: number, items: number): string => {
   return `[${'#'.repeat(filled)}${'-'.repeat(BAR_WIDTH - filled)}]`;
 };
 
-/** The items that this run has ended, and in what time. */
+/** The number of items that finished during this run, and how long that took. */
 interface Throughput {
   readonly ended: number;
   readonly ms: number;
@@ -82,7 +84,8 @@ export const counterLine = (
   const rate = ms < 500 ? '' : `, ${((here / ms) * 1000).toFixed(1)}/s`;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
   const estimate = leftMs === null ? '' : `, ${leftText(leftMs)}`;
-  // An exploration adds items all the time, so its coverage says more than an estimate.
+  // An exploration adds items continually, so its coverage is more informative than an estimate of
+  // the time left.
   const left = counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
   const now = running === undefined ? '' : `, ${running} running`;
   const pace = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
@@ -137,7 +140,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'imported':
       return `${plural(event.found, 'input')} found, ${event.added} new`;
     case 'command-changed':
-      // The master also logs the plan, which names the items.
+      // The master separately logs which items the change affects.
       return null;
     case 'attempt-failed': {
       const verdict = event.final ? 'failed' : 'failed, and will be retried';
@@ -181,14 +184,23 @@ export class Progress {
   #drawnMs: number;
   #isDrawn = false;
   #latest: Counters | null = null;
-  /** The counts of the last line of `lines` mode, without its times. */
+  /**
+   * In `lines` mode, the last line printed, excluding times. Used to skip lines whose counts are
+   * unchanged.
+   */
   #printedCounts: string | null = null;
   readonly #timeLeft = new TimeLeft();
   #isResumed = false;
   #hasImported = false;
-  /** What has ended since the first counts of a resumed job. Null in a new job. */
+  /**
+   * For a resumed job, tracks how many items have finished since this run's first progress event.
+   * Null for a new job.
+   */
   #resumed: { readonly sinceMs: number; ended: number; counters: Counters } | null = null;
-  /** What the last "stopping" line has announced: 0 nothing, 1 to finish commands, 2 to end them. */
+  /**
+   * The most urgent "stopping" message printed so far: 0 for none, 1 if running commands may
+   * finish, and 2 if they are being terminated.
+   */
   #stopShown = 0;
   readonly #printedOnce = new Set<string>();
   #failures = 0;
@@ -202,7 +214,8 @@ export class Progress {
   }
 
   onEvent(event: MasterEvent): void {
-    // Every master prints its counts, so that they can be compared.
+    // After a failed renewal, every master prints its renewal counts, so that the user can compare
+    // them.
     if (event.kind === 'renewals' && event.hasFailed) return this.print(eventLine(event) ?? '');
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
@@ -254,7 +267,8 @@ export class Progress {
 
   #isShown(event: MasterEvent): boolean {
     if (event.kind === 'refused-input' || event.kind === 'resting') return true;
-    // The guard prints these, because it can do so while the event loop is blocked.
+    // The watchdog (frontends/run/guard.ts) prints these events, because it works even while the
+    // event loop is blocked.
     if (event.kind === 'outage' || event.kind === 'recovered') return false;
     if (isDetail(event) && this.#options.isVerbose !== true) return false;
     if (event.kind === 'draining') return this.#isRoot && this.#isNewStop(event);
@@ -264,7 +278,11 @@ export class Progress {
     return this.#failures <= FAILURES_SHOWN;
   }
 
-  /** When all masters leave, the job stops too. That changes nothing for the running commands. */
+  /**
+   * Whether this stop is more urgent than any already announced. When all masters leave, the job
+   * also stops, and that second event needs no message because it makes no difference to running
+   * commands.
+   */
   #isNewStop({ isImmediate }: Extract<MasterEvent, { kind: 'draining' }>): boolean {
     const before = this.#stopShown;
     this.#stopShown = Math.max(before, isImmediate === true ? 2 : 1);
@@ -277,7 +295,8 @@ export class Progress {
       this.#resumed ??= { sinceMs: this.#options.now(), ended: 0, counters };
       this.#resumed.ended += endedBetween(this.#resumed.counters, counters);
       this.#resumed.counters = counters;
-      // The items of earlier runs count only once this run has listed them again.
+      // Avoid showing 0/0: the items of earlier runs are not counted until this run has listed them
+      // again.
       if (!this.#hasImported && withinSelection(counters).items === 0) return;
     }
     this.#latest = counters;

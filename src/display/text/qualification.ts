@@ -1,8 +1,8 @@
 /**
- * The output of `qualify`: the JSON record (flockstep-qualification-v1) and the text.
+ * Builds the output of `qualify`: the JSON record (flockstep-qualification-v1) and the text.
  *
- * Guarantee: the record fits its schema, and its verdict on the lock agrees with the exit code. The
- * measured visibility delays are informational and do not affect the verdict.
+ * Guarantee: the record matches its schema, and its `verified` field agrees with the exit code. The
+ * measured visibility delays are informational and do not affect the outcome.
  */
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
@@ -36,7 +36,7 @@ export interface QualificationContext {
 /**
  * Builds the record that `flockstep qualify --json` prints.
  *
- * @internal The command line uses it; a program reads the `QualificationOutcome`.
+ * @internal Intended for the CLI. Programs should read the `QualificationOutcome` instead.
  */
 export const qualificationOf = (
   outcome: QualificationOutcome,
@@ -50,7 +50,8 @@ export const qualificationOf = (
     schema: 'flockstep-qualification-v1',
     exitCode,
     error: error === null ? null : { ...error },
-    // A failure in the final exchange voids the proof, so this always agrees with the exit code.
+    // Use the exit code rather than the proof's own result, because a failure in the masters' final
+    // exchange of messages invalidates the proof.
     verified: exitCode === 0,
     ...(result?.lock === undefined ? {} : { lock: result.lock }),
     clients: result?.clients ?? 0,
@@ -130,7 +131,7 @@ const generationRow = ({ generations }: Qualification): string[] => {
 /**
  * The text that `flockstep qualify` prints. It ends with a newline.
  *
- * @internal The command line uses it, and its wording may change.
+ * @internal Intended for the CLI. The wording may change.
  */
 export const qualificationText = (
   record: Qualification,

@@ -20,19 +20,23 @@ export interface TextContext {
   readonly colour: boolean;
   /** The output directory as the user typed it, for the commands that the text suggests. */
   readonly output: string;
-  /** The arguments by which `logs` finds this job, e.g. ["--dir", "/shared/job"]. */
+  /** The arguments that identify this job to `logs`, e.g. ["--dir", "/shared/job"]. */
   readonly logsOptions: readonly string[];
   /** The flockstep command whose help a usage error refers to, such as "run". */
   readonly commandName?: string;
-  /** The run had `--only`. */
+  /** Whether the run used `--only`. */
   readonly hasOnly?: boolean;
   /** Also show the epoch, the proof of the lock and the work of each master. */
   readonly isVerbose?: boolean;
-  /** The job has stored files, which this run has not exported. */
+  /**
+   * Whether to suggest `--export`, because the job has stored files that this run did not export.
+   */
   readonly suggestsExport?: boolean;
-  /** What each failed command has said, by item key. */
+  /** The error message of each failed command, by item key. */
   readonly messages?: ReadonlyMap<string, FailureMessage>;
-  /** How many of the done items were ended at each accepted limit. */
+  /**
+   * For each limit, the number of items that were terminated at that limit but accepted as done.
+   */
   readonly limitEnds?: Readonly<Record<LimitName, number>> | null | undefined;
   /** Width of the terminal, for wrapping long messages. Without it they are not wrapped. */
   readonly columns?: number;
@@ -56,7 +60,7 @@ const stateOf = ({ published, failed, remaining, incomplete }: Report): string =
 
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
-/** A run with `--only` ends well although other items are open or have failed. */
+/** Whether a run with `--only` succeeded while other items of the job are unfinished or failed. */
 const concernsOtherItems = (report: Report, { hasOnly }: TextContext): boolean =>
   hasOnly === true &&
   report.exitCode === 0 &&
@@ -67,7 +71,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
   const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
-    // A master that has ended before it read the ledger knows of no item.
+    // A master that exited before reading the ledger has no item counts.
     const state = report.view === null || whole.items === 0 ? '' : `: ${stateOf(report)}`;
     if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
       return ['yellow', 'incomplete', state.replace(/, 0 left$/, '')];
@@ -117,11 +121,13 @@ const headline = (report: Report, context: TextContext): string => {
   return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
 };
 
-/** The failed items with one cause. `words` are the reason and the message of the first. */
+/**
+ * Failed items that share a cause. `words` holds the reason and error message of the first item.
+ */
 interface FailureGroup {
   readonly names: string[];
   readonly words: string;
-  /** The words of some differ, in a name or a number. */
+  /** Whether the items' messages differ in details, such as a name or number. */
   isVaried: boolean;
 }
 
@@ -242,14 +248,17 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
   ];
 };
 
-/** The run that leaves a result behind reports it (runner/master/changes.ts). Later runs do not. */
+/**
+ * Describes items outside the current selection. Results that are no longer current are normally
+ * omitted, because the run that deselected them already reported them (runner/master/changes.ts).
+ */
 const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
   const { incomplete, setAside = 0 } = report;
   const counts = incomplete === true || isVerbose === true ? report : { setAside };
   return outsideLines(counts, incomplete).map((line) => `  ${line}`);
 };
 
-/** A single line, for a master that leaves the full report to another one. */
+/** A one-line summary, used when another master prints the full report. */
 export const textLine = (report: Report, context: TextContext): string => {
   const { colour } = context;
   const { error } = report;
@@ -262,14 +271,14 @@ export const textOfFailure = (report: Report, context: TextContext): string =>
   [headline(report, context), ...failedRows(report, context), ''].join('\n');
 
 /**
- * The text that `flockstep run` prints at its end. It ends with a newline.
+ * The text that `flockstep run` prints when it finishes. It ends with a newline.
  *
- * @internal The command line uses it, and its wording may change.
+ * @internal Intended for the CLI. The wording may change.
  */
 export const textReport = (report: Report, context: TextContext): string => {
   const isJoined = report.view !== null;
   const results = shellWords(['flockstep', 'results', context.output]);
-  // An exploration has its files in corpus/ and crashes/.
+  // An exploration needs no export, because its files are already in corpus/ and crashes/.
   const hasFiles =
     context.suggestsExport === true && report.published > 0 && report.campaign === undefined;
   return [

@@ -1,7 +1,7 @@
 /**
- * The table of the built-in columns of `results`. The default columns of each format, the names that
- * `--columns` accepts and the list in the help all follow from it. docs/CONTRIBUTING.md says how
- * to add a column.
+ * Defines the built-in columns of `results`. Each format's default columns, the names that
+ * `--columns` accepts, and the list in the help are all derived from this table. See
+ * docs/CONTRIBUTING.md for how to add a column.
  */
 import { callOf, valueTextIn } from '../../base/records/items/python-call.ts';
 import type { Result } from '../../base/records/result.ts';
@@ -13,36 +13,41 @@ import { momentText } from './time.ts';
 export type Cell = string | number | ResultField | null;
 
 /**
- * Whether a column is shown without `--columns`. The function makes a test that is given the rows one
- * by one, and may remember them. The column is shown if the test holds for any row.
+ * Determines whether a column is shown when `--columns` is not given. A function creates a
+ * predicate, which is called on each row in turn and may keep state. The column is shown if the
+ * predicate is true for any row.
  */
 export type When = 'always' | (() => (row: ItemResult) => boolean);
 
 export interface BuiltInColumn {
   readonly name: string;
-  /** What the help says of it, in parentheses after its name. */
+  /** The description in the help, shown in parentheses after the name. */
   readonly help?: string;
   readonly value: (row: ItemResult, recordOf: (row: ItemResult) => Result | null) => Cell;
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (row: ItemResult) => string;
   /**
-   * A column yields its name to a parameter or field of that name, and is then called `(name)`. Only
-   * the first columns keep theirs, because released scripts rely on it. No further column may.
+   * Normally, if a parameter or field has the same name as a built-in column, the built-in column
+   * is renamed to `(name)`. The original columns keep their names instead, because existing scripts
+   * depend on them. Do not set this on new columns.
    */
   readonly keepsName?: true;
   /**
-   * When the terminal table has it. Tab-separated lines have no heading and scripts cut them by
-   * number, so they have only the columns that say 'always' here.
+   * When the column appears in the terminal table. Tab-separated output includes only the columns
+   * set to 'always', because it has no header and scripts select its fields by position.
    */
   readonly inTable?: When;
   /**
-   * When CSV and JSON lines have it. A test is given only the samples
-   * (jobs/reader/results/samples.ts).
+   * When the column appears in CSV and JSON Lines output. The predicate is called only on a sample
+   * of the rows (jobs/reader/results/samples.ts).
    */
   readonly inData?: When;
-  /** In the terminal table it stands after this column, instead of in the order of this list. */
+  /**
+   * The name of the column that this one follows in the terminal table, overriding the order of
+   * this list.
+   */
   readonly follows?: string;
-  /** What must be read for it, which a listing leaves out otherwise. */
+  /** Extra data that must be read to fill this column, and is otherwise skipped. */
   readonly reads?: 'last line' | 'record';
 }
 
@@ -54,7 +59,10 @@ type Figure = {
 }[keyof ItemResult];
 type Cells = Pick<BuiltInColumn, 'value' | 'shown'>;
 
-/** The cells of a number that may be unknown. `unit` is the unit of the column, in that of the figure. */
+/**
+ * Defines the cells of a numeric column whose value may be unknown. The value is divided by `unit`,
+ * for example by 1000 to convert milliseconds to seconds.
+ */
 const figure = (key: Figure, text: (figure: number) => string = String, unit = 1): Cells => ({
   value: ({ [key]: number }) => (number === null ? null : number / unit),
   shown: ({ [key]: number }) => (number === null ? '' : text(number)),
@@ -82,16 +90,25 @@ const ifLimitMatters =
     };
   };
 
-/** CSV and JSON lines have the parameters after this column. */
+/** In CSV and JSON Lines output, the parameter columns follow this column. */
 export const LAST_BEFORE_PARAMETERS = 'input';
-/** `--fields` puts the fields after this column and those before it. */
+/**
+ * `--fields` inserts the field columns after this column or, if it is not shown, after the built-in
+ * columns that precede it.
+ */
 export const LAST_BEFORE_FIELDS = 'origin';
 
-/** The last line of a Python call also has its pickle and the stamps of its files. */
+/**
+ * For a Python call, show only the return value. Its last line also contains its pickle and
+ * metadata about the files that it used.
+ */
 const lastOf = (row: ItemResult): string =>
   row.status === 'done' && callOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
 
-/** In the order of the output. A new column goes last, so that no other column moves. */
+/**
+ * Listed in output order. Add new columns at the end, so that existing columns keep their
+ * positions.
+ */
 export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'input',

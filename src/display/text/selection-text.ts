@@ -3,7 +3,10 @@ import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import { compact } from '../../base/records/collections.ts';
 
-/** With `isIncomplete`, the last run has not listed all its inputs, and may still name these items. */
+/**
+ * Describes the items outside the current selection. `isIncomplete` means that the last run has not
+ * finished listing its inputs, so it may still select these items.
+ */
 export const outsideLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
   isIncomplete = false,
@@ -16,7 +19,7 @@ export const outsideLines = (
   ]);
 };
 
-/** The counts without the items of earlier selections. Users are shown these. */
+/** The counts shown to users, which exclude done items from earlier selections. */
 export const withinSelection = <T extends Pick<LedgerCounts, 'items' | 'done' | 'earlier'>>(
   counts: T,
 ): T => {

@@ -31,7 +31,7 @@ const STATES: Readonly<Record<Status['state'], string>> = {
   resumable: 'no master is working on it; repeat the original command to resume',
 };
 
-/** A sign of life younger than this is shown without its age. */
+/** The age of the last heartbeat is omitted if it is less than this. */
 const NOW_SECONDS = 1;
 
 const isStopping = ({ state, masters }: Status): boolean =>
@@ -39,7 +39,7 @@ const isStopping = ({ state, masters }: Status): boolean =>
 
 const hasOpenItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
 
-/** The members of such a group only communicate, so the lines about items and workers say nothing. */
+/** Such a group only exchanges messages, so the lines about items and workers are omitted. */
 export const isGroupWithoutItems = ({ group, iteration, items }: Status): boolean =>
   (group ?? iteration) !== undefined && items.items === 0;
 
@@ -83,8 +83,8 @@ export const rateText = (status: Status): string => {
 
 const itemsLine = (status: Status): string => {
   const { done, committing, failed, pending, leased, items } = withinSelection(status.items);
-  // Committing items count as done even if no master is alive: the next run publishes their results
-  // without running them again.
+  // Items that are being committed count as done even if no master is alive, because the next run
+  // publishes their results without rerunning them.
   const ended = done + committing;
   const left = pending + leased;
   const pace = rateText(status);
@@ -97,7 +97,10 @@ const itemsLine = (status: Status): string => {
 const delayedLine = (count: number): string =>
   `         ${count} ${count === 1 ? 'waits' : 'wait'} for another attempt (--retry-delay)`;
 
-/** The items that `submit` has checked. Only a cancel can have failed one. */
+/**
+ * Counts the items that `submit` found, for a job that has not started yet. Any failed item at this
+ * point must have been cancelled.
+ */
 const waitingLines = ({ items: { items, pending, failed } }: Status): string[] =>
   items === 0 ? [] : [`  items  ${pending} waiting${failed === 0 ? '' : `, ${failed} cancelled`}`];
 
@@ -174,7 +177,10 @@ const failureLines = (failures: readonly Failure[], columns: number): string[] =
 
 const LINE_CHARACTERS_SHOWN = 2_000;
 
-/** The parentheses keep a shell from running a line that is cut. */
+/**
+ * Truncates a long command line. The parentheses cause a shell syntax error, so the truncated line
+ * cannot be run by accident.
+ */
 const shownLine = (text: string): string =>
   text.length > LINE_CHARACTERS_SHOWN
     ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (--json has the rest)`
@@ -209,7 +215,7 @@ export const statusText = (status: Status, columns: number): string => {
       ...commandLines(status),
       '',
     ].join('\n');
-  // Only root's overview says what each host is doing.
+  // Per-host activity is available only from the overview file that the root master publishes.
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
   const group = state === 'running' ? status.group : undefined;

@@ -1,5 +1,6 @@
 /**
- * Adds the earlier steps of a pipeline to the records of `status` and `why`, and renders them as text.
+ * Adds the state of a job's upstream pipeline steps to the output of `status` and `why`, and
+ * renders it as text.
  */
 import { ERRORS } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
@@ -21,7 +22,10 @@ const listText = (steps: Steps): string =>
 const awaitedIn = (from: EarlierSteps | undefined): Steps =>
   from?.steps.filter(({ state }) => state !== 'ended' && state !== 'missing') ?? [];
 
-/** Empty unless the job goes on and an earlier step does too. */
+/**
+ * Lists the upstream steps that the job is waiting for. Empty unless the job is running or queued,
+ * and an upstream step has not ended.
+ */
 export const awaitedText = ({ state, from }: Status): string =>
   (state === 'running' || state === 'queued') && awaitedIn(from).length > 0
     ? `waits for ${listText(awaitedIn(from))}`
@@ -35,7 +39,7 @@ export const stepLines = (status: Status): string[] =>
         ...status.from.problems.map(({ text }) => `         ${text}`),
       ];
 
-/** Call this after the allocations were added. */
+/** Call this after `statusWithAllocations`. */
 export const statusWithSteps = (given: Status, from: EarlierSteps | null): Status => {
   if (from === null) return given;
   const status = { ...given, from };
@@ -46,7 +50,7 @@ export const statusWithSteps = (given: Status, from: EarlierSteps | null): Statu
   return isOpen ? { ...status, state: 'resumable', exitCode: 1, incomplete: true } : status;
 };
 
-/** An awaited step explains these. */
+/** These causes are dropped when waiting for an upstream step accounts for them. */
 const EXPLAINED: readonly Cause['cause'][] = [
   'waits-for-inputs',
   'nobody-works',

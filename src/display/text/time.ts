@@ -1,4 +1,4 @@
-/** Formats times in the reader's time zone, and durations. */
+/** Formats durations, and timestamps in the local time zone. */
 import { duration } from '../../base/strings/words.ts';
 
 const two = (number: number): string => String(number).padStart(2, '0');
@@ -9,7 +9,7 @@ export const dayText = (at: Date): string =>
 export const clockText = (at: Date, hasSeconds = true): string =>
   `${two(at.getHours())}:${two(at.getMinutes())}${hasSeconds ? `:${two(at.getSeconds())}` : ''}`;
 
-/** Spreadsheets parse this format. */
+/** Formats a timestamp as "YYYY-MM-DD HH:MM:SS", which spreadsheets can parse. */
 export const momentText = (milliseconds: number): string => {
   const at = new Date(milliseconds);
   return `${dayText(at)} ${clockText(at)}`;
@@ -23,7 +23,10 @@ export const zoneText = (milliseconds: number): string => {
   return minutes === 0 ? 'UTC' : `UTC${sign}${hours}${rest === 0 ? '' : `:${two(rest)}`}`;
 };
 
-/** Like `duration`, but in milliseconds below one second, and without a trailing zero unit. */
+/**
+ * Formats a duration compactly: in milliseconds below one second, and without a trailing "0 s" or
+ * "0 min".
+ */
 export const timeText = (milliseconds: number): string =>
   milliseconds < 1000
     ? `${Math.round(milliseconds)} ms`

@@ -1,4 +1,6 @@
-/** The output of `why`: the JSON record (flockstep-why-v1), and the text that is made from it. */
+/**
+ * Builds the output of `why`: the JSON record (flockstep-why-v1), and the text rendered from it.
+ */
 import type { Why } from '../../base/records/generated/why.ts';
 import { printable } from '../../base/strings/words.ts';
 import { causesOf, needsAction, type Cause } from '../../jobs/reader/rules/why.ts';
@@ -26,7 +28,7 @@ const causeRecord = (cause: Cause, job: JobArguments): Why['causes'][number] => 
   };
 };
 
-/** `typed`: the arguments by which the user named the job. */
+/** `typed` holds the arguments that the user gave to identify the job. */
 export const whyRecord = ({ dir, run, epoch, facts }: Diagnosis, typed: readonly string[]): Why => {
   const causes = causesOf(facts);
   return {
@@ -40,7 +42,10 @@ export const whyRecord = ({ dir, run, epoch, facts }: Diagnosis, typed: readonly
   };
 };
 
-/** The record for a step of reading that did not return within `waitedMs`. */
+/**
+ * The record to print when reading the job hangs. `step` describes the operation that did not
+ * return within `waitedMs`.
+ */
 export const hangingRecord = (step: string, waitedMs: number): Why => ({
   schema: 'flockstep-why-v1',
   exitCode: 1,
@@ -76,7 +81,7 @@ const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   return figures;
 };
 
-/** An indented line has a command to copy. */
+/** An indented line holds a command for the user to copy, so it is not wrapped. */
 const isIndented = (line: string): boolean => line.startsWith('  ');
 
 export const whyText = (record: Why): string => {

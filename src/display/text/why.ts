@@ -1,4 +1,7 @@
-/** Puts each cause of jobs/reader/rules/why.ts into words: what was observed, and what to do. */
+/**
+ * Provides the text of `why`. For each cause that jobs/reader/rules/why.ts can diagnose, it
+ * describes what was observed and what to do.
+ */
 import { restrictionIn } from '../../base/records/items/item.ts';
 import {
   isFatal,
@@ -52,7 +55,7 @@ const silenceOf = ({ master, backMs }: Pick<Of<'dead-master'>, 'master' | 'backM
 const noted = ({ rank, host, agoMs, text }: NoteFacts): string =>
   `master ${rank} on ${host} noted ${seconds(agoMs)} ago: ${text}`;
 
-/** Describes masters whose processes ended without recording it. */
+/** Describes masters whose processes have disappeared without recording an exit. */
 const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
   if (first === undefined) return '';
   const more = others.length === 0 ? '' : ` ${plural(others.length, 'other master')} did too.`;
@@ -69,7 +72,10 @@ const someOf = (names: readonly string[]): string => abridged(names, HOSTS_NAMED
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
 
-/** The last note of a run that has finished. Items may have been added since. */
+/**
+ * The last message that a master records when its run finishes. It may no longer be true, because
+ * items can be added later.
+ */
 export const NOTHING_LEFT = 'nothing is left';
 
 /** How to run the items that a run with this option left unfinished. */
@@ -81,7 +87,7 @@ const lastMessage = (said: string, code: string): string =>
     ? 'No master recorded a reason.'
     : `The last message was: ${said}${code === '' ? '' : ` [${code}]`}.`;
 
-/** The arguments by which suggested commands find the job. */
+/** The arguments that identify the job in suggested commands. */
 export interface JobArguments {
   /** The arguments as the user typed them. */
   readonly typed: readonly string[];
@@ -97,7 +103,8 @@ const commandLine = (...words: readonly string[]): string =>
   `\n  ${shellWords(['flockstep', ...words])}\n`;
 
 const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: string): string => {
-  // In the job's own directory, `qualify` would begin a view, which hides the failure of this one.
+  // Suggest a subdirectory. In the job's own directory, `qualify` would start a new view, which
+  // would hide the current view's failure.
   const place = ['--create', '--dir', `${dir}/.qualify`];
   const size = String(Math.max(2, hosts.length));
   const where =
@@ -121,7 +128,10 @@ const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: 
     .trimEnd();
 };
 
-/** The cause and the remedy of a run that a failure has ended; null if it only has to be resumed. */
+/**
+ * The cause and remedy for a run that ended in failure. Returns null if the job only needs to be
+ * resumed.
+ */
 const failureOf = (
   { code, said, failedProof, exception }: Of<'nobody-works'>,
   { dir }: JobArguments,

@@ -1,4 +1,4 @@
-/** The job that a command line names. */
+/** Locates the job that a command line refers to, from its DIR operand, --dir and --output. */
 import { locateJob, type JobDirs, type NamedDirs } from '../../jobs/reader/locate.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { printWarning } from '../terminal/output.ts';
@@ -6,8 +6,8 @@ import { printWarning } from '../terminal/output.ts';
 const DIR_FLAGS = ['dir', 'output'] as const;
 
 /**
- * The job that --dir and --output name. The default of --output applies only to commands that run a
- * job.
+ * The directories given by --dir and --output. The default of --output is ignored, because it
+ * applies only to commands that run a job.
  */
 export const namedDirs = ({ values, given, typed }: Parsed): NamedDirs => ({
   dir: values.dir,
@@ -24,7 +24,7 @@ export const jobDirsOf = (parsed: Parsed): JobDirs =>
 export const dirOptionsOf = ({ values, typed }: Parsed): string[] =>
   DIR_FLAGS.flatMap((name) => (typed.has(name) ? [`--${name}=${values[name] ?? ''}`] : []));
 
-/** The arguments by which an advised command finds the same job. */
+/** The arguments that identify the same job in a suggested command. */
 export const typedDirs = (parsed: Parsed): string[] => [
   ...dirOptionsOf(parsed),
   ...parsed.operands.map((path) => (path.startsWith('-') ? `./${path}` : path)),

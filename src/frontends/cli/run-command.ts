@@ -1,4 +1,7 @@
-/** Parses the command line and runs the command. The files of bundles/ say which commands there are. */
+/**
+ * Parses the command line and runs the subcommand. The CLI is built as several bundles, and each
+ * file in bundles/ supplies the subcommands of one.
+ */
 import { fstatSync } from 'node:fs';
 import { isFlockstepError, boundedText, type FlockstepError } from '../../base/errors/errors.ts';
 import { printPlacement } from './commands/placement.ts';
@@ -33,12 +36,12 @@ export type Perform = (parsed: Parsed) => Promise<number>;
 /** The commands of one bundle. */
 export interface Commands {
   readonly perform: Perform;
-  /** Needed if one of them takes a command of the user. */
+  /** Required if any of the subcommands runs a user's command. */
   readonly withUserCommand?: typeof withUserCommand;
   readonly executor?: (words: readonly string[]) => Promise<number>;
 }
 
-/** If several processes get one command line, only the first prints warnings about it. */
+/** When several processes receive the same command line, only rank 0 prints warnings about it. */
 const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   if (values.parent !== undefined || values.allocation !== undefined) return false;
   const launched = command.flags.includes('run-id') ? placementOf(process.env) : null;
@@ -46,7 +49,10 @@ const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   return (values.rank ?? rank ?? 0) === 0;
 };
 
-/** A master shows its own progress, and a parent process that of its child. */
+/**
+ * Whether to show a progress line while reading the job. Masters show their own progress, and a
+ * child process leaves that to its parent.
+ */
 const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
   values.quiet !== true &&
   values.parent === undefined &&
@@ -62,11 +68,14 @@ const begin = (perform: Perform, parsed: Parsed, warnings: readonly string[]): P
 const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
 const RUNS_MASTERS = /^(run|master|explore|agent|qualify)$/;
 
-/** `executor` is no command for people, so the command table lacks it. */
+/** `executor` is an internal command for the Python package, so it is not in the command table. */
 const isExecutor = (words: readonly string[]): boolean =>
   words[0] === 'executor' && words.includes('--') && fstatSync(0).isSocket();
 
-/** Tells the client why the agent cannot start, because a client may not read standard error. */
+/**
+ * Sends the agent's startup error as a protocol message, because the client may not read standard
+ * error.
+ */
 const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
   const { code, message, exitCode } = cause;
   const ended: AgentMessage = {
@@ -86,7 +95,7 @@ const codeOf = async (commands: Commands, words: readonly string[]): Promise<num
       return 2;
     }
     if (executor !== undefined && isExecutor(words)) return await executor(words);
-    // It is not for people either.
+    // `--placement` is internal too; flockstep.mpi uses it.
     if (words.join() === '--placement') return await printPlacement();
     const result = parse(words, exactEnvironment(), printWarning);
     if (result.kind === 'version') {

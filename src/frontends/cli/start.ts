@@ -15,8 +15,9 @@ removePoolVariables();
 if (/^(run|explore|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStopSignals();
 
 /**
- * A command is one file, which it loads before it begins: an upgrade may take the files away while it
- * runs. Those that are started most often have a file without the code of the others.
+ * Each command is bundled into one file, which is loaded up front, because an upgrade may remove
+ * the installed files while the command runs. The most frequently used commands have their own
+ * smaller bundles.
  */
 const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promise<never> }> => {
   if (/^(run|explore|master)$/.test(command)) return import('./bundles/masters.ts');
@@ -26,10 +27,11 @@ const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promis
   return import('./bundles/all.ts');
 };
 
-// A command exits explicitly. One that is left with nothing to wait for must not seem to have succeeded.
+// Commands always exit explicitly, so an empty event loop means that one got stuck. Do not let that
+// look like success.
 process.once('beforeExit', () => (process.exitCode = UNSETTLED_STATUS));
 
-// A turn of the event loop delivers the signals that have come during the loading.
+// Wait one turn of the event loop, so that signals received during loading are delivered first.
 void loadBundle(process.argv[2]).then(({ answer }) =>
   setImmediate(() => void answer(process.argv.slice(2))),
 );

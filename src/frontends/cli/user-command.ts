@@ -1,4 +1,4 @@
-/** What precedes every command of flockstep that is given a command of the user. */
+/** Shared setup for the subcommands that run a user's command, such as `run` and `submit`. */
 import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { placeholderWarnings } from '../../library/options/placeholders.ts';
@@ -15,13 +15,17 @@ const startsRun = ({ command, values }: Parsed): boolean =>
   ['run', 'master', 'submit'].includes(command.name) && values['dry-run'] !== true;
 
 /**
- * The `flockstep` command is never the first process itself (pack/launcher.ts), but `node main.js` is.
+ * The warning for running as PID 1 in a container. The `flockstep` launcher avoids this
+ * (pack/launcher.ts), but running `node main.js` directly does not.
  */
 const NO_INIT =
   'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
   'start the `flockstep` command instead, or use an init process (docker run --init)';
 
-/** `begin` gets the line with its final meaning, and the warnings about it. */
+/**
+ * Resolves the meaning of `:::` on the command line, and then calls `start` with the result and any
+ * warnings.
+ */
 export const withUserCommand = async (
   typed: Parsed,
   begin: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,

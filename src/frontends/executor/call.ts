@@ -1,18 +1,26 @@
-/** A call as the script describes it (python/flockstep/_executor/calls.py). */
+/**
+ * A function call that a Python script has submitted to its `Executor`
+ * (python/flockstep/_executor/calls.py).
+ */
 export interface Call {
   readonly id: number;
   readonly name: string;
-  /** The digest of the function's name, the arguments, and how many equal calls came before. */
+  /**
+   * A digest of the function's name, its arguments, and the number of identical calls submitted
+   * before this one.
+   */
   readonly identity: string;
   /** The digest of the code and the globals that the call uses. */
   readonly version: string;
-  /** A digest of which containers in the arguments are one object, or ''. */
+  /**
+   * A digest that records which containers in the arguments are the same object (aliasing), or ''.
+   */
   readonly shared: string;
-  /** A digest of the script's options. */
+  /** A digest of the script's command-line arguments. */
   readonly argv: string;
-  /** An earlier executor of this script has submitted the same code with other values. */
+  /** Whether an earlier executor in this script submitted the same code with different values. */
   readonly isVariant: boolean;
-  /** The two words that the worker gets. */
+  /** The two command-line arguments from which the worker loads the function and its arguments. */
   readonly function: string;
   readonly arguments: string;
 }

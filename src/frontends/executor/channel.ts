@@ -1,6 +1,7 @@
 /**
- * The lines between a Python executor and this process, on standard input in both directions. Each
- * line is a JSON list of messages. The package comes with its runtime, so they have no version.
+ * The connection between a Python `Executor` and this process. Standard input is a socket, used in
+ * both directions, and each line is a JSON array of messages. The protocol is unversioned, because
+ * the Python package ships with its own copy of this program.
  */
 import { Socket } from 'node:net';
 import { jsonText } from '../../display/text/format.ts';
@@ -10,9 +11,15 @@ import type { Call } from './call.ts';
 
 export type Request =
   | ({ readonly type: 'call' } & Call)
-  /** `abandon` cancels unless `leave` follows at once, as after Ctrl-C in a loop over results. */
+  /**
+   * `abandon` cancels the calls unless `leave` follows immediately, as happens after Ctrl-C in a
+   * loop over results.
+   */
   | { readonly type: 'cancel' | 'abandon'; readonly ids: readonly number[] }
-  /** No call follows. `close` awaits the open calls, and `leave` does not. */
+  /**
+   * Both mean that no more calls will be submitted. `close` waits for unfinished calls, and `leave`
+   * does not.
+   */
   | { readonly type: 'close' }
   | { readonly type: 'leave' };
 
@@ -23,7 +30,10 @@ type Message =
   | { readonly type: 'broken'; readonly code: string; readonly text: string };
 
 const MESSAGES_PER_LINE = 1_000;
-/** A forked child of the program can keep the channel open after the program's death. */
+/**
+ * The parent is polled because a forked child of the program can keep the socket open after the
+ * program dies.
+ */
 const PARENT_POLL_MS = 500;
 
 export class Channel {

@@ -1,4 +1,7 @@
-/** Finds the calls that earlier programs have left to batch jobs. */
+/**
+ * Handles the Python calls that earlier scripts submitted to batch jobs, when a new script opens
+ * the same job.
+ */
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { openSubmission } from '../../library/api/steering/queued.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -10,8 +13,9 @@ import { doneIn, listedSets } from '../../runner/steering/rules/kept.ts';
 import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 
 /**
- * Resolves to the items that an open submission may still run. The calls of one that was stopped in
- * the queue would join whichever run comes next, so they are cancelled.
+ * Resolves to the items that an active submission may still run. If the submission was stopped
+ * while still queued, its calls are cancelled instead, because the next run would otherwise pick
+ * them up.
  */
 export const takeOverCalls = async (directory: RealDirectory): Promise<string[]> => {
   if ((await StoredSubmission.open(directory)) === null) return [];
@@ -33,12 +37,12 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
 };
 
 /**
- * Call this before a local script begins its selection while a submission is open.
+ * Call this before a local script starts a new selection while a submission is active.
  *
- * The submitting script may have stored a request of the form "keep all done calls of the last
- * selection, except these", which each later batch job applies again. A call that the local script makes
- * moves to a newer selection, where that request no longer finds it. So this function stores the keys
- * of the calls that such requests cover now.
+ * The submitting script may have stored a request of the form "select all done calls of the last
+ * selection, except these", which each later batch job reapplies. When the local script repeats one
+ * of those calls, the call moves to a newer selection, and the request no longer matches it. To
+ * prevent this, store the explicit keys of all calls that such requests currently match.
  */
 export const listKeptCalls = async (directory: RealDirectory): Promise<void> => {
   const submission = await openSubmission(directory);
@@ -47,7 +51,8 @@ export const listKeptCalls = async (directory: RealDirectory): Promise<void> => 
   const { ports, view } = job;
   const { selection } = await lastSelection(directory, view.epoch);
   const run = { epoch: view.epoch, selection };
-  // If the last selection is not the submission's, an earlier local script has stored the keys.
+  // If the last selection does not belong to the submission, an earlier local script has already
+  // stored the keys.
   if (!(await belongsTo(directory, run))([submission.record.view + 1])) return;
   const end = await readLogEnd(ports, run.epoch);
   const keys = new Set<string>();

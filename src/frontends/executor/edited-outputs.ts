@@ -1,8 +1,10 @@
 /**
- * Saves the files that calls wrote and the user has since changed, before further calls may replace them.
+ * Backs up files that Python calls wrote and the user has since edited, before new calls can
+ * overwrite them.
  *
- * It is not known which files a call will write, so the edited files of other calls are saved too. Once no
- * call is open, the copies are dropped or kept as those of a command are.
+ * There is no way to know which files a call will write, so the edited outputs of other calls are
+ * backed up too. Once all calls have finished, each backup is deleted or retained by the same rules
+ * as for a command's `--makes` paths.
  */
 import { resolve } from 'node:path';
 import { SerialQueue } from '../../base/async/queues.ts';
@@ -18,7 +20,7 @@ export class EditedOutputs {
   private readonly saved: SavedPaths;
   private readonly files: PythonFiles;
   private readonly queue = new SerialQueue();
-  /** The edited files that have no copy yet. Null if they must be searched for. */
+  /** The edited files that have no backup yet. Null if a new search is needed. */
   private unsaved: EditedOutput[] | null = null;
   /** The calls that may have run since the last search. */
   private readonly started: string[] = [];
@@ -29,7 +31,10 @@ export class EditedOutputs {
     this.files = files;
   }
 
-  /** Await this before these items may run. Throws a store error that names the file. */
+  /**
+   * Await this before letting these items run. If a backup fails, rejects with an error that names
+   * the file.
+   */
   saveBefore(items: readonly string[]): Promise<void> {
     return this.queue.run(async () => {
       const edited = this.unsaved ?? (await this.files.editedOutputs(this.started.splice(0)));
@@ -48,12 +53,12 @@ export class EditedOutputs {
     });
   }
 
-  /** Call this whenever no call is open. */
+  /** Call this whenever there are no unfinished calls. */
   async noteIdle(): Promise<void> {
     if (this.unsaved !== null) await this.settle();
   }
 
-  /** No call may be running. */
+  /** Deletes or retains the backups. Must not be called while any call is running. */
   settle(): Promise<void> {
     return this.queue.run(async () => {
       this.unsaved = null;

@@ -1,9 +1,9 @@
 /**
- * The process behind a Python `Executor`. It adds the program's calls to an ordinary job, by the
- * requests that `add` and `cancel` store, and reads their outcomes from the ledger.
+ * The Node process behind a Python `Executor`. It adds the program's calls to an ordinary job,
+ * using the same stored requests as `add` and `cancel`, and reads their outcomes from the ledger.
  *
- * Guarantee: the program learns an outcome only after the ledger holds it, so no call whose
- * outcome it has seen runs again unasked.
+ * Guarantee: an outcome is delivered only after it is in the ledger, so a call whose outcome the
+ * program has seen never runs again unless a rerun is requested.
  */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -35,10 +35,13 @@ import { SubmittedNodes } from './submitted-nodes.ts';
 import { endRemovals } from '../../jobs/store/removal-fence.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 
-/** A poll lists every shard, and a submitted job has many. */
+/** Submitted jobs are polled less often, because each poll lists every shard and they have many. */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
 const ABANDON_DELAY_MS = 200;
-/** How long a program that leaves waits until its master has selected the calls with stored results. */
+/**
+ * How long an exiting program waits for its master to add the calls with reused results to the
+ * selection.
+ */
 const KEEPING_MS_MAX = 5_000;
 
 interface Opened {
@@ -58,9 +61,12 @@ class Session {
   private readonly isResumed: boolean;
   private phase: 'open' | 'close' | 'leave' = 'open';
   private mayKeep = true;
-  /** Requests that wait for the stored outcomes of earlier ones, in order. */
+  /**
+   * Incoming requests, in order. They are queued while the stored outcomes of earlier calls are
+   * being read.
+   */
   private readonly inbox: Request[] = [];
-  /** The ledger as the local master has read it, which saves the first poll a second reading. */
+  /** The local master's copy of the ledger, which saves the first poll from reading it again. */
   private ofMaster: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();
@@ -108,7 +114,7 @@ class Session {
       while (!this.isOver) {
         runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
         await this.pause();
-        // A session that is over with no open call has nothing to deliver, so it skips the poll.
+        // Skip the final poll if there are no outcomes left to deliver.
         if (!this.isOver || !calls.isEmpty || this.failure !== null) await this.poll();
       }
     } catch (error) {
@@ -119,7 +125,7 @@ class Session {
     if (!runner.isDetached || this.isIdle) await this.edited.settle();
   }
 
-  /** Nodes may still run the calls of an earlier script. */
+  /** Also checks the ledger, because batch jobs may still be running an earlier script's calls. */
   private get isIdle(): boolean {
     if (!this.calls.isEmpty) return false;
     const { pending, leased } = countsOf(this.follower.states());
@@ -139,12 +145,13 @@ class Session {
     const timer = this.calls.isEmpty ? undefined : setTimeout(this.news.resolve, waitMs);
     await this.news.promise;
     clearTimeout(timer);
-    // The results of one transaction are reported one by one, and should share a poll.
+    // The results of one transaction are reported individually, so wait briefly to handle them in
+    // one poll.
     await sleep(1);
     this.news = deferred();
   }
 
-  /** Throws a failure only after it has delivered the outcomes from before that. */
+  /** If the runner has failed, delivers the outcomes that preceded the failure before throwing. */
   private async poll(): Promise<void> {
     const { failure, calls, follower } = this;
     calls.expireFiles();

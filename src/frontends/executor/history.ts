@@ -1,7 +1,9 @@
 /**
- * Decides whether a call has a stored outcome, and otherwise which item runs it.
+ * Decides whether a Python call can reuse a stored outcome and, if not, which item runs it.
  *
- * The ledger's keys alone give the history of a call (base/records/items/python-call.ts).
+ * An item's key encodes the call's identity (function and arguments), the version of its code and a
+ * rerun counter, so the keys in the ledger are enough to reconstruct a call's history
+ * (base/records/items/python-call.ts).
  */
 import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import {
@@ -16,20 +18,20 @@ import { HOST_FAILED, type Outcome } from './outcomes.ts';
 
 export interface Choice {
   readonly item: string;
-  /** The ending whose outcome is returned. Without one, the item must run. */
+  /** The finished item whose outcome is reused. If absent, the item must run. */
   readonly kept?: EndedItem;
-  /** That outcome, unless this host does not see it yet. */
+  /** The reused outcome, or null if its record is not yet visible on this host. */
   readonly outcome?: Outcome | null;
-  /** The call has a newer result of another version. */
+  /** Whether the call also has a newer result from a different version of the code. */
   readonly isOlder?: boolean;
-  /** The token of the failure that this run replaces. */
+  /** The lease token of the failed attempt that is being retried. */
   readonly failedToken?: number;
 }
 
 export interface StoredCalls {
   /** Whether an earlier program has added the item. */
   readonly has: (item: string) => boolean;
-  /** The ending of an item that has a result. */
+  /** Looks up a done item by its key. */
   readonly done: (item: string) => EndedItem;
   readonly read: (ended: EndedItem, call: Call) => Outcome | null;
 }
@@ -41,7 +43,7 @@ export class CallHistory {
   private readonly rerun: FlagValues['rerun'];
   private readonly retriesFailed: boolean;
   private readonly stored: StoredCalls;
-  /** The keys of the ended items, by identity. */
+  /** The keys of the finished items, by call identity. */
   private readonly ended = new Map<string, string[]>();
   private readonly failures = new Map<string, EndedItem>();
 
@@ -63,7 +65,10 @@ export class CallHistory {
     this.ended.set(identity, kind === 'ended' ? others.concat(item) : others);
   }
 
-  /** The newest ended item of the call's version, and the newest of any version that has a result. */
+  /**
+   * Returns the newest finished item with the call's version (`own`), and the newest successful
+   * item of any version (`latest`).
+   */
   private endedOf({ identity, version }: Call): Record<'own' | 'latest', string | undefined> {
     const newestFirst = (this.ended.get(identity) ?? []).toSorted(
       (a, b) => generationIn(b) - generationIn(a),
@@ -74,7 +79,10 @@ export class CallHistory {
     };
   }
 
-  /** The only ending that `choose` may read, as things are now. */
+  /**
+   * Predicts which finished item `choose` would read in the current state, so that its record can
+   * be prefetched.
+   */
   likelyEnding(call: Call): EndedItem | undefined {
     const { own, latest } = this.endedOf(call);
     const item = own ?? (this.rerun === 'changed' ? undefined : latest);
@@ -93,13 +101,14 @@ export class CallHistory {
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const again = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
     const updates = this.rerun === 'changed';
-    // An unfinished rerun goes on, or the program would get a mix of old and new results.
+    // Continue an interrupted rerun, or the program would get a mix of old and new results.
     if (this.rerun === 'all' || this.stored.has(again.item)) return again;
     if (own === undefined && (updates || call.isVariant)) return again;
     const kept = this.stored.done(own ?? latest);
     const outcome = this.stored.read(kept, call);
     const isOlder = kept.item !== latest;
-    // `gc --replaced` removes older results.
+    // Rerun if an older version's result is missing, because `gc --replaced` removes such results
+    // routinely.
     if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return again;
     return updates && isStale(outcome) ? again : { item: kept.item, kept, outcome, isOlder };
   }

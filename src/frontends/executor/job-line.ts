@@ -1,4 +1,7 @@
-/** The description of an executor's job, and the files that it needs in its output directory. */
+/**
+ * Builds the command configuration of a Python executor's job, and writes the support files in its
+ * output directory.
+ */
 import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
@@ -21,12 +24,14 @@ import {
 } from '../../library/options/job-spec.ts';
 import { replaceFile } from '../../host/fs/user-files.ts';
 
-/** An exception is not tried again, as in other executors. */
+/** Like other Python executors, do not retry a call that raises an exception. */
 const DEFAULTS: JobFlags = {
   results: 'table',
   'retry-on': `signal,timeout,memory,${HOST_FAILED},${RESIDENT_EXITED}`,
 };
-/** These choose the inputs, the command or the job, which is the executor's task. */
+/**
+ * Flags that an executor rejects, because it controls the inputs, the command and the job itself.
+ */
 export const UNFIT: readonly FlagName[] = [
   'input',
   'each-line',
@@ -50,7 +55,9 @@ export const UNFIT: readonly FlagName[] = [
   'rank',
   'fail-fast',
 ];
-/** A joining host decides these by itself, so join.sh leaves them out. */
+/**
+ * Host-specific flags. They are omitted from join.sh, so that each joining host can choose its own.
+ */
 const OF_HOST: readonly FlagName[] = [
   'workers',
   'quiet',
@@ -68,13 +75,16 @@ const isFlagOf = (command: string, flag: string): boolean =>
 
 export class JobLine {
   readonly hasNodes: boolean;
-  /** As the program has given them. */
+  /** The flag values that the program supplied, without the executor's overrides. */
   readonly values: FlagValues;
   readonly output: string;
   private readonly commandName: 'submit' | 'master';
   private readonly spec: JobSpec;
 
-  /** `words` are options of the form --name=value, `--` and the worker. Throws E_USAGE. */
+  /**
+   * `words` consists of --name=value options, then `--`, then the worker's command. Throws E_USAGE
+   * if they are invalid.
+   */
   constructor(words: readonly string[]) {
     const names = words.slice(0, words.indexOf('--')).map(nameOf);
     this.hasNodes = names.includes('nodes');
@@ -96,9 +106,9 @@ export class JobLine {
   }
 
   /**
-   * The job that begins a run. Requests add all its items, so its --each-line list is an empty file.
-   * A list with a new name sets the calls of earlier runs aside. A list with the name of
-   * `continuedList` keeps them selected.
+   * Builds the command line that starts a run. All items are added through requests, so the
+   * --each-line list is an empty file, and only its name matters. A new name sets aside the calls
+   * of earlier runs. Reusing the name of `continuedList` leaves them selected.
    */
   async ofRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);

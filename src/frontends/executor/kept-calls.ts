@@ -1,11 +1,13 @@
 /**
- * Collects the calls that a script has made and that were done already, so that one short request
- * brings them all into the selection (runner/steering/rules/kept.ts).
+ * Batches the Python calls whose stored results a script reuses, so that one compact request can
+ * add them all to the current selection. The request's `kept` field can describe them as "all done
+ * items, except these".
  *
- * That request is shortest when the script has made all its calls. But readers should see the calls
- * while the script waits for others, and after it was killed. So the request is stored earlier in two
- * cases: if no call has come for two seconds and the request is short, and after a wait (WAIT_MS) that
- * is long compared with the time to write it.
+ * The request is smallest once the script has submitted all its calls. However, `results` and
+ * `status` should show the calls while the script waits for other work, or after it is killed. The
+ * request is therefore stored early in two cases: when no call has arrived for two seconds and the
+ * request is small, and after a delay (WAIT_MS) that is long compared with the time needed to write
+ * it.
  */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../../runner/ledger/selection/selector.ts';
@@ -20,13 +22,16 @@ import {
 const LOOK_MS = 1_000;
 const SHORT_KEYS_MAX = 1_000;
 const WAIT_MS = { least: 30_000, perCall: 1 };
-/** So few keys are listed without a search of the ledger for a shorter set. */
+/**
+ * Up to this many keys are listed explicitly, without searching the ledger for a more compact
+ * description.
+ */
 const LISTED_KEYS_MAX = 16;
 
 export class KeptCalls {
   private readonly states: () => readonly ShardState[];
   private readonly onDue: () => void;
-  /** Every item that this script has brought into the selection, or will. */
+  /** Every item that this script has added, or will add, to the selection. */
   private readonly named = new Set<string>();
   private keys = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
@@ -40,12 +45,15 @@ export class KeptCalls {
     return this.keys.size === 0;
   }
 
-  /** For a call that is requested with its values. */
+  /** Records a call that is added through an ordinary request, rather than through this batch. */
   noteNamed(item: string): void {
     this.named.add(item);
   }
 
-  /** False for a small job. Its calls are requested one by one, so that it needs no capability. */
+  /**
+   * Adds a call to the batch. Returns false for a small job, whose calls must be added
+   * individually. This avoids marking the job as requiring a feature that older releases lack.
+   */
   keep(item: string): boolean {
     this.named.add(item);
     const count = this.states().reduce((sum, { items }) => sum + items.size, 0);
@@ -55,7 +63,7 @@ export class KeptCalls {
     return true;
   }
 
-  /** Returns the calls since the last time. */
+  /** Returns the current batch and starts a new one. */
   take(): KeptSet[] {
     const set = this.describe();
     const keys = [...this.keys];
@@ -79,7 +87,8 @@ export class KeptCalls {
       quietLooks = size === count ? quietLooks + 1 : 0;
       count = size;
       const isOverdue = waitedMs >= WAIT_MS.least + size * WAIT_MS.perCall;
-      // The first quiet look may only follow a long turn of this process's event loop.
+      // Require two checks without new calls, because after a long event loop stall, the first may
+      // run before pending calls have been read.
       if (isOverdue || (quietLooks === 2 && keysIn(this.describe()) <= SHORT_KEYS_MAX))
         this.onDue();
     }, LOOK_MS).unref();

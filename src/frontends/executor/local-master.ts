@@ -13,9 +13,14 @@ import { withHold } from '../run/hold.ts';
 import type { JobLine } from './job-line.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 
-/** If the job goes on this long after the program's last call, its work is another's, and the master leaves. */
+/**
+ * If the job is still running this long after the program's last call, the remaining work belongs
+ * to another program, and the master leaves.
+ */
 const END_WAIT_MS = 5_000;
-/** If the master has not begun to read the ledger in this time, the executor reads it by itself. */
+/**
+ * If the master has not started reading the ledger within this time, the executor reads it itself.
+ */
 const OPENING_MS_MAX = 10_000;
 
 export class LocalMaster implements Runner {

@@ -1,4 +1,7 @@
-/** The calls of a program from their submission until it is told their outcome. */
+/**
+ * Tracks each call of a Python program from its submission until its outcome is delivered. Such a
+ * call is "open".
+ */
 import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { NewItem } from '../../runner/ledger/rules/requests.ts';
 import { type EndedItem, type ItemChange, hasEnded } from '../../runner/ledger/shard/follower.ts';
@@ -25,13 +28,16 @@ import type { Ending } from '../../runner/ledger/endings.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { attemptIn } from '../../base/records/result.ts';
 
-/** A record that stays unseen for longer than a client caches a directory was removed. */
+/**
+ * A record that is still not visible after this long is assumed to be deleted. The limit exceeds an
+ * NFS client's directory cache time.
+ */
 const UNSEEN_MS_MAX = 65_000;
 
 interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
   readonly call: Call;
   readonly name: string;
-  /** The position of the request that has added it. */
+  /** The position, in the job's request log, of the request that added the call. */
   position?: number;
   isRunning?: true;
 }
@@ -73,9 +79,10 @@ const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => (
 });
 
 /**
- * The items that had ended at the first poll. They are taken from the states of the shards, because
- * their endings are spread over all transactions. Only a failure needs its ending, and its record
- * usually says the same. The ending of a failed item is read when it is first used.
+ * Yields the items that had already finished at the first poll. They are taken from the shard's
+ * state, because their completion records (`ending`) are scattered across all transactions. Only
+ * failed items need a completion record. It is loaded lazily, from the item's result record if
+ * possible, and otherwise by searching the ledger.
  */
 function* endedIn(
   shard: ShardState,
@@ -121,9 +128,12 @@ export class OpenCalls {
   private readonly names = new Map<string, number>();
   private readonly byId = new Map<number, OpenCall>();
   private readonly byItem = new Map<string, OpenCall>();
-  /** The last open item that an earlier program has left to the nodes, by the identity of its call. */
+  /**
+   * For each call identity, the latest unfinished item that an earlier program submitted to batch
+   * jobs.
+   */
   private readonly inherited = new Map<string, string>();
-  /** The calls that have ended, and whose records this host has not seen yet. */
+  /** Finished calls whose records are not yet visible on this host. */
   private readonly undelivered: EndedCall[] = [];
 
   constructor(
@@ -161,23 +171,31 @@ export class OpenCalls {
     for (const item of items) this.inherited.set(identityIn(item), item);
   }
 
-  /** For the first poll, which reports no changes. */
+  /**
+   * Loads the items that have already finished. Call this after the first poll, which does not
+   * report them as changes.
+   */
   noteEnded(directory: SharedDirectory): void {
     for (const shard of this.states())
       for (const ended of endedIn(shard, directory, this.outcomes)) this.note(ended);
   }
 
-  /** The script or another program may have changed files since the last comparison. */
+  /**
+   * Clears cached file states, because the script or another program may have changed the files.
+   */
   expireFiles(): void {
     this.files.expire();
   }
 
-  /** Reads, several at a time, what `add` needs for those of these calls that have ended. */
+  /** Concurrently prefetches the stored outcomes that `add` will need for these calls. */
   readAhead(calls: readonly Call[]): Promise<void> {
     return this.outcomes.readStored(this.endingsOf(calls));
   }
 
-  /** A call of an earlier program may end while `readAhead` reads. */
+  /**
+   * Whether everything that `add` needs has been prefetched. This can be false after `readAhead`,
+   * if an earlier program's call finished in the meantime.
+   */
   canAdd(calls: readonly Call[]): boolean {
     return this.endingsOf(calls).every((ended) => this.outcomes.hasRead(ended));
   }
@@ -214,8 +232,8 @@ export class OpenCalls {
     const open = this.byItem.get(change.item);
     if (open === undefined) return this.history.note(change);
     if (change.kind !== 'ended') return;
-    // The request that adds a call takes back an earlier failure or cancellation. Until a master has
-    // applied that request, the ledger still shows the earlier ending, which is not this call's outcome.
+    // Ignore a stale failure or cancellation. The request that adds a call resets it, but the
+    // ledger shows the old outcome until a master has applied that request.
     const { cancelled = false, request = 0 } = change.state;
     if (cancelled ? request < (open.position ?? Infinity) : change.token === open.failedToken)
       return;
@@ -223,7 +241,10 @@ export class OpenCalls {
     this.undelivered.push({ ...open, ended: change, sinceMs: performance.now() });
   }
 
-  /** A master also holds leases ahead. It starts them in order, so only its first ones run. */
+  /**
+   * Notifies the program of calls that have started. A master also leases items in advance and
+   * starts them in order, so only its first `workers` leases count as running.
+   */
   noteLeases(workers: number): void {
     const held = this.states().flatMap(({ leased, items }) =>
       [...leased].flatMap((item) => {
@@ -282,7 +303,8 @@ export class OpenCalls {
     if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
       return void this.undelivered.push(open);
     if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
-    // An earlier script has added the item, which has therefore run with that script's options.
+    // An earlier script added this item, so it ran with that script's command-line arguments. Run
+    // the call again.
     this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
   }
 

@@ -1,4 +1,8 @@
-/** Reads how a call has ended. src/python/flockstep/_executor/outcome.py describes its last line. */
+/**
+ * Reads the outcome of a Python call, and checks whether it is still valid. The worker prints the
+ * outcome as the last line of standard output; src/python/flockstep/_executor/outcome.py describes
+ * the format.
+ */
 import { resolve } from 'node:path';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';
@@ -20,7 +24,10 @@ import { Losses } from '../../jobs/store/lost-results.ts';
 import type { Call } from './call.ts';
 
 const RAISED = 1;
-/** The worker could not load the call or store its result, so the call is not to blame. */
+/**
+ * The exit status of a worker that could not load the call or store its result. The function itself
+ * did not fail.
+ */
 export const HOST_FAILED = 69;
 
 const STDERR_LINES = 20;
@@ -30,34 +37,40 @@ const ID_DIGITS = 12;
 type Doubt = 'code' | 'argv' | 'file' | 'sharing' | 'failure';
 
 export interface Outcome {
-  /** '' if the worker has not answered. */
+  /** The outcome line, or '' if the worker did not print one. */
   readonly line: string;
-  /** The call has ended during this run. */
+  /** Set if the call finished during this run. */
   readonly isNew?: true;
-  /** For a done call that wrote to standard error: its warnings, or null if that is too long to count. */
+  /**
+   * For a done call that wrote to standard error: the number of warnings, or null if the output is
+   * too long to scan.
+   */
   readonly warnings?: number | null;
-  /** Why the value is gone. */
+  /** If the result is lost, the reason. */
   readonly loss?: string;
   readonly doubt?: Doubt;
-  /** With the doubt 'file': one that has changed. */
+  /** If `doubt` is 'file': one of the files that changed. */
   readonly file?: string;
-  /** With the doubt 'code': the files of the function then and now. */
+  /** If `doubt` is 'code': the names of the stored and the current function pickles. */
   readonly functions?: readonly [string | null, string];
   readonly failure?: {
     readonly item: string;
     readonly reason: string;
     readonly host: string;
     readonly isCancelled: boolean;
-    /** The end of standard error, if the worker has not answered. */
+    /** The end of standard error, if the worker printed no outcome. */
     readonly stderr: string;
   };
 }
 
-/** What the files say about an ended call. */
+/** The data read from storage for a finished call. */
 interface Reading {
   readonly token: number;
   readonly record: Result | null | 'unseen';
-  /** The end of the stream that tells how the call has ended. Null if this host does not see it. */
+  /**
+   * The last lines of stdout, or of stderr if the worker printed no outcome. Null if the file is
+   * not visible on this host.
+   */
   readonly lines: readonly string[] | null;
   readonly fields: OutcomeFields | null;
   readonly differences: Differences;
@@ -68,7 +81,10 @@ const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
 const hasAnswer = (record: Result | null): boolean =>
   [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
 
-/** The first line of a warning from the module `warnings`, or from `logging` with the level's name. */
+/**
+ * Matches the first line of a message from Python's `warnings` module, or a `logging` line that
+ * contains WARNING.
+ */
 const WARNING = /^.*(?::\d+: [A-Z]\w*: |\bWARNING\b)/gm;
 
 const warningsIn = ({ stderr }: Result): number | null =>
@@ -91,7 +107,10 @@ const answerIn = (ended: EndedItem, record: Result | null, lines: readonly strin
   return { line, failure };
 };
 
-/** Asks the same `Losses` and `PythonFiles` as `results` and `why`, and adds what only the script knows. */
+/**
+ * Uses the same checks for lost results and changed files as `results` and `why`. It also compares
+ * the call's code and arguments, which only the running script can supply.
+ */
 export class Outcomes {
   private readonly output: string;
   private readonly records: ResultRecords;
@@ -106,7 +125,10 @@ export class Outcomes {
     this.files = files;
   }
 
-  /** For calls that have just ended. Null for each whose record this host does not see yet. */
+  /**
+   * Reads the outcomes of calls that have just finished. An entry is null if its record is not yet
+   * visible on this host.
+   */
   async ofNew(
     calls: readonly { readonly ended: EndedItem; readonly call: Call }[],
   ): Promise<(Outcome | null)[]> {
@@ -118,7 +140,10 @@ export class Outcomes {
     });
   }
 
-  /** Reads what `ofStored` needs for these items, and forgets the others. */
+  /**
+   * Prefetches the data that `ofStored` needs for these items, replacing any previously prefetched
+   * data.
+   */
   async readStored(items: readonly EndedItem[]): Promise<void> {
     this.stored = await this.readAll(items, true);
   }
@@ -127,14 +152,14 @@ export class Outcomes {
     return this.stored.get(item)?.token === token;
   }
 
-  /** Like `ResultRecords.ofAttempt`, but uses what `readStored` has found. */
+  /** Like `ResultRecords.ofAttempt`, but uses the records that `readStored` prefetched. */
   readonly ofAttempt: ResultRecords['ofAttempt'] = (attempt, status) => {
     const reading = this.stored.get(attempt.item);
     const record = reading?.token === attempt.token ? reading.record : 'unseen';
     return record === 'unseen' ? this.records.ofAttempt(attempt, status) : record;
   };
 
-  /** For a call that had ended before the script made it. */
+  /** Returns the outcome of a call that had already finished before this script submitted it. */
   ofStored(ended: EndedItem, call: Call): Outcome | null {
     invariant(this.hasRead(ended), 'a stored outcome is read before its call is added');
     const reading = this.stored.get(ended.item) as Reading;
@@ -147,8 +172,9 @@ export class Outcomes {
   }
 
   /**
-   * Reads the records that are in their usual place, and leaves the search for the others to the caller.
-   * A short record needs no read, because the ledger holds it (`sealed`) until its item is done.
+   * Reads the records that are at their expected location; the caller searches for the rest. Small
+   * records are skipped while the ledger holds them inline (`sealed`), which it does until their
+   * item is done.
    */
   private async readRecords(
     items: readonly EndedItem[],
@@ -205,7 +231,8 @@ export class Outcomes {
         ? withResultSlot(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
         : null;
     const published = outputLayout.file(sha256);
-    // The file may move from its stage between two reads. The last search also clears a client's cache.
+    // The file may move from the staging area to its published path between two reads, so try that
+    // path twice. The final lookup also refreshes the NFS client's cache.
     const lines =
       (await read(published)) ??
       (await read(stagedOf(record).find((file) => file.sha256 === sha256)?.path)) ??
@@ -226,7 +253,8 @@ export class Outcomes {
     if (fields.edited === true || versionIn(ended.item) !== call.version)
       return { ...answer, doubt: 'code', functions: [stored?.function ?? null, call.function] };
     if ((fields.argv ?? call.argv) !== call.argv) return { ...answer, doubt: 'argv' };
-    // Version 0.1.0 may not have recorded what pickled arguments share. Those in JSON share nothing.
+    // Version 0.1.0 did not always record aliasing among pickled arguments, so assume that it is
+    // unchanged. JSON arguments have no aliasing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
     if (shared !== call.shared) return { ...answer, doubt: 'sharing' };
     const file = differences.inputs[0] ?? outputs[0];

@@ -1,4 +1,7 @@
-/** Stores an executor's calls and cancellations as requests. Those that pile up share one. */
+/**
+ * Stores a Python executor's calls and cancellations as requests in the job. Any that arrive while
+ * a request is being written are batched into the next one.
+ */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { finishedItemOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
@@ -8,7 +11,9 @@ import { KeptCalls } from './kept-calls.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { layout } from '../../base/records/layout.ts';
 
-/** Keeps a list below its limit of bytes, even if every call has the longest arguments. */
+/**
+ * Keeps a request within its size limit, even if every call has arguments of the maximum length.
+ */
 const ITEMS_PER_REQUEST = 10_000;
 
 const takeFrom = <T>(queue: Map<string, T>): T[] => {
@@ -32,7 +37,10 @@ type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
 export class CallRequests {
   /** True while requests are being stored or announced. */
   isBusy = false;
-  /** True from `flushKept` until the masters have been told of the calls with stored results. */
+  /**
+   * True from `flushReused` until the masters have been notified of the calls whose results are
+   * reused.
+   */
   isKeeping = false;
   private readonly ports: WritingPorts;
   private readonly runner: Runner;
@@ -58,14 +66,14 @@ export class CallRequests {
     this.wake();
   }
 
-  /** Makes an ended item count as part of this run. */
+  /** Adds a finished item to this run's selection, without rerunning it. */
   select(item: NewItem): void {
     this.toSelect.push(item);
     this.kept.noteNamed(item.item);
     this.wake();
   }
 
-  /** Like `select`, for a done item. Its request may wait until `flushKept`. */
+  /** Like `select`, but for a done item. The request may be deferred until `flushReused`. */
   keep(item: string, name: string): void {
     if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
   }
@@ -77,7 +85,10 @@ export class CallRequests {
     this.wake();
   }
 
-  /** Tells `gc --replaced` that the results of an older version are in use again. */
+  /**
+   * Marks the results of an older code version as in use again, so that `gc --replaced` does not
+   * remove them.
+   */
   keepVersion(epoch: string, version: string): void {
     const path = layout.reusedVersion(epoch, version);
     if (this.marked.has(path)) return;
@@ -86,7 +97,10 @@ export class CallRequests {
     this.wake();
   }
 
-  /** `isInJob` says that an earlier program has added the item too. */
+  /**
+   * `isInJob` means that an earlier program also added the item, so removing it from the local
+   * queue is not enough.
+   */
   cancel(item: string, isInJob: boolean): void {
     if (!this.toRun.delete(item) || isInJob) this.toCancel.push(item);
     this.wake();

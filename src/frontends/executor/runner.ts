@@ -1,29 +1,37 @@
-/** What runs the calls of an executor: a master in this process, or the nodes of a submission. */
+/**
+ * The interface for running a Python executor's calls, either with a master in this process or in
+ * batch jobs.
+ */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import type { AddOptions } from '../../runner/steering/store.ts';
 
 export interface RunnerEvents {
-  /** The ledger may have changed. */
+  /** Called when the ledger may have changed. */
   readonly onNews: () => void;
-  /** The runner has failed, so the open calls will never end. */
+  /** Called when the runner fails, after which unfinished calls will never complete. */
   readonly onFailure: (error: unknown) => void;
 }
 
 export interface Runner {
-  /** The calls go on when the program has left. */
+  /** Whether calls keep running after the program exits. */
   readonly isDetached: boolean;
   /** How many calls a master runs at once; Infinity if that is not known. */
   readonly workers: number;
   begin(events: RunnerEvents): Promise<void>;
-  /** The ledger as a master in this process has read it. Empty if that master is held up or has ended. */
+  /**
+   * Returns the local master's copy of the ledger. Empty if that master is delayed or has exited.
+   */
   readLedger?(): Promise<readonly ShardState[]>;
-  /** Resolves once requests can be stored. Null if nothing runs, and `hasWork` is false. */
+  /**
+   * Resolves once requests can be stored. Resolves to null if nothing has been started yet and
+   * `hasWork` is false.
+   */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
-  /** Makes the masters take up the requests up to this one. */
+  /** Prompts the masters to apply all requests up to and including this one. */
   announce(record: StoredRequest, hasWork: boolean): Promise<void>;
-  /** Says whether the program waits for calls. */
+  /** Sets whether the program is currently waiting for calls to finish. */
   expect?(isWaiting: boolean): void;
-  /** `now` also ends the calls that run on this host. */
+  /** Shuts the runner down. With `now`, also terminates the calls running on this host. */
   end(now: boolean): Promise<void>;
 }

@@ -22,7 +22,7 @@ import { RealClock } from '../../host/process/clock.ts';
 import { guardJob } from '../run/guard.ts';
 
 const ANSWER_MS = 120_000;
-/** The last results of a job that has ended may take this long to be seen and read. */
+/** After a job ends, its last results may take this long to become visible and be read. */
 const LAST_RESULTS_MS = 90_000;
 
 const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
@@ -61,7 +61,8 @@ export class SubmittedNodes implements Runner {
       throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
     const { view, continues } = submission.record;
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
-    // Once a node has begun its selection, the next one may be that of another program.
+    // Target the next selection only if no node has started this submission's selection yet. After
+    // that, the next selection may belong to another program.
     const hasBegun =
       continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
     return hasBegun ? { epoch } : { epoch, nextSelection: view + 1 };
@@ -89,7 +90,8 @@ export class SubmittedNodes implements Runner {
       },
     );
     const { isLive } = await confirm(steerable, record);
-    // An open submission has its nodes, so the batch system is not asked for each call.
+    // An active submission already has its nodes, so avoid querying the batch system for every
+    // call.
     if (!hasWork || (await openSubmission(directory)) !== null) return;
     const change = await askForNodes(directory, isLive);
     if (change?.isPartial === true) for (const text of change.lines) printWarning(text);

@@ -11,7 +11,7 @@ import { layout } from '../../base/records/layout.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-/** Below the limit of one record. */
+/** Output is split into chunks of this size, to stay below the size limit of a log record. */
 const PART_BYTES = 48 * 1024;
 
 const textOf = ({
@@ -43,7 +43,8 @@ function* recordsOf({ name = null }: Assignment, result: CommandResult): Generat
     const base64 = text.toString('base64', start, start + PART_BYTES);
     yield { schema, kind: 'output', ...attempt, stream: 'stderr', at, base64 };
   }
-  // A program fails an item without a status, and the log would show that as a success.
+  // A program can fail an item without giving an exit status. Log status 1, so that the attempt
+  // does not appear successful.
   const ending = { exitStatus: result.exitStatus || 1, signal: null, timedOut, startError: null };
   yield {
     schema,

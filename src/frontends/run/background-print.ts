@@ -1,6 +1,6 @@
 /**
- * Writes to standard error from a new thread. Standard error may be a file on the server that is not
- * responding, and the thread pool may be full of calls that wait for it too.
+ * Writes to standard error from a new thread, for use during a file server outage. Standard error
+ * may itself be a file on that server, and the thread pool may be full of blocked calls.
  */
 import { write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
@@ -34,7 +34,8 @@ export const printInBackground = (text: string): BackgroundPrint => {
   const thread = unlessFailing(() => new Worker(PROGRAM, options));
   if (thread) thread.on('error', () => undefined).unref();
   else {
-    // At the limit of threads, the pool is the only other way that cannot block the caller.
+    // If no thread can be created, fall back to the thread pool, which at least does not block the
+    // caller.
     progress[0] = WRITING;
     write(2, text, () => undefined);
   }

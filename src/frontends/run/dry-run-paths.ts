@@ -1,4 +1,7 @@
-/** The part of `--dry-run` that gives the class of each path, and says what would become of old output. */
+/**
+ * The part of `--dry-run` that classifies each path in the command (compared, output or not
+ * compared), and reports what would happen to existing output.
+ */
 import {
   classOf,
   namesWith,
@@ -28,7 +31,7 @@ const wordsHere = (
   return fileWordsOf(master, place, namesFile, companions);
 };
 
-/** Covers the items that the dry run lists. */
+/** Classifies the paths of only those items that the dry run lists. */
 export const classifiedPathsIn = async (
   { first, job }: RunPreview,
   { master, step }: Settings,
@@ -37,7 +40,8 @@ export const classifiedPathsIn = async (
   const wordsOf = wordsHere(master, Object.values(shared).flatMap(companionsOf));
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
-  // Only the results of today's command have been compared.
+  // Existing results count only if they came from the current command, because only then have their
+  // paths been compared.
   const keepsResults =
     job !== undefined &&
     job.done.count > 0 &&
@@ -55,7 +59,10 @@ export const classifiedPathsIn = async (
   ];
 };
 
-/** The notices of a job name its paths in doubt, and its directories that are too large. */
+/**
+ * Formats the paths by class. Ambiguous paths and oversized directories are omitted, because the
+ * job's notices already report them.
+ */
 export const pathLines = (
   all: readonly ClassifiedPath[],
   { job }: RunPreview,
@@ -89,7 +96,10 @@ const ACTION_TEXTS = {
   overwrite: 'would not save',
 } as const;
 
-/** What would become of the old output. Each path that may have something of the user's gets a line. */
+/**
+ * Describes what would happen to existing output. Each path that may contain the user's own data
+ * gets a separate line.
+ */
 export const actionLines = ({ planned: { actions } }: RunPreview, shown: number): string[] => {
   const deleted = actions.filter(({ action }) => action === 'delete').map(({ path }) => path);
   const more =
@@ -108,7 +118,10 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shown: number)
   ];
 };
 
-/** Warns of undeclared output that several items would replace, or that has changed and would be overwritten. */
+/**
+ * Warns about output not declared with --makes that several items would overwrite, or that was
+ * modified and would be overwritten.
+ */
 export const outputWarnings = async (
   { first, job }: RunPreview,
   { master }: Settings,

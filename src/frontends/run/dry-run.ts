@@ -1,4 +1,6 @@
-/** `--dry-run`: the commands that would run, and the items that would not. */
+/**
+ * Implements `--dry-run`: prints the commands that would run, and the items that would be skipped.
+ */
 import { lstatSync } from 'node:fs';
 import { outsideLines } from '../../display/text/selection-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
@@ -65,9 +67,12 @@ const summaryLines = (
   ];
 };
 
-/** A dry run only reads, so it accepts directories that masters refuse, such as a symbolic link. */
+/**
+ * Warns if a real run would reject the directory, for example because it is a symbolic link. A dry
+ * run only reads, so it would not fail by itself.
+ */
 const warnOfDirectory = (path: string): void => {
-  // A run makes a directory that is absent.
+  // A missing directory is fine, because a run would create it.
   const problem = unlessFailing(() => problemOf(path, lstatSync(path)));
   if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
 };

@@ -1,4 +1,4 @@
-/** Removes the empty directories that the stages of a finished job have left. */
+/** Removes the empty staging directories that a finished job leaves in its output directory. */
 import { join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory } from '../../host/fs/durable.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
@@ -6,7 +6,10 @@ import { listNames } from '../../host/fs/read.ts';
 import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
-/** A master of another run that needs one of them makes it again (runner/commit/stage.ts). */
+/**
+ * This is safe during another run, whose masters recreate any directory that they need
+ * (runner/commit/stage.ts).
+ */
 export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);
   try {
@@ -16,7 +19,7 @@ export const removeEmptyStages = async (output: string): Promise<void> => {
     await Promise.all(names.map((name) => rmdir(join(root, name)).catch(ignoreFailure)));
     removeEmptyDirectory(root);
   } catch (error) {
-    // An empty directory is no reason to fail a job whose work is done.
+    // A cleanup failure must not fail a job whose work is done.
     if (!isExpectedFailure(error)) throw error;
   }
 };

@@ -1,4 +1,4 @@
-/** Applies the flags of exploration: `explore` is `run` with these settings. */
+/** Converts the exploration flags into settings. `explore` is `run` with these settings applied. */
 import { join, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
@@ -20,12 +20,13 @@ import type { FlagValues } from '../../library/options/flags.ts';
 import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
 import { tasksHere } from '../../jobs/site/processors.ts';
 
-/** The time that SymCC's own drivers allow. */
+/** The default timeout, the same as in SymCC's own drivers. */
 const TIMEOUT_MS = 90_000;
 /** The default of libFuzzer's -rss_limit_mb. */
 const BUILD_MEMORY_BYTES = 2 ** 31;
 /**
- * flockstep sets the paths and instance names itself. -N would trim the explorer's queue through its
+ * The afl-fuzz options that users may not pass. flockstep sets the paths and instance names itself.
+ * With -N, afl-fuzz would trim files in place, modifying the exploration's queue through hard
  * links.
  */
 const RESERVED_FUZZER_OPTION = /^-(?:[iofMSN]|-$)/;
@@ -34,7 +35,7 @@ const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
   refuseUsage(`${flag}: unterminated quote in ${typed}`);
 
-/** A name such as {}.out, for a file beside the input. */
+/** Matches a file name derived from the input's, such as {}.out. */
 const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
 
 const withStdinPath = (word: string): string => {
@@ -47,8 +48,9 @@ const withStdinPath = (word: string): string => {
 };
 
 /**
- * A program without arguments of its own gets those of a SymCC target, which is another build of
- * it. For any other executor it gets the input alone.
+ * Builds the command line of the coverage build. If the user gave no arguments, it inherits those
+ * of the SymCC target, which is a different build of the same program. With any other executor, it
+ * gets only the input.
  */
 const coverageWords = (
   typed: string,
@@ -106,8 +108,8 @@ const openBuilds = async (
 };
 
 /**
- * Applies the flags of a hybrid campaign: `--afl-sync`, `--fuzzers` and `--fuzzer-options`. Throws
- * E_USAGE.
+ * Applies the flags for exploring alongside AFL++: `--afl-sync`, `--fuzzers` and
+ * `--fuzzer-options`. Throws E_USAGE if they are invalid.
  */
 const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 'hybrid'> => {
   const { fuzzers, 'afl-sync': sync, 'fuzzer-options': typed } = values;
@@ -134,7 +136,10 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
   return { hybrid };
 };
 
-/** Each fuzzer takes a processor. A task of a Slurm step has counted only its own part of the host. */
+/**
+ * Subtracts one CPU per fuzzer. A task of a Slurm job step has only its share of the host's CPUs,
+ * so it subtracts only its share of the fuzzers.
+ */
 export const processorsBesideFuzzers = (
   processors: number,
   fuzzers: number,
@@ -145,7 +150,10 @@ export const processorsBesideFuzzers = (
   return Math.max(1, processors - Math.ceil(fuzzers / tasks));
 };
 
-/** Leaves the settings of a job that does not explore unchanged. Throws E_USAGE. */
+/**
+ * Returns the settings unchanged unless the job is an exploration. Throws E_USAGE for invalid
+ * flags.
+ */
 export const withExploration = async (settings: Settings, parsed: Parsed): Promise<Settings> => {
   if (!isExploring(parsed)) return settings;
   const { values, given } = parsed;
@@ -171,14 +179,15 @@ export const withExploration = async (settings: Settings, parsed: Parsed): Promi
   };
   return {
     ...settings,
-    // The masters that `explore` starts are `master` commands, which explore because of this flag.
+    // `explore --masters` starts plain `master` commands. Passing --engine puts them in exploration
+    // mode.
     passedOn: { ...settings.passedOn, engine },
     master: {
       ...master,
       explore,
       feedback: true,
       timeoutMs: given.has('timeout') ? master.timeoutMs : TIMEOUT_MS,
-      // A target exits with any status on the inputs that it rejects.
+      // Accept any exit status from a SymCC target, because rejecting a generated input is normal.
       acceptExit: given.has('accept-exit') || engine !== 'symcc' ? master.acceptExit : 'any',
     },
   };

@@ -1,4 +1,7 @@
-/** `--export DIR`: runs an export (jobs/export), and says what it has written and left behind. */
+/**
+ * Implements `--export DIR`: runs the export (jobs/export), and reports what was written, skipped
+ * or left over.
+ */
 import { join, resolve } from 'node:path';
 import { plural, printable } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
@@ -15,7 +18,7 @@ const warnOf = (what: string, typed: string, paths: readonly string[]): void => 
   printWarning(`${what}: ${shown.map((path) => printable(join(typed, path))).join(', ')}${more}`);
 };
 
-/** `typed` is the directory as the user has named it. Resolves to the exit status. */
+/** `typed` is the destination directory as the user typed it. Resolves to the exit status. */
 export const exportResults = async (
   typed: string,
   chosen: Iterable<ItemResult>,

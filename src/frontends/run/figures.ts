@@ -1,7 +1,7 @@
 /**
- * Tracks a master's figures from its events, without any file request, and publishes them every few
- * seconds for `--metrics` and `--notify`. It also publishes the loss of all other hosts, the bugs that
- * this master has recorded, and that its time is up.
+ * Derives a master's statistics ("figures") from its events, without any file I/O, and publishes
+ * them every few seconds for `--metrics` and `--notify`. It also publishes a message when all other
+ * hosts are lost, this master records a bug, or the time limit is reached.
  */
 import { NO_FIGURES, type Figures } from '../../display/text/metrics.ts';
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
@@ -14,7 +14,7 @@ const LOST_CHARACTERS_MAX = 4_000;
 
 type Counted = Pick<Figures, 'renewals' | 'calls'>;
 
-/** Adds the counters of a master's earlier incarnations, so that no counter decreases. */
+/** Adds the counts from before the master last rejoined, so that no counter ever decreases. */
 const continued = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
   const { resent = 0, replayed = 0 } = before.calls ?? {};
   const sums = { ...calls, resent: calls.resent + resent, replayed: calls.replayed + replayed };
@@ -47,7 +47,7 @@ export class FiguresPublisher {
     this.figures = { ...NO_FIGURES, masters: 1, workers };
   }
 
-  /** For the control of the master. */
+  /** Callbacks to include in the master's `MasterControl`. */
   readonly callbacks = {
     onRan: (durationMs: number): void =>
       this.update({ commandMs: this.figures.commandMs + Math.round(durationMs) }),
@@ -93,8 +93,8 @@ export class FiguresPublisher {
           busy: event.active,
           ...(event.campaign === undefined ? {} : { campaign: event.campaign }),
         });
-        // Publish the first figures early, but only after the import: before it, the counts are
-        // partial.
+        // Publish the first statistics without waiting for the timer, but only once all inputs are
+        // listed and the counts are complete.
         if (!this.hasPublished && this.hasImported && event.items > 0) this.publishFigures();
         return;
       case 'new-bugs': {

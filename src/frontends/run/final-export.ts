@@ -1,4 +1,7 @@
-/** `--export` of a run: when the job has ended, exports what `results --done --current` lists. */
+/**
+ * Implements `run --export`: when the job finishes, exports the items that
+ * `results --done --current` would list.
+ */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { findJob } from '../../jobs/reader/open.ts';
@@ -21,7 +24,10 @@ const nearestExisting = (path: string): string =>
 const isWithin = (path: string, folder: string): boolean =>
   join(realPathOf(path), '/').startsWith(join(realPathOf(folder), '/'));
 
-/** Refuses before the first command what the export would refuse after the last. Writes nothing. */
+/**
+ * Validates the destination up front, so that a mistake is not discovered only after the job has
+ * run. Writes nothing.
+ */
 export const checkExport = (typed: string, { output, dir, input }: Settings): void => {
   const root = resolve(typed);
   const { results, failures, files, history } = outputLayout;
@@ -41,11 +47,13 @@ export const checkExport = (typed: string, { output, dir, input }: Settings): vo
   );
 };
 
-/** Whether the masters have agreed that every item has ended, and no earlier step will add one. */
+/** Whether the masters agreed that every item has finished, and no upstream step will add more. */
 export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
   quiescence !== null && (error === null || error.code === 'E_EARLIER_FAILED');
 
-/** Resolves to false if some results could not be exported, which the exporter has named. */
+/**
+ * Resolves to false if some results could not be exported. The details have already been printed.
+ */
 const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): Promise<boolean> => {
   const epoch = (await findJob(dir))?.view.epoch ?? null;
   const listing = await readListing({
@@ -82,7 +90,7 @@ const failure = (message: string): ExportFailure => ({
   error: { code: 'E_EXPORT', message },
 });
 
-/** Resolves to null, or to the error with which the run ends. */
+/** Resolves to null on success, and otherwise to the error that the run should exit with. */
 export const exportAtEnd = async (
   typed: string,
   settings: Settings,

@@ -1,6 +1,7 @@
 /**
- * The thread of guard.ts. It acts while the event loop cannot: it warns of an outage, and ends the process
- * at the deadline or on a second stop request.
+ * The watchdog thread that guard.ts starts. It keeps working while the main event loop is blocked:
+ * it warns about a file server outage, and kills the process at the deadline or on a second stop
+ * request.
  */
 import { workerData } from 'node:worker_threads';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
@@ -10,7 +11,9 @@ import { killForHang, noticeLine, SLOTS, warnOfOutage, type GuardData } from './
 import { SignalCounter } from './signal-counter.ts';
 import { printInBackground } from './background-print.ts';
 
-/** How long an immediate stop may take during an outage, beyond the grace of the commands. */
+/**
+ * How long an immediate stop may take during an outage, in addition to the commands' grace period.
+ */
 const STOP_MS_MAX = 3_000;
 
 const { slots, blockingCall: memory } = workerData as GuardData;
@@ -24,11 +27,16 @@ let blockedMs = 0;
 let orphanedMs = 0;
 /** The time since the second stop request. */
 let stoppingMs = 0;
-/** Null unless the event loop is blocked. */
+/**
+ * Counts stop signals while the main event loop is blocked and cannot handle them. Null otherwise.
+ */
 let signals: SignalCounter | null = null;
 let hasAcknowledgedStop = false;
 
-/** The blocking call, unless it may legitimately wait, as for the input of a process without a master. */
+/**
+ * The synchronous file call in progress, if the deadline applies to it. When no master is running,
+ * calls outside the job's directories, such as reading input, may block indefinitely.
+ */
 const guardedCall = (): BlockingCall['current'] => {
   const call = blockingCall.current;
   return call?.target.isWatched === true || read('masters') > 0 ? call : null;

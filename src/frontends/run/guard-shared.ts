@@ -1,4 +1,7 @@
-/** What guard.ts and its thread share: their counters, the warning, and how to end the process. */
+/**
+ * Code shared by guard.ts and its watchdog thread, which detect hung file calls: the shared
+ * counters, the outage warning, and the procedure for killing the process.
+ */
 import { close, closeSync, readdirSync, readlinkSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -6,13 +9,16 @@ import { printInBackground } from './background-print.ts';
 import { outageText, waitingText } from '../../base/strings/outage-text.ts';
 import type { SlowCall } from '../../host/fs/hangs/outages.ts';
 
-/** The meaning of each element of `GuardData.slots`. Conditions are 0 or 1. */
+/** Indexes into the shared array `GuardData.slots`. Booleans are stored as 0 or 1. */
 export const SLOTS = {
   beats: 0,
-  /** The limit for one file call. */
+  /** The time limit for one file call. */
   deadlineMs: 1,
   masters: 2,
-  /** How long the process may still live once its program is gone, or 0 until then. */
+  /**
+   * How long an agent may keep running after its client program has died. 0 while the program is
+   * alive.
+   */
   exitWithinMs: 3,
   ridesOutOutages: 4,
   /** The user has been warned of an outage that has not ended yet. */
@@ -30,13 +36,15 @@ export interface GuardData {
   readonly blockingCall: SharedArrayBuffer;
 }
 
-/** The time in which the thread pool begins the closes. */
+/** How long to wait for the thread pool to start the `close` calls. */
 const CLOSE_MS = 300;
 
 /**
- * A dying process waits without limit for an NFS server to close its files, and until then neither
- * exits nor releases its pipes. SIGKILL does interrupt a close that has begun before it. A thread
- * may also be in a call that nothing interrupts, so children and readers get their end of file first.
+ * Starts closing all files before the process is killed. Otherwise, the kernel closes them during
+ * exit and waits indefinitely for an unresponsive NFS server, so the process neither exits nor
+ * releases its pipes. A close that is already in progress, however, is interrupted by SIGKILL.
+ * Standard streams and sockets are closed immediately, so that other processes see end of file even
+ * if a thread is stuck in an uninterruptible call.
  */
 const beginClosingFiles = (): void => {
   for (const name of readdirSync('/proc/self/fd')) {
@@ -50,8 +58,8 @@ const beginClosingFiles = (): void => {
 };
 
 /**
- * Prints the text and kills this process. Files are closed only if the main thread `isHeld`, because
- * it could otherwise write to a descriptor that has been reused.
+ * Prints the text and kills this process. Files are closed first only if the main thread cannot
+ * continue (`isHeld`), because it might otherwise write to a descriptor that has been reused.
  */
 export const killWith = (text: string, isHeld = isMainThread): void => {
   try {
@@ -69,7 +77,7 @@ export const killForHang = (cause: string, isHeld?: boolean): void =>
     isHeld,
   );
 
-/** The line replaces a live progress line. */
+/** Formats a notice that overwrites the live progress line, if there is one. */
 export const noticeLine = (slots: Int32Array, text: string): string =>
   `${Atomics.load(slots, SLOTS.hasLiveProgress) === 1 ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
 

@@ -1,11 +1,11 @@
 /**
- * Reports a file call that hangs, and ends the process once its deadline has passed. A hung blocking
- * call stops the event loop, and a hung call in the thread pool keeps the process from exiting;
- * neither can be cancelled.
+ * A watchdog, called the guard, that reports hung file calls and kills the process once their
+ * deadline has passed. A hung synchronous call blocks the event loop, and a hung call in the thread
+ * pool prevents the process from exiting. Neither can be cancelled.
  *
- * The guard lasts from the parsed command line to the exit. The event loop watches the thread pool
- * (host/fs/hangs/pool-watch.ts), and a thread watches the event loop (guard-main.ts). A process in an
- * uninterruptible call may outlive even SIGKILL.
+ * The guard is active from when the command line is parsed until exit. The event loop monitors the
+ * thread pool (host/fs/hangs/pool-watch.ts), and a separate thread monitors the event loop
+ * (guard-main.ts). A process in an uninterruptible call may survive even SIGKILL.
  */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -40,7 +40,7 @@ import { printMessage } from '../terminal/output.ts';
 import { COMMAND_DEFAULTS } from '../../host/workers/command/options.ts';
 import { isatty } from 'node:tty';
 
-/** How long an exit waits for calls that its outcome does not depend on. */
+/** How long to wait at exit for pending file calls that do not affect the outcome. */
 export const EXIT_MS = 2_000;
 const EXIT_POLL_MS = 2;
 
@@ -52,11 +52,12 @@ const startThread = (workerData: GuardData): Worker => {
   try {
     return new Worker(packageFile('guardThread'), {
       workerData,
-      // For signal-counter.ts. These options apply to the thread alone.
+      // signal-counter.ts needs Node's internals. These options apply only to this thread.
       execArgv: ['--expose-internals', '--no-warnings'],
-      // Node aborts if it copies an environment in which a name is not UTF-8.
+      // Pass an empty environment, because Node aborts when it copies a variable whose name is not
+      // UTF-8.
       env: {},
-      // The thread only reads counters.
+      // A small heap is enough, because the thread only reads counters.
       resourceLimits: { maxOldGenerationSizeMb: 8, maxYoungGenerationSizeMb: 2 },
     });
   } catch (error) {
@@ -66,10 +67,13 @@ const startThread = (workerData: GuardData): Worker => {
   }
 };
 
-/** Shows the guard that the event loop runs, or is blocked on purpose. */
+/** Signals to the guard that the event loop is running, or is blocked intentionally. */
 export const beat = (): void => void Atomics.add(slots, SLOTS.beats, 1);
 
-/** Guards the calls in these directories until the process exits. A later call adds its directories. */
+/**
+ * Monitors file calls in these directories until the process exits. Call it again to add more
+ * directories.
+ */
 export const guardDirectories = (directories: readonly string[], deadlineMs: number): void => {
   for (const directory of directories) watchDirectory(directory);
   Atomics.store(slots, SLOTS.deadlineMs, deadlineMs);
@@ -86,7 +90,10 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
   });
 };
 
-/** Prints the start and the end of each outage, also with --quiet, and lets a stop cut it short. */
+/**
+ * Prints the start and end of each outage, even with --quiet, and allows a stop request to
+ * interrupt the wait.
+ */
 const reportOutages = (): void => {
   if (Atomics.exchange(slots, SLOTS.ridesOutOutages, 1) === 1) return;
   outages.subscribe((event) => {
@@ -96,7 +103,7 @@ const reportOutages = (): void => {
   });
 };
 
-/** Call this before the first look at the directories that the flags name. */
+/** Call this before the first access to the job's directories. */
 export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
   const current = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
@@ -110,7 +117,8 @@ export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void
         failFast: flags['fail-fast'],
         outageTimeoutMs: flags['outage-timeout'],
       });
-  // Asked now, because the question itself would wait for the server of a log file.
+  // Check this now, because `isatty` would itself hang during an outage if standard error is a file
+  // on the server.
   Atomics.store(slots, SLOTS.hasLiveProgress, Number(flags.progress === 'live' || isatty(2)));
   if (outageTimeoutMs !== null) reportOutages();
   guardDirectories(
@@ -120,8 +128,9 @@ export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void
 };
 
 /**
- * A master whose event loop stands still loses its place, so any cause of that counts as a hang until
- * the result is called. At other times the process may wait for its input or its reader.
+ * Treats any stall of the event loop as a hang until the returned function is called. Use this
+ * while a master runs, because a stalled master is dropped from the view. At other times, the
+ * process may legitimately block on its input or output.
  */
 export const guardEventLoop = (): (() => void) => {
   Atomics.add(slots, SLOTS.masters, 1);
@@ -140,7 +149,9 @@ export const guardStop = (
   update();
 };
 
-/** Kills the process unless it exits within this time, however its calls progress. */
+/**
+ * Kills the process unless it exits within this time, even if its file calls are making progress.
+ */
 export const guardExit = (withinMs: number): void =>
   void Atomics.store(slots, SLOTS.exitWithinMs, withinMs);
 
@@ -152,8 +163,8 @@ const hasGuardedCalls = (): boolean =>
   isStarted && [...pooledCallsInProgress].some(({ target }) => target.isWatched);
 
 /**
- * Exits with `code`, or by SIGKILL if file calls are still pending. A process that has done its work
- * (status 0 or 1) gives the calls in the job's directories their usual deadline.
+ * Exits with `code`, or by SIGKILL if file calls are still pending. If the work is complete (status
+ * 0 or 1), calls in the job's directories first get their full deadline.
  */
 export const exitWith = async (code: number): Promise<never> => {
   while (code <= 1 && hasGuardedCalls()) await sleep(EXIT_POLL_MS);

@@ -1,4 +1,7 @@
-/** Keeps the masters of an executor's job from ending between two of the program's calls. */
+/**
+ * Prevents the masters of a Python executor's job from exiting while the program may still submit
+ * more calls.
+ */
 import { join } from 'node:path';
 import { isResident } from '../../base/template/resident.ts';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
@@ -10,7 +13,10 @@ import type { MasterRunner } from './idle.ts';
 
 const LOOK_MS = 1_000;
 
-/** Exists while a program may give the nodes more calls, or if that program was killed. */
+/**
+ * A marker file that exists while a program may submit more calls to the batch jobs. It is left
+ * behind if the program is killed.
+ */
 export const attachedPath = (output: string): string => join(output, PYTHON_FOLDER, 'attached');
 
 export const withHold = (ports: MasterPorts, expectsInputs: () => boolean): MasterPorts => ({
@@ -19,7 +25,7 @@ export const withHold = (ports: MasterPorts, expectsInputs: () => boolean): Mast
     Object.assign(ports.workers(...master), { expectsInputs, bringsInputs: false }),
 });
 
-/** A node without work waits for an attached program, for at most --leave-idle. */
+/** Keeps an idle master running while the marker file exists, for at most --leave-idle. */
 export const waitingForCalls =
   (run: MasterRunner, { output = '', 'leave-idle': idleMs = 0 }: FlagValues): MasterRunner =>
   (options, ports, control) => {

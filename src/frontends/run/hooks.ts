@@ -3,12 +3,12 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterRunner } from './idle.ts';
 import type { MayNotify } from './metrics-and-notify.ts';
 
-/** Lets a caller take part in the life of the one master of this process. */
+/** Hooks into the lifecycle of this process's master. */
 export interface MasterHooks {
   readonly around?: (run: MasterRunner) => MasterRunner;
-  /** Called a second time if the export fails. */
+  /** Called when the master ends, and again if the export then fails. */
   readonly onOutcome?: (outcome: MasterOutcome) => void;
-  /** Asked before `--notify` reports the end of this master as that of the job. */
+  /** Decides whether `--notify` should report this master's exit as the end of the job. */
   readonly mayNotify?: MayNotify;
   /** See `Settings.isEmbedded`. */
   readonly isEmbedded?: boolean;

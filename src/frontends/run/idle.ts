@@ -1,10 +1,11 @@
 /**
- * `--leave-idle`: a master leaves once it has run nothing, and no item has waited for a host, for that
- * long.
+ * Implements `--leave-idle`: a master leaves after that long with no running commands and no items
+ * waiting for a host.
  *
- * One master always stays: root leaves only while another master holds an item, and that master is not
- * idle. So root is the one that waits for the new files of `--watch`. No master leaves while all others
- * do, because that would stop the job.
+ * At least one master always stays, because the root master leaves only while another master holds
+ * an item, and that master is not idle. It is therefore the root master that waits for new files
+ * with `--watch`. A master also stays if all the others are leaving, because the job would
+ * otherwise stop.
  */
 import type { runMaster } from '../../runner/master/master.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
@@ -18,7 +19,10 @@ export type ProgressEvent = Extract<MasterEvent, { kind: 'progress' }>;
 export const eitherSignal = (given: AbortSignal | undefined, own: AbortController): AbortSignal =>
   given === undefined ? own.signal : AbortSignal.any([given, own.signal]);
 
-/** An item that fits no host stays pending until the others have ended, and needs no node meanwhile. */
+/**
+ * Items that are too large for every host do not count. They stay pending until all other items
+ * finish, and need no node in the meantime.
+ */
 export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean =>
   pending > 0 && areAllTooLarge?.() !== true;
 
@@ -30,7 +34,7 @@ const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean):
   return isWatching || !isListing;
 };
 
-/** A master that has left for this reason has the status 0, with E_INTERRUPTED. */
+/** A master that leaves because it is idle reports E_INTERRUPTED, but exits with status 0. */
 export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRunner => {
   const { 'leave-idle': idleMs = 0, watch = false } = values;
   if (idleMs === 0 || values['fail-fast'] === true || (values.fuzzers ?? 0) > 0) return run;

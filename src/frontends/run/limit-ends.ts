@@ -1,4 +1,7 @@
-/** Counts the done items whose commands were ended at a limit that `--accept-exit` takes. */
+/**
+ * Counts the items that were terminated at a time or memory limit, but count as done because of
+ * `--accept-exit`.
+ */
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { accepts, type LimitName } from '../../base/records/items/accepted-ends.ts';
 import { findJob } from '../../jobs/reader/open.ts';
@@ -9,13 +12,17 @@ import { printWarning } from '../terminal/output.ts';
 
 const LIMITS: readonly LimitName[] = ['timeout', 'memory'];
 
-/** Reads nothing unless the line accepts a limit. Null if nothing was counted. */
+/**
+ * Returns null if the count does not apply or cannot be read. Reads the ledger only if
+ * `--accept-exit` includes `timeout` or `memory`.
+ */
 export const countLimitEnds = async (
   { dir, master }: Settings,
   { published, campaign, exitCode, error }: Report,
 ): Promise<Record<LimitName, number> | null> => {
   const isAccepted = LIMITS.some((limit) => accepts(master.acceptExit, limit));
-  // A run that has lost its directory must end without another file call.
+  // After other errors, the directory may be unreachable, so the run must exit without any more
+  // file calls.
   const mayRead = exitCode <= 1 || ['E_INTERRUPTED', 'E_FAILURES'].includes(error?.code ?? '');
   if (!isAccepted || !mayRead || published === 0 || campaign !== undefined) return null;
   try {

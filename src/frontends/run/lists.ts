@@ -1,6 +1,7 @@
 /**
- * Reads each list and table once, for a command that needs them twice. With `submit`, a file may change
- * while the job is queued, and a pipe exists only on the login node, so the check and all masters use these bytes.
+ * Reads input lists and tables into memory, for commands that need them more than once. `submit`
+ * validates these copies and passes them to all masters, because a file may change while the job is
+ * queued, and a pipe exists only on the login node.
  */
 import { createReadStream, statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -19,13 +20,13 @@ import { STDIN, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
-/** The limit of `inputs` in the record of a submission. */
+/** The maximum length of `inputs` in a stored submission record. */
 const LISTS_MAX = 1024;
 
-/** Whether a name that the user gave as a list means something else, or nothing, in a batch job. */
+/** Whether the path refers to standard input or a pipe, which a batch job could not read. */
 export const isStream = (path: string): boolean => {
   if (path === '-' || /^\/(dev\/(stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/.test(path)) return true;
-  // The check of the inputs reports a path that cannot be examined.
+  // Ignore errors here. An inaccessible path is reported when the inputs are validated.
   return unlessFailing(() => statSync(path).isFIFO()) === true;
 };
 
@@ -56,7 +57,7 @@ const readFile = async (path: string): Promise<Buffer> => {
   return bytes ?? refuseUsage(`${path}: exceeds ${STORED_INPUT_BYTES_MAX} bytes`);
 };
 
-/** The masters know every pipe as standard input. */
+/** Replaces the path of any pipe with '-', the name under which its copy is stored. */
 const withoutPipes = (settings: Settings): Settings => {
   const replace = (path: string): string => (isStream(path) ? '-' : path);
   const { input, values } = settings;
@@ -67,7 +68,10 @@ const withoutPipes = (settings: Settings): Settings => {
   };
 };
 
-/** The absolute paths of the lists and tables that are files. Throws as a master would. */
+/**
+ * The absolute paths of the lists and tables that are regular files. Throws the same errors for
+ * invalid paths as a master would.
+ */
 const listFilesOf = (settings: Settings): string[] => {
   const { input, nullSeparated, values } = settings;
   checkPaths(settings);
@@ -77,7 +81,10 @@ const listFilesOf = (settings: Settings): string[] => {
   return [...new Set([...files, ...lists.map(({ path }) => path)].map((path) => resolve(path)))];
 };
 
-/** `typed` are the values of `--input`. The returned settings read the returned bytes, and no list. */
+/**
+ * `typed` holds the values of `--input`. The returned settings use the in-memory copies instead of
+ * the original lists.
+ */
 export const readLists = async (
   given: Settings,
   typed: readonly string[],
@@ -100,7 +107,8 @@ export const readLists = async (
     inputs.push(checkedInput('-', own ?? (await readStream(path))));
   }
   for (const path of files) {
-    // A node may know the working directory by another path.
+    // Keep the name as typed, because the working directory may have a different absolute path on a
+    // compute node.
     const name = names.find((each) => each !== '-' && resolve(each) === path) ?? path;
     inputs.push(checkedInput(name, await readFile(name)));
   }

@@ -1,10 +1,10 @@
 /**
- * `run --masters N`: starts N `master` processes on this host, forwards stop signals, collects
- * their reports and exits with their most severe status.
+ * Implements `run --masters N`: starts N `master` processes on this host, forwards stop signals,
+ * collects their reports and exits with their most severe status.
  *
- * Only processes started here are signalled. Each has its own process group, so the terminal's INT
- * reaches it once, through this process. If one master dies, the others notice by themselves and
- * continue or end within the member TTL. The run's report then comes from a survivor and names the
+ * Only processes started here are signalled. Each has its own process group, so Ctrl-C reaches it
+ * exactly once, forwarded by this process. If one master dies, the others detect it within the
+ * member TTL, and continue or exit. The run's report then comes from a survivor and names the
  * missing master.
  */
 import type { Child } from '../../host/process/child.ts';
@@ -34,20 +34,23 @@ import { parseJson } from '../../base/strings/json.ts';
 /** A report is far smaller; a master that prints more is broken. */
 const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * The wait for a master's pipes after its exit, because a process that it started may hold them
- * open.
+ * How long to wait for a master's pipes to close after it exits. A process that it started may hold
+ * them open.
  */
 const STREAM_GRACE_MS = 2000;
-/** A master that kills itself closes its pipes first. On FUSE, it cannot exit until the server returns. */
+/**
+ * How long to wait for a master to exit after it closes its output without a report. A master that
+ * kills itself closes its pipes first, but on FUSE it cannot exit until the server responds.
+ */
 const EXIT_WAIT_MS = 5000;
 const MESSAGE_PREFIX = '{"schema":"flockstep-told-v1"';
 const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
 
 export interface MasterEnd {
   readonly rank: number;
-  /** A master that a signal ended counts as lost, with 75. */
+  /** A master that was killed by a signal counts as lost, with status 75. */
   readonly exitCode: number;
-  /** How the master was lost, or '' if it exited. */
+  /** How the master was lost, or '' if it exited normally. */
   readonly lost: string;
   readonly report: Report | null;
 }
@@ -63,8 +66,8 @@ export const endOf = (
     readonly status: number | null;
     readonly signal: string | null;
     /**
-     * The signal that this process sent. A master that is still loading dies of it, and is not
-     * lost.
+     * The stop signal that this process sent, if any. It kills a master that is still loading,
+     * which does not count as a loss.
      */
     readonly asked?: string | null;
   },
@@ -111,13 +114,16 @@ const inputDescriptors = (settings: Settings, rank: number): Descriptor[] => {
 
 /** The consumers of the masters' output. */
 interface Listeners {
-  /** They take the messages about single commands, and the figures. */
+  /** These receive the masters' messages about individual commands and statistics. */
   readonly consumers: readonly Pick<Outputs, 'onMessage' | 'onMasterEnd'>[];
   readonly terminal: Pick<SharedTerminal, 'write'>;
   readonly onJoined: (epoch: string) => void;
 }
 
-/** Parses a message about commands. Null for any other line, which then is the report. */
+/**
+ * Parses a message from a master. Returns null for any other line, which is treated as its final
+ * report.
+ */
 const messageIn = (line: string): MasterMessage | null => {
   if (!line.startsWith(MESSAGE_PREFIX)) return null;
   const value: unknown = JSON.parse(line);
@@ -152,7 +158,9 @@ class LocalMaster {
     this.#child.signal(signal);
   }
 
-  /** The master continues by itself when this process does. */
+  /**
+   * No matching SIGCONT is needed, because the master resumes when it sees that this process has.
+   */
   suspend(): void {
     this.#child.process.kill('SIGTSTP');
   }
@@ -174,7 +182,8 @@ class LocalMaster {
       if (this.#stdout === '') this.#child.setDeadline(EXIT_WAIT_MS);
     });
     if (this.rank === 0) {
-      // The root's progress may rewrite its line, so its bytes pass unchanged.
+      // Forward the root master's output unchanged, because it may update its progress line in
+      // place.
       stderr?.on('data', (bytes: Uint8Array) => terminal.write(bytes));
       return;
     }
@@ -195,8 +204,9 @@ class LocalMaster {
 }
 
 /**
- * Forwards the first two stop signals. The third kills the masters. With --shutdown-grace they need
- * CONT too, or they would take Slurm's early warning for an eviction, and end their commands.
+ * Forwards the first two stop signals, and kills the masters on the third. With --shutdown-grace,
+ * CONT is forwarded too. Without it, the masters would mistake Slurm's early warning for an
+ * eviction, and terminate their commands.
  */
 const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
   let requests = 0;
@@ -227,7 +237,8 @@ export const runLocalMasters = async (
       masters.map(async (master) => {
         const end = await master.ended;
         for (const each of listeners.consumers) each.onMasterEnd(master.rank);
-        // The others would wait for a master that never started until the join timeout.
+        // Stop the others, which would otherwise wait until the join timeout for a master that
+        // failed to start.
         if (end.exitCode === 69 && end.lost !== '')
           for (const other of masters) other.signal('SIGTERM');
         return end;
@@ -240,11 +251,14 @@ export const runLocalMasters = async (
   }
 };
 
-/** The report of the run: the root's, else that of the master that knows most. */
+/**
+ * Builds the run's report from the root master's or, failing that, from the most complete one
+ * available.
+ */
 export const combinedReport = (run: LocalRun): Report | null => {
   const known = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));
   const root = run.ends[0]?.report ?? null;
-  // If the job was completed, the report of a master that saw the end counts.
+  // If the job completed, prefer the report of a master that was still present at the end.
   const done = known
     .filter(({ exitCode, quiescence }) => exitCode === run.exitCode && quiescence !== null)
     .filter(({ exitCode }) => exitCode <= 1)

@@ -1,6 +1,6 @@
 /**
- * Feeds `--metrics` and `--notify` with the messages of this process's masters and with the end of
- * the job.
+ * Drives `--metrics` and `--notify` from the messages of this process's masters and from the final
+ * report.
  */
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
@@ -16,7 +16,7 @@ import { endEvent, Notifier, type Event } from '../../display/monitoring/notify.
 import { failureWarning, noteWriteFailure } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
-/** Whether the masters must report their figures. */
+/** Whether the masters need to publish their statistics. */
 export const wantsMetricsOrNotify = ({ metrics, notify }: FlagValues): boolean =>
   metrics !== undefined || notify !== undefined;
 
@@ -45,7 +45,8 @@ export class MetricsAndNotify {
           });
     const notifier = notify === undefined ? null : new Notifier(notify, settings, print);
     this.notifier = notifier;
-    // Only on request, because a command may take any event for the end of the run.
+    // Bug notifications are opt-in, because a --notify command may assume that any event means the
+    // run has ended.
     this.bugs =
       notifier !== null && notifiesBugs === true
         ? new BugNotices((notice) => notifier.send(notice), settings.outputAsTyped)
@@ -74,7 +75,10 @@ export class MetricsAndNotify {
     this.metrics?.hasEnded(master);
   }
 
-  /** An earlier failure does not count if this write succeeds: each one replaces the whole file. */
+  /**
+   * Writes the final metrics. Only a failure of this write counts, because each write replaces the
+   * whole file.
+   */
   async endMetrics(exitCode: number, counts: FinalCounts | null): Promise<void> {
     const failure = (await this.metrics?.end(exitCode, counts)) ?? null;
     if (failure !== null) noteWriteFailure(failure);
@@ -83,7 +87,8 @@ export class MetricsAndNotify {
   /** `message` is the text of the notification, or null if another master sends it. */
   async end(report: Report, message: string | null): Promise<void> {
     const event = endEvent(report, this.isTimeUp);
-    // The end comes last, for a command that keeps only the latest message.
+    // Send pending bug notifications first, so that a command that retains only the latest message
+    // ends up with the final one.
     await this.bugs?.settled();
     if (message !== null && this.notifier !== null && (await this.mayNotify?.(event)) !== false)
       this.notifier.notify({

@@ -1,9 +1,9 @@
 /**
- * Writes a master's notable events to a file beside its log, for `flockstep why`: lost peers, hung
- * calls, backoff after failures, and its end.
+ * Records a master's notable events ("notes") in a file beside its log, for `flockstep why`: lost
+ * peers, hung calls, backoff after failures, and its exit.
  *
- * Notes are best effort. A failed write does not delay the master, and after NOTES_MAX notes only
- * the end is recorded.
+ * Notes are best effort. A failed write does not delay the master, and after NOTES_MAX notes, only
+ * the exit is recorded.
  */
 import { join } from 'node:path';
 import { AFTER_ONLY } from '../../base/records/items/item.ts';
@@ -61,7 +61,10 @@ export class Notes {
     return { ...log, info: noted('info'), warn: noted('warn'), error: noted('error') };
   }
 
-  /** Returns the ports, changed so that each incarnation of the master gets its own notes. */
+  /**
+   * Wraps the ports to track the master's ID (incarnation), which changes when it rejoins. Each ID
+   * gets its own notes file.
+   */
   follow(ports: MasterPorts): MasterPorts {
     const { incarnation, nextIncarnation } = ports;
     this.incarnation = incarnation;
@@ -81,7 +84,8 @@ export class Notes {
     const path = join(dir, layout.notes(epoch, this.incarnation));
     this.writer?.close().catch(ignoreFailure);
     this.count = 0;
-    // Write errors are ignored: the master meets the same error in its other files.
+    // Ignore write errors. A real storage problem will also affect the master's other files, and is
+    // reported there.
     this.writer = new LogWriter(path, () => undefined);
     this.outages.open(join(dir, layout.outageNotes(epoch, this.incarnation)));
     const { memberTtlMs } = master;

@@ -1,6 +1,7 @@
 /**
- * Records the outages of a master for `why` and `report`. They have a file of their own, so that one
- * listing finds them among the logs of all masters that a job has ever had.
+ * Records the file server outages that a master observes, for `why` and `report`. They go in a
+ * separate file, so that one directory listing finds them without reading the logs of all past
+ * masters.
  */
 import { hostname } from 'node:os';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -12,7 +13,7 @@ import { LogWriter } from '../../host/workers/log-writer.ts';
 
 export class OutageNotes {
   private writer: LogWriter | null = null;
-  /** The notes from before the master had joined a job. */
+  /** Notes buffered until the master has joined a job. */
   private readonly unwritten: Note[] = [];
   private beganAt = 0;
 

@@ -1,10 +1,11 @@
 /**
- * `--print` and `--joblog`: prints the whole output of each ended command, one after the other, and
- * adds a line to the job log.
+ * Implements `--print` and `--joblog`: prints the whole output of each finished command without
+ * interleaving, and adds a line to the job log.
  *
- * A slow reader neither delays the job nor costs memory: output beyond WAITING_BYTES_MAX waits in
- * files, and long output is streamed. A failed write does not stop the job. The command fails at
- * its end (output.ts), and the next run reports the gap (output-gaps.ts).
+ * A slow reader neither delays the job nor increases memory use, because output beyond
+ * WAITING_BYTES_MAX is spilled to files, and long output is streamed. A failed write does not stop
+ * the job. Instead, flockstep exits with an error when the job is done (output.ts), and the next
+ * run reports the gap (output-gaps.ts).
  */
 import { resolve } from 'node:path';
 import { writeFileSync } from 'node:fs';
@@ -45,7 +46,7 @@ import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Null if neither --print nor --joblog is given. Throws E_USAGE. */
+/** Returns null if neither --print nor --joblog is given. Throws E_USAGE for conflicting flags. */
 export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
   const { tag = false, 'keep-order': keepOrder = false, joblog = null } = values;
   const print = values.print === true || keepOrder;
@@ -63,7 +64,7 @@ type Context = Settings & { readonly terminal: SharedTerminal };
 export const hasAllMasters = ({ master, localMasters }: Settings): boolean =>
   master.size === localMasters && !master.join;
 
-/** The line that prints what a run of all present inputs would print, quoted for a shell. */
+/** The shell-quoted `results` command that prints the output of all current items. */
 const printLine = ({ output, outputAsTyped, dir }: Settings, tag: boolean): string =>
   shellWords([
     'flockstep',
@@ -76,8 +77,9 @@ const printLine = ({ output, outputAsTyped, dir }: Settings, tag: boolean): stri
   ]);
 
 /**
- * `printed` is the number of items that this process has printed, or null if each master prints its
- * own. Returns null if no item that has ended was left out.
+ * Warns about finished items that this run did not print, or returns null if there are none.
+ * `printed` is the number of items that this process printed, or null if each master prints its
+ * own.
  */
 const unprintedWarning = (
   { items, published, failed, earlier = 0, perMaster, masters, resumed }: Report,
@@ -102,14 +104,16 @@ export class Outputs {
   private printed: Promise<void> = Promise.resolve();
   private waitingBytes = 0;
   private printedCount = 0;
-  /** Incarnations of the masters whose output this process writes. */
+  /** The IDs (incarnations) of the masters whose output this process writes. */
   private readonly own = new Set<string>();
   /** The masters of `own` that have reported all their items. */
   private readonly complete: MasterId[] = [];
   private readonly failed = new Set<OutputFlag>();
   /** The kind of lock that the masters use, which the job log must use too. */
   private lock: LockKind | null = null;
-  /** The job whose log has yet to begin; null before its first master, and afterwards. */
+  /**
+   * The job's epoch, set only between the start of the first master and the opening of the job log.
+   */
   private epochOfJoblog: string | null = null;
   private isEnding = false;
 
@@ -139,7 +143,10 @@ export class Outputs {
     if (this.own.size === 1) this.epochOfJoblog = epoch;
   }
 
-  /** Needs both the job and its kind of lock, which a master reports in either order. */
+  /**
+   * Opens the job log once both the epoch and the lock type are known. A master may report them in
+   * either order.
+   */
   private beginJoblog(): void {
     const { epochOfJoblog: epoch, lock: first } = this;
     if (this.joblog === null || epoch === null || first === null) return;
@@ -148,7 +155,8 @@ export class Outputs {
     const callTimeoutMs = outageTimeoutOf(master) ?? master.clusterTimeoutMs;
     const locks = new LockProcess({ root: dir, callTimeoutMs });
     const ports = {
-      // The master has checked the directory. A file call here would be outside every retry.
+      // Do not validate the directory again. The master already has, and a transient error here
+      // would not be retried.
       directory: new RealDirectory(resolve(dir)),
       locks: locksOfKind(locks, () => this.lock ?? first),
     };
@@ -164,7 +172,7 @@ export class Outputs {
     else this.order.add(ended.position ?? ended.place, ended);
   }
 
-  /** The master sends no more messages. */
+  /** Records that the master will send no more messages. */
   onMasterEnd(master: number): void {
     this.order?.onMasterEnd(master);
   }
@@ -206,7 +214,9 @@ export class Outputs {
     if (warning !== null) this.warn(warning);
   }
 
-  /** Also with --quiet: nothing else says that the output is incomplete. */
+  /**
+   * Prints even with --quiet, because this is the only indication that the output is incomplete.
+   */
   private warn(text: string): void {
     this.context.terminal.write(`flockstep: warning: ${printable(text)}\n`);
   }

@@ -73,7 +73,10 @@ export const workersThatFit = (
   return { workers: fit, notice };
 };
 
-/** Without --workers, a fraction of a device asks for the commands that fill all devices. */
+/**
+ * With a fractional --gpus-per-item and no --workers, use as many workers as it takes to fill all
+ * devices.
+ */
 const workersWanted = (values: FlagValues, workers: number, capacity: HostCapacity): number => {
   const gpus = plainValue(values['gpus-per-item']) ?? 0;
   if (values.workers !== undefined || !isFraction(gpus)) return workers;
@@ -105,15 +108,15 @@ const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
 };
 
 /**
- * The masters that share the processors, as in settings.ts. A Slurm task has its processors to
- * itself.
+ * The number of masters that share the CPUs, computed as in settings.ts. A Slurm task has its own
+ * CPUs.
  */
 const mastersOf = (localMasters: number, launched: Launched): number => {
   const localSize = launched.kind === 'task' ? launched.placement.localSize : null;
   return localMasters > 1 ? localMasters : (localSize ?? 1);
 };
 
-/** Throws E_RESOURCES if a command cannot have its processors to itself. */
+/** Throws E_RESOURCES if there are too few CPUs to pin even one command. */
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   const all = allowedProcessors(cpus === 1);
   if (all.length < (cpus ?? 1))
@@ -145,13 +148,15 @@ export const withResources = (
     wanted,
     capacity,
   );
-  // A master that `run` has started gets its number of workers from `run`, but not its share.
+  // `run` passes each child master its number of workers but not its share of the host, so divide
+  // the resources here.
   const siblings = settings.parent === null ? 1 : master.size;
   const needs = itemNeedsOf(values, capacity, { allProcessors: place.processors, siblings });
   const devices = isColumn(perItem)
     ? { perItem: 0, pooled: needs?.capacity?.gpus ?? 0 }
     : { perItem: perItem ?? 0 };
-  // Numeric libraries would start a thread for every processor in each Python worker.
+  // Limit the threads of Python workers, or numeric libraries would start one thread per CPU in
+  // each of them.
   const sharesThreads = perCommand === undefined && isResident(master.command);
   const threads = sharesThreads ? Math.max(1, Math.floor(capacity.processors / workers)) : cpus;
   const equipment = {
@@ -162,7 +167,8 @@ export const withResources = (
     ...(all === null ? {} : { devices: { ...devices, all } }),
   };
   const maxTime = maxTimeOf(values['max-time'], process.env);
-  // With one value, the number of workers keeps the commands within the master's share.
+  // Memory needs tracking only if --memory-per-item has several values. With one value, the number
+  // of workers already limits the total.
   const memory = (master.memoryPerItemBytes?.length ?? 0) > 1 && {
     memoryCapacityBytes: capacity.memory / capacity.masters / siblings,
   };

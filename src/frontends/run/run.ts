@@ -76,7 +76,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { MasterHooks } from './hooks.ts';
 import { unlessAborted } from '../../base/async/waiting.ts';
 
-/** The message with its path and cause; with --verbose, with all fields. */
+/** Formats a log message with its path and cause or, with --verbose, with all its fields. */
 const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string =>
   isVerbose ? `${message} ${jsonText(fields)}` : printable(entryText(fields, message));
 
@@ -98,7 +98,7 @@ const logTo = (
     progress.print([lineOf(fields, message, isVerbose), ...trace.map(printable)].join('\n  ')),
 });
 
-/** The outcome for an error that ended a master or a proof before it could return one. */
+/** Converts an error that a master or lock proof threw into an outcome. */
 export const failedOutcome = (error: unknown): MasterOutcome & { readonly summary: null } => {
   const code: ErrorCode = isFlockstepError(error) ? error.code : 'E_INVARIANT';
   const { exitCode } = ERRORS[code];
@@ -133,8 +133,8 @@ const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextConte
 });
 
 /**
- * How much of the report this master prints: the last root prints all of it, a joined master one
- * line, and the others only their own failure.
+ * How much of the report this master prints. The final root master prints all of it, a master
+ * started with --join prints one line, and the others print only their own errors.
  */
 type Part = 'whole' | 'line' | 'failure';
 
@@ -145,7 +145,8 @@ const finalText = (
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
-  // Before a view was joined, the report has nothing but the cause.
+  // Print only the error. If the master never joined a view, the report contains nothing else
+  // anyway.
   if (error !== null && (part === 'failure' || view === null || settings.quiet))
     return errorText(
       new FlockstepError(error.code as ErrorCode, error.message),
@@ -153,14 +154,15 @@ const finalText = (
     );
   if (part === 'failure' || (settings.quiet && exitCode === 0)) return '';
   const render = part === 'line' ? textLine : settings.quiet ? textOfFailure : textReport;
-  // A write failure changes the status here, and gets a line of its own afterwards.
+  // A failure to write output is reflected in the exit status shown here. Its message is printed
+  // separately afterwards.
   const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
   return render(shown, { ...contextOf(settings, report), limitEnds });
 };
 
 /**
- * What the process that reports the end of the job does first. Resolves to the export's failure, or
- * null.
+ * Cleans up and runs `--export` before the final report of a finished job. Resolves to the export's
+ * failure, or null.
  */
 const finishJob = async (settings: Settings, report: Report): Promise<ExportFailure | null> => {
   if (settings.parent !== null || !hasJobEnded(report)) return null;
@@ -197,7 +199,10 @@ const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
     throw drain.aborted && error === drain.reason ? stoppedEarly() : error;
   });
 
-/** The requested output about single commands, and the flags for output about the whole job. */
+/**
+ * The options for per-command output (--print, --joblog), and the flags for job-level output
+ * (--metrics, --notify).
+ */
 interface RequestedOutput {
   readonly outputs: OutputWishes | null;
   readonly flags: FlagValues;
@@ -205,7 +210,7 @@ interface RequestedOutput {
   readonly onJoined: (epoch: string) => void;
 }
 
-/** Null if neither flag is given, or if the parent `run` handles them. */
+/** Returns null if neither --metrics nor --notify is given, or if the parent `run` handles them. */
 const monitoringOf = (
   flags: FlagValues,
   settings: Settings,
@@ -230,7 +235,8 @@ const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
   const rank = outcome.rank ?? settings.master.rank ?? 0;
   // A root that left or was dropped does not print the report; the root at the end of the job does.
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
-  // A joined master has its own batch job, whose log would otherwise stay empty.
+  // A master started with --join prints one line, because it has its own batch job, whose log would
+  // otherwise be empty.
   const others = settings.master.join === undefined ? 'failure' : 'line';
   return isLastRoot ? 'whole' : others;
 };
@@ -245,7 +251,10 @@ const handOver = async (
   return flags.allocation === undefined ? handOverToLaterSteps(dir) : [];
 };
 
-/** What serves --print, --joblog, --metrics and --notify for the master of this process. */
+/**
+ * Creates the objects that implement --print, --joblog, --metrics and --notify for this process's
+ * master.
+ */
 const reportersOf = (
   settings: Settings,
   { outputs: requested, flags }: RequestedOutput,
@@ -255,7 +264,8 @@ const reportersOf = (
   const printsHere = requested !== null && settings.parent === null;
   const outputs = printsHere ? new Outputs(requested, { ...settings, terminal }) : null;
   const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
-  // A master that `run` has started reports to it on standard output, and has neither consumer.
+  // A child master of `run` has no `outputs` or `monitoring`, and sends its messages to the parent
+  // on standard output.
   const onMessage = (message: MasterMessage): void => {
     if (settings.parent !== null) void printJsonOrNoteFailure(message);
     outputs?.onMessage(message);
@@ -324,7 +334,8 @@ const runOne = async (
   await notes.end(outcome);
   let handedOver: string[];
   try {
-    // An export may take long, and `wait` soon gives up on a step that has no batch job.
+    // Start downstream steps before exporting. An export can be slow, and `wait` soon gives up on a
+    // step that has no batch job.
     handedOver = await handOver(settings, flags, outcome);
   } finally {
     await endedItems?.end();
@@ -350,8 +361,8 @@ const runMany = async (
   const terminal = new SharedTerminal();
   const monitoring = monitoringOf(flags, settings, terminal);
   try {
-    // Opens the host once here, so that a wrong directory or command gives one error and not one
-    // for each master.
+    // Validate the setup once here, so that a bad directory or command produces one error instead
+    // of one per master.
     const opening = openHost(settings, settings.master);
     (await unlessStopped(opening, stop.drain)).wakeup.close();
     stop.dispose();
@@ -378,7 +389,10 @@ const runMany = async (
   return conclude(settings, { ...report, ...failure }, { part: 'whole', monitoring });
 };
 
-/** If `run` or `submit` has started this master, that command has the line that the user typed. */
+/**
+ * Stores the command line for `status`. If `run` or `submit` started this master, they store it
+ * instead, because only they have the line that the user typed.
+ */
 const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
   const joined: MasterMessage = { schema: 'flockstep-told-v1', kind: 'joined', epoch };
   if (settings.parent !== null) void printJsonOrNoteFailure(joined);
@@ -419,7 +433,8 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   for (const text of isFirst ? await warningsOfHiddenBuilds(settings.master.explore?.coverage) : [])
     printWarning(text);
   if (bareMemory !== null) await printNotice(bareMemory);
-  // `submit` has made this check, and a batch job that starts late may meet a running export.
+  // Skip this check in a batch job. `submit` has already done it, and a batch job that starts late
+  // may find an export in progress.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)

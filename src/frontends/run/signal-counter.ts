@@ -1,9 +1,10 @@
 /**
- * Counts stop signals while the main thread is blocked in a file call, so that a second Ctrl-C can end the
- * process. The main thread still gets each signal when its call returns.
+ * Counts stop signals while the main thread is blocked in a file call, so that a second Ctrl-C can
+ * kill the process. The main thread still receives each signal when its call returns.
  *
- * Node offers signals only to the main thread, although libuv delivers them to every event loop. So the
- * guard's thread uses Node's internal binding. If a release of Node lacks it, the count stays at 0.
+ * Node exposes signals only to the main thread, although libuv can deliver them to any event loop.
+ * This code runs in the watchdog thread (guard-main.ts), so it uses Node's internal binding. If a
+ * Node release lacks that binding, the count stays at 0.
  */
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
@@ -20,7 +21,10 @@ interface Internals {
   internalBinding(name: 'signal_wrap'): { readonly Signal: new () => SignalHandle };
 }
 
-/** Shorter than the time between two key presses, because equal pending signals merge. */
+/**
+ * Shorter than the time between two key presses, because the kernel merges identical pending
+ * signals.
+ */
 const POLL_MS = 50;
 
 const listen = (signal: NodeJS.Signals, onSignal: () => void): SignalHandle | undefined =>
@@ -33,8 +37,9 @@ const listen = (signal: NodeJS.Signals, onSignal: () => void): SignalHandle | un
   }).value;
 
 /**
- * Linux assigns a signal to the main thread even if that cannot be interrupted. The next signal goes to
- * another thread, which then handles all pending ones. CHLD serves for that, because it is harmless.
+ * Linux directs a signal to the main thread even if it is in an uninterruptible call, so the signal
+ * stays pending. A further signal goes to another thread, which then handles all pending signals.
+ * Send a harmless SIGCHLD to trigger that.
  */
 const deliverPendingSignals = (): void => {
   if (/^ShdPnd:\s*0*[1-9a-f]/m.test(textOrEmpty('/proc/self/status')))

@@ -1,4 +1,7 @@
-/** What the other steps of a pipeline mean for the end of a run. */
+/**
+ * Handles the end of a run that is a pipeline step: checks the upstream steps, and starts the
+ * downstream ones.
+ */
 import { startLaterSteps } from '../../jobs/batch/later-steps.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
@@ -9,7 +12,10 @@ import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { errorOf, problemsBefore } from '../../jobs/pipelines/problems.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-/** Outlasts an outage of the file system for as long as the master did, whose own policy has ended. */
+/**
+ * Retries file errors for as long as a master would. This needs a new retry policy, because the
+ * master has already stopped.
+ */
 const withDirectory = <T>(
   dir: string,
   memberTtlMs: number,
@@ -20,7 +26,7 @@ const withDirectory = <T>(
   return policy.retry(() => use(openCoordinationForReading(dir)));
 };
 
-/** A step whose own items have ended is complete only if the earlier steps are. */
+/** Turns a successful outcome into an error if an upstream step is incomplete. */
 export const withEarlierSteps = async (
   outcome: MasterOutcome,
   dir: string,
@@ -36,7 +42,10 @@ export const withEarlierSteps = async (
   };
 };
 
-/** Resolves to the messages for the user. Without `memberTtlMs`, as after a failure, it tries once. */
+/**
+ * Starts the downstream steps, and resolves to messages for the user. Without `memberTtlMs`, which
+ * callers omit after a failure, file errors are not retried.
+ */
 export const handOverToLaterSteps = async (
   dir: string,
   memberTtlMs?: number,
@@ -47,7 +56,7 @@ export const handOverToLaterSteps = async (
       : startLaterSteps(openCoordinationForReading(dir)));
     return lines.map((line) => `flockstep: ${line}\n`);
   } catch (error) {
-    // The directory cannot be used, which the master has reported.
+    // The directory is unusable, and the master has already reported that.
     ignoreFailure(error);
     return [];
   }

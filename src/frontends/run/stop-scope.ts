@@ -1,6 +1,6 @@
 /**
- * Decides what the first stop signal means to a master: that it leaves, or that the job stops. A
- * signal to `run` stops the job, unless the job has masters that this `run` has not started.
+ * Decides whether the first stop signal stops the whole job, or only causes this master to leave. A
+ * signal to `run` stops the job, unless the job also has masters that this `run` did not start.
  */
 import type { Settings } from '../../library/options/settings.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';

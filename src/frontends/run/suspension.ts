@@ -1,13 +1,14 @@
 /**
- * Passes Ctrl-Z on to the commands, which have sessions of their own and get no signal from the
- * terminal. TSTP goes from `run` to its masters, and from each master to its worker host.
+ * Forwards Ctrl-Z to the commands, which run in their own sessions and so get no signals from the
+ * terminal. TSTP goes from `run` to its masters, and from each master to its worker host, the child
+ * process that starts commands.
  */
 import { processState } from '../../host/process/process-table.ts';
 import { signalHosts } from '../../host/workers/host-process.ts';
 import { beat } from './guard.ts';
 
 const POLL_MS = 50;
-/** How long a master waits for its `run` to stop after that has sent TSTP. */
+/** After receiving TSTP, how long a master waits for its parent `run` to become stopped. */
 const PARENT_STOP_MS_MAX = 1_000;
 
 const onTstp = (handler: () => void): (() => void) => {
@@ -19,7 +20,8 @@ const onTstp = (handler: () => void): (() => void) => {
 export const aroundSuspension = (before: () => void, after?: () => void): (() => void) => {
   const suspend = (): void => {
     before();
-    // The default action returns after CONT, or at once if no shell could ever send CONT.
+    // Re-raise the signal with its default action. `kill` returns after CONT, or immediately if the
+    // process group is orphaned and no shell could resume it.
     process.off('SIGTSTP', suspend);
     process.kill(process.pid, 'SIGTSTP');
     process.on('SIGTSTP', suspend);
@@ -29,8 +31,8 @@ export const aroundSuspension = (before: () => void, after?: () => void): (() =>
 };
 
 /**
- * A master that `run` has started waits instead of stopping, because nothing would continue it if
- * `run` were killed meanwhile.
+ * A child master of `run` blocks while its parent is stopped, rather than stopping itself. If it
+ * stopped and `run` were then killed, nothing would resume it.
  */
 const followParent = (parent: number): (() => void) => {
   const isStopped = (): boolean =>
@@ -47,12 +49,12 @@ const followParent = (parent: number): (() => void) => {
     signalHosts('SIGCONT');
   };
   const remove = onTstp(suspend);
-  // The signal was discarded if it came while this process was loading.
+  // Catch up on a TSTP that was discarded because it arrived while this process was loading.
   if (isStopped()) suspend();
   return remove;
 };
 
-/** The result removes the handler. */
+/** Installs the TSTP handler, and returns a function that removes it. */
 export const suspendWithCommands = (parent: number | null): (() => void) =>
   parent === null
     ? aroundSuspension(

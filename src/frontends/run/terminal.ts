@@ -1,6 +1,7 @@
 /**
- * Shares standard error between progress and the output of commands. Progress is buffered while an
- * output is printed, so that it never appears inside one, and the live line is redrawn afterwards.
+ * Shares standard error between progress messages and command output. Progress is buffered while a
+ * command's output is printed, so that the two never interleave, and the live progress line is
+ * redrawn afterwards.
  */
 import { wantsColour } from '../../display/text/format.ts';
 import {
@@ -16,7 +17,7 @@ import { streams } from '../terminal/streams.ts';
 const COLUMNS_UNKNOWN = 80;
 
 export class SharedTerminal {
-  /** Buffered progress while the terminal is lent; otherwise null. */
+  /** Progress that was buffered during `lend`; otherwise null. */
   private waiting: (string | Uint8Array)[] | null = null;
   /** The current live line, or ''. */
   private live = '';
@@ -43,8 +44,8 @@ export class SharedTerminal {
   }
 
   /**
-   * Lends the terminal to `work`, which returns whether its output ended a line. Calls must not
-   * overlap.
+   * Gives `work` exclusive use of the terminal. `work` returns whether its output ended with a
+   * newline. Calls must not overlap.
    */
   async lend(work: () => Promise<boolean>): Promise<void> {
     const { live } = this;

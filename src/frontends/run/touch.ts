@@ -1,4 +1,7 @@
-/** `run --touch`: refuses what it cannot do, and reports what it has accepted and adopted. */
+/**
+ * The CLI side of `run --touch`: validates the command line and the job, and reports which items
+ * were accepted or adopted.
+ */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
@@ -22,7 +25,10 @@ import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
 
-/** The usual command line may have these, but they concern only commands that run. */
+/**
+ * These flags matter only when commands run. They are ignored, so that --touch can be added to the
+ * usual command line.
+ */
 const IGNORED: readonly FlagName[] = [
   'masters',
   'retry-failed',
@@ -39,7 +45,10 @@ const IGNORED: readonly FlagName[] = [
 const SHOWN = 10;
 const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
 
-/** The command line as the master of `--touch` gets it, and as the job remembers it. */
+/**
+ * Adapts the command line for `--touch`. The master's values omit the IGNORED flags, and the line
+ * stored in the job omits --touch itself.
+ */
 export const lineOfTouch = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
   const other = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
@@ -115,7 +124,7 @@ const reportOf = ({ items, count, refused }: Touch, { master }: Settings): Touch
   return report;
 };
 
-/** One entry for each reason, so that an unintended change stands out beside the intended one. */
+/** Groups the items by reason, so that an unintended change stands out from the intended one. */
 const groupedByReason = (items: readonly TouchedItem[]): TouchedItem[] => {
   const groups = new Map<string, { first: TouchedItem; names: string[] }>();
   for (const item of items) {
@@ -175,7 +184,8 @@ export const touchJob = async (
         onOutcome: (each) => (outcome = each),
       },
     );
-  // A master that stops with items left reports an interruption, and a step may lack earlier results.
+  // Two errors are expected once all items are processed: an interruption, because unfinished items
+  // remain, and missing upstream results.
   const { error = null } = outcome ?? {};
   if (error !== null && !(touch.isComplete && /^E_(INTERRUPTED|EARLIER)/.test(error.code)))
     throw new FlockstepError(error.code, error.message);

@@ -1,4 +1,7 @@
-/** Checks the inputs and the command of `submit` on the login node, where a mistake costs no wait. */
+/**
+ * Validates the inputs and the command of `submit` on the login node, so that mistakes are reported
+ * before the job waits in the queue.
+ */
 import { isMainThread } from 'node:worker_threads';
 import { CheckedItems } from '../../jobs/batch/checked-items.ts';
 import { storeInputs, type CheckedInput } from '../../jobs/batch/stored-inputs.ts';
@@ -21,23 +24,28 @@ import { awaitedJobs } from './step.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
-/** The limit of `directories` in the record of a submission. */
+/** The maximum length of `directories` in a stored submission record. */
 const DIRECTORIES_MAX = 64;
 
 export interface Checked {
   readonly items: number;
-  /** The items that have not finished, and that `--only` does and does not name. */
+  /** The numbers of unfinished items: `open` will run, and `unnamed` are excluded by `--only`. */
   readonly open: number;
   readonly unnamed: number;
-  /** The exit status is 1 even if nothing runs. */
+  /**
+   * Whether there are failed items or rejected inputs, so that the exit status is 1 even if nothing
+   * runs.
+   */
   readonly hasFailures: boolean;
   readonly failed: number;
   readonly refused: number;
   readonly isSameSelection: boolean;
   readonly restoresResults: boolean;
-  /** The earlier steps that go on, so that more items will come. */
+  /** The upstream steps that are still in progress, and may produce more items. */
   readonly awaited: readonly string[];
-  /** What readers show while the job is queued. */
+  /**
+   * The list of unfinished items, which commands such as `results` show while the job is queued.
+   */
   readonly file: CheckedInput;
   readonly facts: Facts;
 }
@@ -56,7 +64,10 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
   };
 };
 
-/** Throws what a master would. `warn` gets refused inputs and changed files, and `say` the other remarks. */
+/**
+ * Throws the same errors that a master would. Rejected inputs and changed files are reported as
+ * warnings, and other remarks as notices.
+ */
 export const checkOrder = async (order: Order, isDry = false): Promise<Checked> => {
   const { settings, step, directory, say, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
@@ -74,7 +85,8 @@ export const checkOrder = async (order: Order, isDry = false): Promise<Checked> 
   const facts = factsOf(settings, preview);
   if (workingDirectory() !== directory)
     refuseUsage('the working directory changed during submit: await it before changing directory');
-  // The addon keeps global state, so a program's worker thread must not load it.
+  // Check that the flock addon loads, except in a program's worker thread, because the addon has
+  // global state.
   if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
   for (const values of first) {
@@ -110,7 +122,10 @@ export const checkOrder = async (order: Order, isDry = false): Promise<Checked> 
   return { ...counts, isSameSelection, restoresResults, awaited, file: open.file, facts };
 };
 
-/** Stores the lists and the items that were checked. Resolves to their keys in the submission's record. */
+/**
+ * Stores the input lists and the checked items. Resolves to the fields of the submission record
+ * that refer to them.
+ */
 export const storeChecked = async (
   directory: RealDirectory,
   submission: number,
@@ -118,7 +133,7 @@ export const storeChecked = async (
   { file, facts }: Checked,
 ): Promise<Pick<Submission, 'inputs' | 'checked'>> => {
   const stored = { inputs: await storeInputs(directory, submission, inputs) };
-  // Without input options no master lists anything, so the ledger has all items.
+  // Without input options, the ledger already has all the items, so no list of them is needed.
   if (settings.master.continuesSelection === true && step === null) return stored;
   await storeInputs(directory, submission, [file]);
   return { ...stored, checked: { sha256: file.sha256, ...facts } };

@@ -1,4 +1,4 @@
-/** The command `submit`, which prints what `submit.ts` says and does. */
+/** The `submit` command: a wrapper around submit.ts that prints its messages and result. */
 import { printable } from '../../base/strings/words.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { printData, printJson, printMessage } from '../terminal/output.ts';

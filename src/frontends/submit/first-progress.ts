@@ -1,9 +1,15 @@
-/** Notices the first command of a master that has ended by itself, with whatever result. */
+/**
+ * Detects when a batch job first makes progress: one of its commands succeeds or fails without
+ * being interrupted.
+ */
 import type { AttemptListener, Settlement } from '../../base/ports/workers.ts';
 
 const FAILURES: ReadonlySet<Settlement> = new Set(['failed', 'retried']);
 
-/** Returns a listener that passes everything on to `given`, and calls `action` once. */
+/**
+ * Returns a listener that forwards all events to `given`, and calls `action` once, on the first
+ * progress.
+ */
 export const onFirstProgress = (
   given: AttemptListener | undefined,
   isLeaving: () => boolean,
@@ -19,7 +25,8 @@ export const onFirstProgress = (
     },
     settled: (lease, settlement) => {
       given?.settled(lease, settlement);
-      // An item that fails because it fits no allocation shows that the next would be wasted too.
+      // A failure after an interruption is not progress. The item may be too long for any
+      // allocation, so the next allocation would be wasted too.
       const isProgress =
         settlement === 'published' || (FAILURES.has(settlement) && !hasInterrupted);
       if (!isFirst || !isProgress) return;

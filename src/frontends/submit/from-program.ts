@@ -1,4 +1,4 @@
-/** `submit` for programs. Its options describe the same job as the flags of `flockstep submit`. */
+/** The library's `submit` function. Its options correspond to the flags of `flockstep submit`. */
 import { resolve } from 'node:path';
 import {
   checkOptionNames,
@@ -30,7 +30,10 @@ import {
 } from '../../library/options/job-spec.ts';
 
 const OPTIONS = ['command', 'output', 'nodes', 'time', 'flags', ...INPUT_OPTIONS, ...OPEN_OPTIONS];
-/** With one of these, nothing would be submitted, or not to the job that is opened. */
+/**
+ * Flags that would prevent the submission, or direct it to a different job than the one that is
+ * returned.
+ */
 const UNFIT_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
 
 const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpec => {
@@ -96,7 +99,8 @@ export const submit = async (options: SubmitOptions): Promise<Job> => {
     if (isFlockstepError(cause)) throw cause;
     throw new FlockstepError('E_INVARIANT', `unexpected: ${messageOf(cause)}`, { cause });
   } finally {
-    // A listener that throws must not leave a submission half made.
+    // Deliver the messages only at the end, so that a listener that throws cannot leave a partial
+    // submission.
     for (const line of lines) options.onMessage?.(printable(line));
   }
   return openJob(output, Object.fromEntries(OPEN_OPTIONS.map((name) => [name, options[name]])));

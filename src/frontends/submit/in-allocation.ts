@@ -1,9 +1,12 @@
 /**
- * A master that the batch script of `submit` has started. Nothing runs on the login node, so this
- * process does what a server would: it checks that it is still wanted, records how it ended, and
- * then arranges its own replacement, or cancels the waiting batch jobs.
+ * Runs a master inside a batch job that `submit` created. No daemon runs on the login node, so this
+ * process manages its own allocation: it checks that it is still needed, records how it ended, and
+ * then either arranges its replacement or cancels the queued batch jobs.
  *
- * Many steps here go on after a file error, because the master meets the same error and reports it.
+ * A submission is the stored record of one `submit`. Each requested node is a slot, filled by
+ * successive batch jobs, and a ticket is a stored record that authorizes one batch job to run.
+ *
+ * Many steps here ignore file errors, because the master encounters and reports the same errors.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomUUID } from 'node:crypto';
@@ -41,10 +44,16 @@ import { handOverToLaterSteps } from '../run/step.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
-/** How long other masters wait for root to record the end, because root knows the job's exit status. */
+/**
+ * How long other masters wait for the root master to record the outcome. It takes priority because
+ * it has the job's exit status.
+ */
 const ROOT_WAIT_MS = 3_000;
 const ROOT_POLL_MS = 200;
-/** A batch system that has not answered in this time may not answer before the allocation ends. */
+/**
+ * If the batch system takes longer than this to respond, mark the ticket for replacement anyway,
+ * because the allocation may end first.
+ */
 const SLOW_ANSWER_MS = 2_000;
 const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
 
@@ -53,7 +62,7 @@ const say = (text: string): Promise<void> => printMessage(`flockstep: ${printabl
 interface OwnBatchJob {
   readonly submission: StoredSubmission;
   readonly slot: string;
-  /** Null in a submission of version 1. */
+  /** Null if the submission uses format version 1, which has no tickets. */
   readonly ticket: number | null;
 }
 
@@ -61,7 +70,10 @@ const WITH_TICKET = /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<tick
 const OF_VERSION_1 = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
 const LOOK_AGAIN_MS = 500;
 
-/** A batch job may start before this host sees the files of its submission. */
+/**
+ * Waits for the submission's files, which may not yet be visible on this host when the batch job
+ * starts.
+ */
 const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmission | null> => {
   for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
     const directory = isCoordination(dir) ? openCoordinationForReading(dir) : null;
@@ -72,14 +84,14 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
 };
 
 /**
- * Finds the submission and the ticket that the batch script names in `--allocation`. Null if the
- * directory holds another submission under that number, or none.
+ * Finds the submission and ticket that the batch script names in `--allocation`. Returns null if
+ * that submission no longer exists, or a different one now has its number.
  */
 const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
   const { identity, number, ticket, slot } =
     (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
   if (number === undefined) refuseUsage('this script runs only if `flockstep submit` submits it');
-  // `submit` tries changed options with the number 0.
+  // Ticket 0 marks a trial batch job, which `submit` uses only to test changed options.
   if (Number(ticket) === 0) return null;
   const submission = await awaitSubmission(dir, Number(number));
   if (submission === null || submission.record.identity !== identity) return null;
@@ -94,9 +106,15 @@ class Allocation {
   private readonly id: string;
   private readonly start: Start;
   private readonly ticket: OwnTicket;
-  /** Marks that are being written. One that is lost makes a limit apply a little early. */
+  /**
+   * Pending writes of the marker files that record this batch job's history. If one fails, a limit
+   * merely takes effect a little early.
+   */
   private readonly marking: Promise<void>[] = [];
-  /** Until the master runs, only a signal can interrupt it. */
+  /**
+   * Whether the master was asked to leave. Initially true, because only a signal can interrupt it
+   * before it runs.
+   */
   private wasToLeave = true;
   private hasLeftForPause = false;
 
@@ -112,7 +130,8 @@ class Allocation {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
       this.values;
-    // Fuzzers use an allocation even if no command ends in it.
+    // Disable the limit with fuzzers, which do useful work even in an allocation where no command
+    // finishes.
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
     const why = whyNoStart(history, { replacementsMax, maxInterruptions });
@@ -133,10 +152,13 @@ class Allocation {
     return exitCode;
   }
 
-  /** The batch jobs that this one has waited for may have got successors, which may need this node. */
+  /**
+   * Releases this node if an upstream step is still running. The upstream batch jobs that this one
+   * waited for may have been replaced, and their replacements may need the node.
+   */
   private async leavesForEarlierStep(): Promise<boolean> {
     const { submission, ticket } = this;
-    // Without an answer the master runs, and follows the earlier step itself.
+    // If the check fails, run the master anyway. It can wait for the upstream step itself.
     if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
     await say('an earlier step is still running: this node is released until it finishes');
     await submission.mark(this.start, 'idle');
@@ -206,7 +228,10 @@ class Allocation {
     this.marking.push(settled);
   }
 
-  /** The end of a master is news if no other allocation follows it, and only the first time. */
+  /**
+   * Allows a `--notify` event only if no other allocation will replace this one, and only once per
+   * event and submission.
+   */
   async mayNotify(outcome: MasterOutcome, event: string): Promise<boolean> {
     const { submission } = this;
     const ending = endingOf(outcome, this.wasToLeave);
@@ -218,13 +243,14 @@ class Allocation {
       Boolean(unlessFailing(() => this.whyNoStart));
     if (ending !== 'job-ended' && ending !== 'unfit' && !isClosed && !isGivenUp) return false;
     const path = `${layout.submission(submission.record.number)}/notified.${event}`;
-    // A full disk is worth a notice, even if each node sends one.
+    // If the marker cannot be created, notify anyway. A full disk is worth reporting, even if every
+    // node does so.
     return submission.directory
       .createOnce(path, Buffer.from(`${randomUUID()}\n`))
       .then((created) => created.outcome === 'created', onFailure(true));
   }
 
-  /** Resolves to the exit status of the batch job, or to null for that of the master. */
+  /** Resolves to the exit status of the batch job, or to null to use the master's. */
   async end(outcome: MasterOutcome): Promise<number | null> {
     const { submission, start } = this;
     const { exitCode, error } = outcome;
@@ -261,7 +287,8 @@ class Allocation {
   private async endSubmission(end: End, isRoot: boolean): Promise<void> {
     const { submission } = this;
     submission.close();
-    // An export may take hours, during which root's batch job must not be cancelled as lost.
+    // Leave the rest to the root master. Its export may take hours, and its batch job must not be
+    // cancelled as lost in the meantime.
     if (!isRoot && submission.isClosedForExport) return;
     const untilMs = performance.now() + (isRoot ? 0 : ROOT_WAIT_MS);
     while (performance.now() < untilMs && (await submission.readEnd()) === null)
@@ -283,8 +310,8 @@ class Allocation {
   }
 
   /**
-   * Once the work is done, live masters end within seconds. A batch job that stays is on a dead or hung
-   * node, and the batch system would requeue it when it notices.
+   * Cancels batch jobs that outlive the work. Live masters exit within seconds, so any remaining
+   * batch job is on a dead or hung node, and the batch system would eventually requeue it.
    */
   private async cancelLost(): Promise<void> {
     for (const pauseMs of LOST_PAUSES_MS) {
@@ -330,11 +357,12 @@ const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> =>
   const { values } = parsed;
   const refusal = await allocation.begin();
   if (refusal !== null) return refusal;
-  // A master that fails before it runs has no other outcome than its error.
+  // A placeholder, replaced by the master's outcome or by the error that prevented it from running.
   let outcome: MasterOutcome = failedOutcome('the master has no outcome');
   const onOutcome = (known: MasterOutcome): void => {
     outcome = known;
-    // The batch system may send TERM at any time, and does so in answer to a requeue.
+    // Defer stop signals during cleanup. The batch system may send TERM at any time, including in
+    // response to a requeue request.
     holdStopSignals();
   };
   const exitCode = await runOrMaster(parsed, {

@@ -1,6 +1,7 @@
 /**
- * Keeps a node whose mount options show local locks from beginning the job. Alone it would pass the
- * proof, and then refuse all other nodes. As a joiner it needs no such check: its probation refuses it.
+ * Prevents a node from starting a job if its mount options show that locks are local to the host.
+ * On its own, it would pass the lock proof, and then reject every other node. A node that joins a
+ * running job needs no such check, because its locks are tested before it is admitted.
  */
 import type { Start } from '../../jobs/batch/rules/replacement.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
@@ -24,7 +25,10 @@ const hasOtherNodes = async (submission: StoredSubmission, node: Node): Promise<
   return jobs.some(({ id, state }) => id !== node.batchJob && state !== 'ending');
 };
 
-/** Null if this node may found a view. The only node of a submission needs no lock that spans hosts. */
+/**
+ * Returns an error if this node must not be the first in a run, and null otherwise. A submission's
+ * only node is always allowed, because it needs no cross-host locks.
+ */
 export const refusalToFound = async (
   submission: StoredSubmission,
   node: Node,

@@ -1,4 +1,7 @@
-/** Asks for less memory at a site that refuses that of a whole node. */
+/**
+ * Retries a submission with a smaller memory request if the site rejects a request for all of a
+ * node's memory.
+ */
 import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
 import { isBatchError } from '../../jobs/batch/reconcile.ts';
 import type { Order } from './order.ts';
@@ -6,13 +9,13 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Options = BatchJobs['options'];
 
-/** The options of the order, and then its fallbacks. */
+/** The sets of batch options to try, in order: the original request, then its fallbacks. */
 export const choicesOf = ({ jobs, plan }: Order): Options[] => [
   jobs.options,
   ...(plan.fallbacks ?? []).map((options) => [...options]),
 ];
 
-/** Whether the batch system has queued the batch job, but will not start it. */
+/** Whether the batch job was queued, but will never start because it exceeds a memory limit. */
 export const isAboveMemoryLimit = async (
   order: Order,
   jobs: BatchJobs,
@@ -32,7 +35,10 @@ const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): voi
   );
 };
 
-/** Resolves to the first options that the site accepts. Throws the refusal of the last choice. */
+/**
+ * Resolves to the first set of options that the site accepts. If all are rejected, throws the last
+ * error.
+ */
 export const withAcceptedMemory = async (
   order: Order,
   submit: (options: Options) => Promise<{ isAboveLimit: boolean }>,
@@ -52,7 +58,8 @@ export const withAcceptedMemory = async (
       if (!isRefusal || others.length === 0) throw error;
       if (order.system.refusalKind(error.message) === 'job-limit') throw error;
       cause ??= error.message;
-      // A refusal that does not mention memory probably has another cause, which one more request shows.
+      // A rejection that does not mention memory probably has another cause, so skip to the last
+      // fallback to confirm that.
       choices = /mem/i.test(error.message) ? others : others.slice(-1);
     }
   }

@@ -1,4 +1,7 @@
-/** Asks for the nodes of a `submit` line, and changes those of a submission that is still in the queue. */
+/**
+ * Requests the nodes for `submit`, and adjusts those of a submission that is still in the queue.
+ * Each batch job has a ticket, a stored record that authorizes it to run.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchJob } from '../../jobs/batch/batch-system.ts';
 import { storeEnvironment } from '../../jobs/batch/environment.ts';
@@ -23,7 +26,10 @@ import { announceToEarlier } from './step.ts';
 
 const ASK_AGAIN_MS = 2_000;
 
-/** The batch jobs that stay. An empty answer counts only if it holds while tickets are valid. */
+/**
+ * Lists the batch jobs that are not exiting, after waiting for those that are. If the queue is
+ * empty although valid tickets exist, the query is repeated for a while before it is trusted.
+ */
 const settledQueue = async (submission: StoredSubmission, order: Order): Promise<BatchJob[]> => {
   for (let waitedMs = 0; ; waitedMs += ASK_AGAIN_MS) {
     const jobs = await queueOf(submission, 0);
@@ -39,7 +45,10 @@ const settledQueue = async (submission: StoredSubmission, order: Order): Promise
 export const isOnSameCluster = ({ record }: StoredSubmission, { system, jobs }: Order): boolean =>
   record.system === system.name && record.cluster === jobs.cluster;
 
-/** Whether the line only changes the nodes of the last submission. Throws E_IN_USE if it may not replace it. */
+/**
+ * Whether this command line continues the last submission, changing at most its nodes. Throws
+ * E_IN_USE if that submission is active and has different work or another owner.
+ */
 export const goesOn = async (last: StoredSubmission, order: Order): Promise<boolean> => {
   if (!last.isClosed && (await isStopped(last))) await stopAllocations(last);
   if (last.isClosed) return false;
@@ -58,7 +67,9 @@ export const goesOn = async (last: StoredSubmission, order: Order): Promise<bool
   );
 };
 
-/** Resolves to the new ids. Rejects only if the job is left without any batch job. */
+/**
+ * Resolves to the IDs of the new batch jobs. Rejects only if the job is left without any batch job.
+ */
 const askForNodes = async (
   submission: StoredSubmission,
   order: Order,
@@ -78,14 +89,14 @@ const askForNodes = async (
   return submitted;
 };
 
-/** Stores the nodes and the options if they are new. */
+/** Stores the requested number of nodes and the batch options, if they have changed. */
 export const wantNodes = async (submission: StoredSubmission, wanted: Nodes): Promise<void> => {
   const { nodes, options = [] } = (await submission.wanted()) ?? {};
   if (nodes !== wanted.nodes || optionsDigest(options) !== optionsDigest(wanted.options))
     await submission.want(wanted);
 };
 
-/** As `askForNodes`, for a new submission, whose options the site has not seen yet. */
+/** Like `requestNodes`, but for a new submission, whose memory request the site may reject. */
 export const askForFirstNodes = async (
   submission: StoredSubmission,
   order: Order,
@@ -101,9 +112,9 @@ export const askForFirstNodes = async (
 };
 
 /**
- * Resolves to the options that the site accepts.
- * Throws E_BATCH if the batch system refuses the options. Only a real submission passes all of a site's
- * checks, so one is made and cancelled. It has no ticket and another name, so it neither works nor counts.
+ * Resolves to the options that the site accepts. Throws E_BATCH if the batch system rejects them.
+ * Only a real batch job goes through all of a site's checks, so one is submitted and cancelled. It
+ * has no valid ticket and a different name, so it does no work and is not counted.
  */
 export const tryOptions = async (
   submission: StoredSubmission,
@@ -124,7 +135,10 @@ export const tryOptions = async (
   });
 };
 
-/** Resolves to the new ids. */
+/**
+ * Applies a new node count or new batch options to an active submission. Resolves to the IDs of the
+ * new batch jobs.
+ */
 export const changeNodes = async (
   submission: StoredSubmission,
   order: Order,

@@ -1,6 +1,7 @@
 /**
- * To the user, all allocations of a submission are one run, even if no master is alive between two of
- * them. So failed items are retried once, added items stay selected, and `--max-time` runs out once.
+ * Adjusts a master's options so that all allocations of a submission behave as one run, even if no
+ * master is alive between them. Failed items are retried only once, added items stay selected, and
+ * `--max-time` covers all allocations together.
  */
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
@@ -9,11 +10,14 @@ import { jobEndHere } from '../../jobs/site/job-end.ts';
 
 export interface OneRun {
   readonly options: MasterOptions;
-  /** The master's time limit is the end of this allocation. */
+  /** Whether the master's time limit is the end of this allocation, rather than `--max-time`. */
   readonly endsWithAllocation: boolean;
 }
 
-/** Without `hasMaxTime`, the given time limit is the end of the allocation. */
+/**
+ * `hasMaxTime` is true if the user passed `--max-time`. Otherwise, `given.maxTime` is the end of
+ * the allocation.
+ */
 export const asOneRun = async (
   given: MasterOptions,
   submission: StoredSubmission,

@@ -1,4 +1,7 @@
-/** Turns the description of a job into what is asked of the batch system and of each master. */
+/**
+ * Converts the options of `submit` into an order: everything needed to submit the batch jobs and to
+ * start a master in each.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { drawName } from '../../jobs/batch/names.ts';
 import { basename, join } from 'node:path';
@@ -38,45 +41,57 @@ import {
 } from '../../library/options/flags.ts';
 import { beginOfSources } from '../../base/records/items/combinations.ts';
 
-/** The login node can check the columns of the items' needs, but not whether they fit a node. */
+/**
+ * An unlimited host. The login node can validate the items' resource columns, but cannot check them
+ * against a compute node.
+ */
 const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
 
-/** The command line, or a program that uses the library. */
+/** The caller of `submit`: the CLI, or a program that uses the library. */
 export interface Submitter {
-  /** As they were at a program's call, which may have changed them since. Default: the present ones. */
+  /**
+   * The working directory and environment at the time of the call, since a program may change them
+   * afterwards. Default: the current ones.
+   */
   readonly directory?: string;
   readonly variables?: NodeJS.ProcessEnv;
-  /** Gets each line for people. */
+  /** Called with each message for the user. */
   readonly warn: (text: string) => void;
   /** Replaces the standard input of this process. */
   readonly standardInput?: Buffer;
 }
 
 export interface Order extends Pick<Submitter, 'warn'> {
-  /** As `warn`, but silent with `--quiet`. */
+  /** Like `warn`, but silent with `--quiet`. */
   readonly say: Submitter['warn'];
-  /** The working directory and the variables at the time of the call. A program may change its own. */
+  /** The working directory and environment, captured at the time of the call. */
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** As each master will have them, except for what depends on its host. */
+  /** The settings that each master will have, apart from host-specific ones. */
   readonly settings: Settings;
-  /** Null unless the job reads the results of others. */
+  /** Null unless the job is a pipeline step. */
   readonly step: Step | null;
   readonly identity: string;
   readonly nodes: number;
   readonly replacementsMax: number;
   readonly system: BatchSystem;
   readonly plan: AllocationPlan;
-  /** Has a newly drawn name for the batch jobs. */
+  /** Describes the batch jobs, under a newly generated name. */
   readonly jobs: BatchJobs;
   readonly logs: string;
-  /** The job as each master gets it. */
+  /** The flags and command that each master receives. */
   readonly spec: JobSpec;
-  /** The lists and tables, which `settings` read instead of the files. */
+  /** In-memory copies of the input lists and tables, which `settings` uses instead of the files. */
   readonly inputs: readonly CheckedInput[];
-  /** Equal for two command lines that differ only in their allocations. */
+  /**
+   * A digest of the work. It is equal for command lines that differ only in the nodes and batch
+   * options that they request.
+   */
   readonly work: string;
-  /** `work` as a submission of version 1 has stored it. That digest covers no list but standard input. */
+  /**
+   * `work` as computed for submissions in format version 1, where standard input is the only list
+   * whose content is included.
+   */
   readonly workOfVersion1: string;
 }
 
@@ -94,12 +109,13 @@ const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> =>
   return withExploration({ ...settings, equipment: setup === undefined ? {} : { setup } }, parsed);
 };
 
-/** `submit` answers these job flags itself. All others go to the masters. */
+/** `submit` handles these job flags itself. All others are passed to the masters. */
 const OWN_FLAGS: ReadonlySet<FlagName> = new Set(['dry-run', 'json', 'quiet']);
 
 /**
- * Flags from the environment are written out too, because a site may not export it. The digest `work`
- * of stored submissions depends on the order of the flags.
+ * Flags from the environment are passed explicitly too, because a site may not export the
+ * environment to batch jobs. Do not reorder the flags: the `work` digest of stored submissions
+ * depends on their order.
  */
 const masterFlagsOf = (given: JobFlags): JobFlags => {
   const listsOf = (name: FlagName): string[] =>
@@ -131,7 +147,7 @@ export const masterSpecOf = (parsed: Parsed): JobSpec => ({
 
 type Work = Pick<Order, 'directory' | 'spec' | 'replacementsMax'>;
 
-/** The digest by which a later `submit` is compared with the submission. */
+/** The digest used to check whether a later `submit` describes the same work. */
 export const digestOfWork = (
   { directory, spec, replacementsMax }: Work,
   lists: string | Buffer,
@@ -141,7 +157,7 @@ export const digestOfWork = (
     .update(lists)
     .digest('hex');
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if the options are invalid. */
 export const orderOf = async (
   parsed: Parsed,
   { warn, standardInput, directory = workingDirectory(), variables }: Submitter,

@@ -1,4 +1,7 @@
-/** What `submit` asks of the batch system for each node: its flags, and what its items need. */
+/**
+ * Determines the resources that `submit` requests for each node, from its flags and the
+ * requirements of the items.
+ */
 import type {
   AllocationPlan,
   AllocationRequest,
@@ -19,18 +22,21 @@ import type { FlagValues } from '../../library/options/flags.ts';
 import { plainValue, plainValues } from '../../library/options/values.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
-/** The master and its workers count against the memory limit of the batch job too. */
+/** Extra memory for flockstep's own processes, which also count against the batch job's limit. */
 const MASTER_BYTES = 256 * 2 ** 20;
 
 interface Amounts {
   readonly largest: Resources;
   readonly mean: Resources;
   readonly items: number;
-  /** Some item needs only a part of a device. */
+  /** Whether any item needs only a fraction of a GPU. */
   readonly hasFraction: boolean;
 }
 
-/** Over the items that still have to run. All is 0 for a resource that no column gives. */
+/**
+ * Computes the largest and mean requirements of the items that still have to run. Both are 0 for a
+ * resource that does not come from a column.
+ */
 const amountsInColumns = async (settings: Settings): Promise<Amounts> => {
   const { needs } = settings.master;
   if (needs?.capacity === undefined)
@@ -71,7 +77,8 @@ const needsOfItems = async (
   const { gpus = Infinity, workers = Infinity } = values;
   const isShared = hasFraction || isFraction(plainValue(values['gpus-per-item']) ?? 0);
   const byDevices = isShared ? commandsOn(gpus, usual.gpus) : gpus / usual.gpus;
-  // By default a batch job gets one processor for each GPU, but commands that share a GPU each need one.
+  // By default, a batch job gets one CPU per GPU, but commands that share a GPU each need their own
+  // CPU.
   const ofSharers = Math.ceil(Math.min(byDevices, workers) * Math.max(1, usual.cpus));
   const { cpus = isShared && gpus < Infinity ? Math.max(least.cpus, ofSharers) : undefined } =
     values;
@@ -82,7 +89,7 @@ const needsOfItems = async (
   return { cpus, least, wantedMemoryBytes: bytes + MASTER_BYTES };
 };
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if the resource flags or batch options are invalid. */
 export const planOf = async (
   system: BatchSystem,
   { settings, values, logs }: { settings: Settings; values: FlagValues; logs: string },

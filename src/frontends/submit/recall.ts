@@ -1,7 +1,8 @@
 /**
- * Brings back nodes that were given back, when work has come back: from `--feedback`, `--watch`, `add`
- * or a lost master, and those whose masters could not arrange their replacement.
- * Only root does this, and only for a backlog that lasts.
+ * Requests ("recalls") nodes again after they were released for being idle, when new work arrives
+ * from `--feedback`, `--watch`, `add` or a lost master. It also replaces nodes whose masters could
+ * not arrange their own replacement. Only the root master does this, and only if the backlog
+ * persists.
  */
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
@@ -10,11 +11,11 @@ import { messageOf } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
 
-/** After a recall, or a refusal, the next one waits this many times as long as the first. */
+/** After each attempt, successful or not, wait this multiple of `backlogMs` before the next. */
 const LATER_FACTOR = 4;
 
 export interface RecallOptions {
-  /** How long items must have been pending. */
+  /** How long items must be pending before more nodes are requested. */
   readonly backlogMs: number;
   /** The number of workers on one node. */
   readonly workers: number;
@@ -35,7 +36,8 @@ export class Recall {
   onProgress(progress: ProgressEvent, nowMs: number): void {
     const { pending, leased } = progress;
     const { backlogMs, say } = this.options;
-    // Without leases the job is paused or stopping, and more nodes would not help.
+    // If items are pending but none is leased, the job is paused or stopping, and more nodes would
+    // not help.
     this.dueMs = leased > 0 && hasBacklog(progress) ? (this.dueMs ?? nowMs + backlogMs) : null;
     if (this.dueMs === null || nowMs < this.dueMs || this.running !== null) return;
     this.dueMs = nowMs + LATER_FACTOR * backlogMs;
@@ -48,7 +50,10 @@ export class Recall {
     this.running.catch(handledElsewhere);
   }
 
-  /** Rejects if a recall has met a programming error, after which there are no more. */
+  /**
+   * Waits for a recall in progress. Rejects if one hit a programming error, which also disables
+   * further recalls.
+   */
   async settled(): Promise<void> {
     await this.running;
   }

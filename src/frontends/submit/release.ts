@@ -1,9 +1,12 @@
-/** Asks the master of a batch job to leave once its node is not wanted. */
+/** Asks the master of a batch job to leave once its node is no longer needed. */
 import type { ProgressEvent } from '../run/idle.ts';
 import type { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** `stop` reaches only the members of a view, and a `submit` for fewer nodes reaches nobody. */
+/**
+ * Polling is necessary because `stop` notifies only current members of the view, and a `submit`
+ * that reduces --nodes notifies no master at all.
+ */
 const UNWANTED_POLL_MS = 15_000;
 
 export class Release {
@@ -14,7 +17,10 @@ export class Release {
   private readonly poll: NodeJS.Timeout;
   private idleSinceMs: number | null = null;
 
-  /** A paused job keeps a node for `idleMs`, because the pause may be short. 0 sets no limit. */
+  /**
+   * A paused job holds on to an idle node for `idleMs`, in case the pause is short. 0 means
+   * indefinitely.
+   */
   constructor(ticket: OwnTicket, idleMs: number) {
     this.ticket = ticket;
     this.idleMs = idleMs;

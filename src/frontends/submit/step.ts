@@ -1,4 +1,4 @@
-/** What `submit` does in addition for a step of a pipeline. */
+/** The extra work that `submit` does when the job is a pipeline step. */
 import { followUp, mayBeContinued } from '../../jobs/batch/follow-up.ts';
 import { announceStep } from '../../jobs/batch/later-steps.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
@@ -13,7 +13,11 @@ import { problemsBefore } from '../../jobs/pipelines/problems.ts';
 import { jobsOf, recordOf, type Step } from '../../jobs/pipelines/step.ts';
 import type { Order } from './order.ts';
 
-/** A `submit` with nothing to run starts no master, so a removed input is still current in its ledger. */
+/**
+ * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs. This
+ * happens because a `submit` with nothing to run starts no master, so a removed input still counts
+ * as current.
+ */
 export const listEarlierInputs = async (step: Step, say: (text: string) => void): Promise<void> => {
   for (const { name, directory } of jobsOf(step)) {
     const last = await StoredSubmission.open(directory);
@@ -26,7 +30,7 @@ export const listEarlierInputs = async (step: Step, say: (text: string) => void)
   }
 };
 
-/** The names of the earlier jobs that go on. */
+/** The names of the upstream jobs that are still in progress. */
 export const awaitedJobs = async (step: Step): Promise<string[]> => {
   const names = new Set<string>();
   for (const { name, directory } of jobsOf(step))
@@ -34,7 +38,10 @@ export const awaitedJobs = async (step: Step): Promise<string[]> => {
   return [...names];
 };
 
-/** Call this before the submission is created, so that nobody takes it for one that waits for nothing. */
+/**
+ * Stores the step's dependencies. Call this before creating the submission, so that no other
+ * process sees the submission without them.
+ */
 export const storeSubmittedStep = async (
   { step, warn }: Order,
   directory: RealDirectory,
@@ -46,7 +53,10 @@ export const storeSubmittedStep = async (
   await announceToEarlier(step, directory, warn);
 };
 
-/** A repeated line does this again, because an earlier job may have been made anew. */
+/**
+ * Registers this step with its upstream jobs, so that they can start it. Every repeated `submit`
+ * does this again, because an upstream job may have been recreated.
+ */
 export const announceToEarlier = async (
   step: Step,
   directory: RealDirectory,
@@ -61,7 +71,7 @@ export const announceToEarlier = async (
     });
 };
 
-/** Whether the last run has read these jobs as they are now, and has found them complete. */
+/** Whether the last run read the upstream jobs in their current state, and found them complete. */
 export const isUpToDate = async (step: Step, directory: RealDirectory): Promise<boolean> => {
   const { from, tables, end } = (await readStep(directory)) ?? {};
   const now = recordOf(step, directory);

@@ -1,8 +1,9 @@
 /**
- * `submit`: queues one batch job for each node, and returns. If the last submission is still in the
- * queue, a line for the same work changes its nodes, and a line for other work is refused.
+ * Implements `submit`: queues one batch job per node, and returns. If the previous submission is
+ * still in the queue, a command line for the same work adjusts its nodes, and one for different
+ * work is rejected.
  *
- * The command and the library both call `submitOrder`, so nothing here prints or changes the process.
+ * Both the CLI and the library call `submitOrder`, so nothing here prints or changes process state.
  */
 import { storeEnvironment } from '../../jobs/batch/environment.ts';
 import { areOfOneDirectory } from '../../jobs/batch/names.ts';
@@ -43,7 +44,10 @@ import { toArguments } from '../../library/options/job-spec.ts';
 
 const IDS_SHOWN = 8;
 
-/** The requests for a job that no master has begun belong to its submission. */
+/**
+ * Warns that earlier `add` and `cancel` requests will be lost. Until a master starts the job, they
+ * are tied to its submission.
+ */
 const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void> => {
   if ((await latestView(last)) !== null) return;
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
@@ -55,7 +59,10 @@ const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void
 const crossed = ({ settings }: Order): FlockstepError =>
   new FlockstepError('E_IN_USE', `another submit is running in ${settings.outputAsTyped}`);
 
-/** `seen` is the submission that this command has found before its checks. */
+/**
+ * `seen` is the latest submission from before the inputs were checked. It is used to detect a
+ * concurrent `submit`.
+ */
 const createSubmission = async (
   order: Order,
   checked: Checked,
@@ -70,7 +77,8 @@ const createSubmission = async (
   const last = await StoredSubmission.open(directory, number - 1);
   if (last?.isClosed === false && last.record.digest !== seen?.record.digest) throw crossed(order);
   await last?.end(stoppedEnd('submitted again'));
-  // The same line continues a job that no master has begun, so the requests stored for it still count.
+  // If the same work is resubmitted before any master has started, reuse the job's epoch, so that
+  // its stored requests still apply.
   const isUnbegun =
     last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
   if (last !== null && !isUnbegun) await warnOfDropped(last, order);
@@ -101,7 +109,10 @@ interface Submitted {
   readonly ids: readonly string[];
 }
 
-/** Batch jobs whose directory was removed do nothing, but they keep their place in the queue. */
+/**
+ * Warns about batch jobs from a job whose directory was removed. They will do no work, but still
+ * occupy the queue.
+ */
 const warnOfOlder = async (
   { system, jobs, settings, warn }: Order,
   own: readonly string[],
@@ -117,7 +128,10 @@ const warnOfOlder = async (
   );
 };
 
-/** A line that is typed again without its pipe would drop the items that still wait. */
+/**
+ * Rejects empty standard input while a submission is active. If the user repeated the command
+ * without its pipe, the waiting items would be dropped.
+ */
 const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission | null): void => {
   const isEmpty = inputs.some(({ name, content }) => name === '-' && content.length === 0);
   if (!isEmpty || last?.isClosed !== false) return;
@@ -128,7 +142,10 @@ const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission |
   );
 };
 
-/** Only a master can record what a step has found in the earlier ones. */
+/**
+ * Whether a pipeline step needs a master even with nothing to run, because only a master can record
+ * changes in the upstream steps.
+ */
 const isStepUnrecorded = async (
   { step }: Order,
   { isSameSelection }: Checked,
@@ -146,12 +163,14 @@ const submitAnew = async (
   if (!expectsItems) order.say(itemsText(checked));
   await warnOfOlder(order, last === null ? [] : [last.record.name]);
   try {
-    // The masters of a stopped job admit nobody while their commands finish.
+    // Queue behind the previous submission's running batch jobs, because a stopping job admits no
+    // new masters while its commands finish.
     const running = last === null ? [] : (await reconcile(last)).running;
     const after = last !== null && isOnSameCluster(last, order) ? running : [];
     if (checked.awaited.length > 0) {
       const ids = await askForFirstNodes(submission, order, { after });
-      // Wrong options must be refused now, and not when the earlier step asks for the nodes.
+      // Test the options now, so that they do not fail later, when the upstream step requests the
+      // nodes.
       if (ids.length === 0) {
         const options = await tryOptions(submission, order, 'nothing is submitted');
         await wantNodes(submission, { nodes: order.nodes, options });
@@ -210,7 +229,10 @@ export const previewOrder = async (
   return { script, summary: itemsText(checked), refused: checked.refused };
 };
 
-/** With `expectsItems`, the caller adds the items afterwards, so nodes are needed without any. */
+/**
+ * With `expectsItems`, the caller will add items afterwards, so nodes are requested even though
+ * there are no items yet.
+ */
 export const submitOrder = async (
   order: Order,
   { expectsItems = false } = {},

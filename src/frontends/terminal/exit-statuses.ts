@@ -5,7 +5,10 @@ export interface ExitStatus {
   readonly meaning: string;
 }
 
-/** Most severe first: `run` with several masters exits with the most severe status of theirs. */
+/**
+ * Ordered from most to least severe. With several masters, `run` exits with the most severe of
+ * their statuses.
+ */
 export const EXIT_STATUSES: readonly ExitStatus[] = [
   { code: 137, meaning: 'killed by SIGKILL; flockstep kills itself when a file system call hangs' },
   {

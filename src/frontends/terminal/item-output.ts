@@ -10,7 +10,7 @@ export const NEWLINE = 0x0a;
 type Stream = 'stdout' | 'stderr';
 
 interface KeptStream {
-  /** The size of the whole stream, of which less may have been kept. */
+  /** The original size of the stream. Less may have been stored. */
   readonly bytes: number;
   readonly base64: string;
   readonly file: { readonly path: string } | null;
@@ -67,7 +67,10 @@ const writeStream = async (
   return last;
 };
 
-/** Resolves to the last byte written. Rejects if a file cannot be read, or the stream be written. */
+/**
+ * Resolves to the last byte written. Rejects if the stored file cannot be read or the output cannot
+ * be written.
+ */
 export const printStream = (
   ended: ItemOutput,
   stream: Stream,

@@ -1,9 +1,9 @@
 /**
- * The two streams of a command: data goes to standard output, messages to standard error.
+ * Handles the CLI's output: data goes to standard output, and messages to standard error.
  *
- * A command whose data was not written completely, here or to a file (`noteWriteFailure`), ends
- * with one line for each cause and a non-zero status (`finishOutput`). A closed pipe is no failure,
- * and neither is a message that could not be written.
+ * If any data could not be written, either here or to a file (`recordWriteFailure`), `finishOutput`
+ * prints one line per cause and returns a non-zero status. A closed pipe does not count as a
+ * failure, and neither does a message that could not be written.
  */
 import { closeSync, fstatSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -28,15 +28,23 @@ import { withSourcePositions } from '../../host/process/stack-traces.ts';
 const writeFailures = new Set<FlockstepError>();
 let hasStoredRequest = false;
 
-/** Makes the command end with this failure, for a caller that has work to finish first. */
+/**
+ * Records a failure to report when the command exits, so that the caller can finish its work first.
+ */
 export const noteWriteFailure = (failure: FlockstepError): void => void writeFailures.add(failure);
 
-/** A steering command has stored its request, so its exit status must not say that it has not. */
+/**
+ * Records that a request such as `stop` was stored. A later output error must then not produce exit
+ * status 75, which would mean that nothing was stored.
+ */
 export const noteStoredRequest = (): void => void (hasStoredRequest = true);
 
-/** Standard output or standard error. Nothing is written after a failure, so that the data has no hole. */
+/**
+ * Standard output or standard error. Nothing more is written after a failure, so the data may be
+ * truncated but never has a gap.
+ */
 export class DataStream {
-  /** A write has found that nobody reads the pipe any more. */
+  /** Set once a write finds that the pipe has no reader. */
   isClosed = false;
   private readonly stream: 'stdout' | 'stderr';
   private readonly name: string;
@@ -53,26 +61,27 @@ export class DataStream {
     this.isUsed = true;
     return this.checked(() => {
       const stream = streams[this.stream];
-      // The reader of a pipe may write to the same terminal.
+      // Remove the progress line, because the process reading the pipe may write to the same
+      // terminal.
       if (stream instanceof Socket) endReadingLine();
       if (stream instanceof Socket || stream.fd === undefined)
         return new Promise((resolve, reject) => {
           stream.write(data, (error) => (error ? reject(error) : resolve()));
         });
-      // Node's stream for files ignores a short write.
+      // Write directly, because Node's stream for files ignores short writes.
       writeAllAt(stream.fd, typeof data === 'string' ? Buffer.from(data) : data, null);
       return Promise.resolve();
     });
   }
 
-  /** As `write`, but a terminal that Ctrl-S has stopped does not block the event loop. */
+  /** Like `write`, but does not block the event loop if the terminal is paused with Ctrl-S. */
   writeInBackground(bytes: Uint8Array): Promise<void> {
     const { isTTY, fd } = streams[this.stream];
     if (!isTTY || fd === undefined) return this.write(bytes);
     return this.checked(() => writeAll(fd, bytes));
   }
 
-  /** A file system may report a failed write only now. */
+  /** Flushes a regular file to disk. Some file systems report write errors only at this point. */
   sync(): Promise<void> {
     return this.checked(async () => {
       const file = this.writtenFile();
@@ -112,7 +121,7 @@ export const DATA = { stdout: new DataStream('stdout'), stderr: new DataStream('
 
 /** Rejects if standard output cannot be written, which ends the command. */
 export const printData = (text: string | Uint8Array): Promise<void> => DATA.stdout.write(text);
-/** One object as one line. */
+/** Prints an object as one line of JSON. */
 export const printJson = (value: object): Promise<void> => printData(`${jsonText(value)}\n`);
 /** Prints a command's record as JSON or as text. Resolves to its exit status. */
 export const printRecord = async <T extends { readonly exitCode: number }>(
@@ -123,7 +132,7 @@ export const printRecord = async <T extends { readonly exitCode: number }>(
   await (json ? printJson(record) : printData(textOf(record)));
   return record.exitCode;
 };
-/** For a command that continues if standard output cannot be written, and fails at its end. */
+/** Like `printJson`, but a write failure is deferred until the command exits. */
 export const printJsonOrNoteFailure = (value: object): Promise<void> =>
   printJson(value).catch(noteWriteFailure);
 
@@ -134,7 +143,9 @@ export const printMessage = (text: string | Uint8Array): Promise<void> =>
     streams.stderr.write(text, () => resolve());
   });
 
-/** The first step of every command. It forgets the failures of an earlier command in this process. */
+/**
+ * The first step of every command. Clears any failures left by an earlier command in this process.
+ */
 export const beginOutput = (given: Streams): void => {
   setStreams(given);
   writeFailures.clear();
@@ -146,17 +157,23 @@ export const beginOutput = (given: Streams): void => {
   }
 };
 
-/** Undefined unless the stream is a terminal that knows its width. One that does not reports 0. */
+/**
+ * The terminal's width. Undefined if the stream is not a terminal, or reports an unknown width as
+ * 0.
+ */
 export const terminalColumns = (stream: 'stdout' | 'stderr'): number | undefined =>
   (streams[stream].isTTY && streams[stream].columns) || undefined;
 
-/** Prints one line on standard error, after the name of the program. */
+/** Prints one line on standard error, prefixed with the program's name. */
 export const printNotice = (text: string): Promise<void> => printMessage(`flockstep: ${text}\n`);
 
-/** For what a user should know about a command that goes on. */
+/** Prints a non-fatal warning on standard error. */
 export const printWarning = (text: string): void => void printNotice(`warning: ${printable(text)}`);
 
-/** One line: what happened, what to do, and the code to look up. `command` is as for `remedyOf`. */
+/**
+ * Formats an error as one line: the message, the advice and the error code. `command` is the
+ * subcommand, which the advice may refer to.
+ */
 export const errorLine = (error: FlockstepError, command?: string): string => {
   const message = printable(error.message).replace(/\.$/, '');
   const { remedy } = error.details;
@@ -195,7 +212,10 @@ interface Ending {
   readonly error: { readonly code: string; readonly message: string } | null;
 }
 
-/** A report with the exit status that the write failures so far give to the command. */
+/**
+ * Applies the write failures recorded so far to a report, if they are more severe than its own exit
+ * status.
+ */
 export const withWriteFailures = <T extends Ending>(report: T): T => {
   let worst = report;
   for (const { exitCode, code, message } of writeFailures)
@@ -204,7 +224,10 @@ export const withWriteFailures = <T extends Ending>(report: T): T => {
   return worst;
 };
 
-/** The last step of every command: closes standard output, prints the write failures, gives the status. */
+/**
+ * The last step of every command: closes standard output, prints any write failures, and returns
+ * the final exit status.
+ */
 export const finishOutput = async (exitCode: number): Promise<number> => {
   endReadingLine();
   await DATA.stdout.close().catch(noteWriteFailure);

@@ -1,16 +1,22 @@
-/** One line on a terminal that shows how far a command has read a large job. It leaves no trace. */
+/**
+ * Shows a temporary progress line on the terminal while a command reads a large job. The line is
+ * erased afterwards.
+ */
 import { readingProgress, type ReadingListener } from '../../base/async/reading-progress.ts';
 import { duration, sizeText } from '../../base/strings/words.ts';
 import { streams } from './streams.ts';
 
-/** The parts of a job that grow with its items. Polls of the other parts are no progress. */
+/**
+ * Matches the job's files that grow with the number of items. Reads of other files, such as status
+ * polls, do not count as progress.
+ */
 const GROWING =
   /\/(?:ledger\/\d+\/|derived\/|logs\/[0-9a-f]{32}\.|(?:results|failures)\/[0-9a-f]{2})[^.]*(?:\.\w+)?$/;
-/** A small job is not worth a line, even if a busy host reads it slowly. */
+/** Below these sizes, no progress is shown, even if a busy host reads the job slowly. */
 const LARGE = { bytes: 8 * 1024 * 1024, files: 1000, items: 1000 };
 const DELAY_MS = 1000;
 const REDRAW_MS = 200;
-/** Without news for this long, the command waits for something else. */
+/** Erase the line after this long without updates, because the command is no longer reading. */
 const IDLE_MS = 2000;
 const ERASE = '\r\u001b[K';
 
@@ -27,7 +33,7 @@ export class ReadingLine implements ReadingListener {
   #bytes = 0;
   #files = 0;
   #pass = '';
-  /** Runs while the line is shown. */
+  /** The timer that erases the line. Set only while the line is visible. */
   #idle: NodeJS.Timeout | undefined;
 
   constructor(terminal: Terminal, now = (): number => performance.now()) {
@@ -83,10 +89,10 @@ export const beginReadingLine = (): void => {
   readingProgress.listener = shown;
 };
 
-/** Makes room for a whole line. */
+/** Erases the progress line, so that a message can be printed. It may be redrawn afterwards. */
 export const eraseReadingLine = (): void => shown?.erase();
 
-/** Leaves the terminal to other output for good. */
+/** Erases the progress line and prevents it from being redrawn. */
 export const endReadingLine = (): void => {
   eraseReadingLine();
   readingProgress.listener = null;

@@ -1,22 +1,24 @@
 /**
- * Turns signals into stop requests. The first TERM, INT or HUP drains the master, and the second
- * stops it at once. A master that `run` started also drains when that `run` is gone, so that a
- * closed terminal leaves no work running.
+ * Turns signals into stop requests. The first TERM, INT or HUP drains the master, which lets
+ * running commands finish, and the second stops it immediately. A master that `run` started also
+ * drains when that `run` is gone, so that closing the terminal leaves no work running.
  *
- * USR2 and XCPU are warnings: they drain the master, and never count as the second request. LSF
- * sends USR2 ten minutes before it kills a job (bsub -W), and Grid Engine before a kill under
- * `qsub -notify`. Both send XCPU at a limit of processor time (bsub -c; s_cpu in queue_conf(5)),
- * and the kernel repeats it each second (setrlimit(2)).
+ * USR2 and XCPU are warnings: they drain the master, but never count as the second request. LSF
+ * sends USR2 ten minutes before it kills a job (bsub -W), and Grid Engine sends it before a kill
+ * under `qsub -notify`. Both send XCPU at a CPU time limit (bsub -c; s_cpu in queue_conf(5)), and
+ * the kernel repeats it every second (setrlimit(2)).
  *
- * A batch system that ends a job sends TERM and soon KILL, often without a signal to the commands. If
- * a BatchSystem recognises the first TERM as such (`isEnding`), this module makes the second request.
+ * A batch system terminates a job with TERM, followed shortly by KILL, often without signalling the
+ * commands. If a BatchSystem recognizes the first TERM as such a termination (`isEnding`), this
+ * module issues the second request itself.
  *
- * With a given --shutdown-grace, every TERM but an early warning of the time limit counts as both
- * requests. Whoever evicts a master sends KILL soon after, and the commands need that time for a checkpoint.
+ * If --shutdown-grace is given, a TERM counts as both requests, unless it is an early warning of
+ * the time limit. An eviction is soon followed by KILL, and the commands need the time in between
+ * to write a checkpoint.
  *
- * ALRM counts as both requests too. Flux sends it at the time limit, and kills the job soon after.
+ * ALRM also counts as both requests. Flux sends it at the time limit, and kills the job soon after.
  *
- * USR1 is ignored, unless a BatchSystem says that it is a warning.
+ * USR1 is ignored, unless the batch system uses it as a warning.
  */
 import type { EnclosingJob, Term } from '../../jobs/batch/batch-system.ts';
 import { ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
@@ -26,7 +28,10 @@ import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './st
 const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCPU']);
 
 const PARENT_POLL_MS = 1000;
-/** A CONT belongs to a TERM that follows it within this time. */
+/**
+ * A CONT and a subsequent TERM are treated as one sequence if they arrive within this time of each
+ * other.
+ */
 const CONT_TO_TERM_MS = 5_000;
 
 const ignore = (): void => {};
@@ -38,7 +43,7 @@ export interface StopRequests {
   dispose(): void;
 }
 
-/** Calls `onSignal` for each stop signal; the result removes the handlers. */
+/** Calls `onSignal` for each stop signal. Returns a function that removes the handlers. */
 export const onStopSignals = (
   onSignal: (signal: StopSignal) => void,
   hasGrace = false,
@@ -77,7 +82,8 @@ export const onStopSignals = (
     else for (const system of ENCLOSING_JOBS) void endIfKillFollows(system);
   };
   const remove = listen(handle);
-  // A warning that is repeated while the report is being written must not end the process.
+  // Leave no-op handlers installed, so that a repeated warning signal cannot kill the process while
+  // it writes the report.
   for (const signal of WARNINGS) process.off(signal, ignore).on(signal, ignore);
   for (const signal of takeHeldSignals()) handle(signal);
   return () => {
@@ -87,7 +93,7 @@ export const onStopSignals = (
   };
 };
 
-/** The batch system whose time limit is the cause of a first request, if any. */
+/** The name of the batch system whose time limit caused the first stop request, if any. */
 const systemAtTimeLimit = (why: string): string | undefined =>
   why === 'SIGALRM' && 'FLUX_JOB_ID' in process.env
     ? 'Flux'

@@ -1,6 +1,7 @@
 /**
- * The handlers that must be in place while the program is still loading. start.js loads this module
- * before the bundle, so it imports nothing of ours. stop-requests.ts gives the signals their meaning.
+ * Signal handlers that must be installed while the program is still loading. start.js loads this
+ * module before the command's bundle, so it must not import other flockstep modules.
+ * stop-requests.ts decides what each signal means.
  */
 import { readFileSync } from 'node:fs';
 
@@ -19,9 +20,10 @@ export type StopSignal = (typeof SIGNALS)[number];
 const LATE_DEBUGGER_MS = 250;
 
 /**
- * Node resets an ignored HUP when it starts, so the shell header of main.js (pack/launcher.ts) looks
- * first and sets the variable. `node main.js` skips the header. The remaining evidence is then that
- * nohup(1) replaces a terminal on standard input with a file that is open for writing only.
+ * Detects whether HUP was ignored at startup. Node resets an ignored HUP, so the shell header of
+ * main.js (pack/launcher.ts) checks first and sets FLOCKSTEP_NOHUP. `node main.js` bypasses that
+ * header. The fallback is to check for a write-only standard input, which nohup(1) substitutes for
+ * a terminal.
  */
 const isUnderNohup = (): boolean => {
   if (process.env['FLOCKSTEP_NOHUP'] === `${process.pid}`) return true;
@@ -44,12 +46,12 @@ export const honourNohup = (): void => {
 
 let continuedAtMs = Number.NEGATIVE_INFINITY;
 
-/** The time since the last CONT that came while `listen` was in effect. */
+/** The time since the last CONT that arrived while `listen` was active. */
 export const sinceContinuedMs = (): number => performance.now() - continuedAtMs;
 
 const received = new Set<StopSignal>();
 
-/** The signals that have come while `listen` was in effect. */
+/** The stop signals that arrived while `listen` was active. */
 export const receivedSignals = (): ReadonlySet<StopSignal> => received;
 
 export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
@@ -68,8 +70,8 @@ export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => 
 };
 
 /**
- * Replaces Node's handler of USR1, which opens a debugger, and closes a debugger that the signal has
- * opened while Node was starting. A debugger that the user has asked for by `--inspect` stays.
+ * Replaces Node's USR1 handler, which opens a debugger, and closes any debugger that the signal
+ * opened while Node was starting. A debugger requested with `--inspect` is left open.
  */
 export const ignoreDebugSignal = (): void => {
   process.on('SIGUSR1', () => {});
@@ -91,7 +93,7 @@ export const holdStopSignals = (): void => {
   stopHolding = listen((signal) => void held.push(signal));
 };
 
-/** Ends the buffering, and returns the signals that have come. */
+/** Stops buffering, and returns the buffered signals. */
 export const takeHeldSignals = (): StopSignal[] => {
   stopHolding();
   return held.splice(0);

@@ -1,13 +1,13 @@
 /**
- * The streams on which the running command prints: those of the process, or those that a caller has
- * given to `runCommand`. `agent` and the screen of `top` always use those of the process.
+ * The output streams of the current command. They are the process's own, unless a caller passed
+ * others to `runCommand`. `agent` and the `top` screen always use the process's own streams.
  */
 import type { Writable } from 'node:stream';
 
 export interface OutputStream extends Writable {
   readonly isTTY: boolean;
   readonly columns: number;
-  /** Absent for a stream in memory. */
+  /** Absent for an in-memory stream. */
   readonly fd?: number;
 }
 

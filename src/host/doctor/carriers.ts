@@ -1,10 +1,11 @@
 /**
- * Measures how soon one side reads what the other has written, for both carriers of a register: a
- * file that is rewritten in place and reopened by name, and a new name that is found by listing.
+ * Measures how soon a write becomes visible to a reader, for both modes in which a master can write
+ * its state file: rewriting one file in place, which the reader reopens, or creating a new file
+ * each time, which the reader finds by listing.
  *
- * Guarantee: a measurement ends within CARRIER_BUDGET_MS plus one deadline, even if nothing is
- * seen. Not guaranteed: a resolution finer than the poll interval. Both sides run in one process.
- * They have the caches of two clients if they use two mounts, and of one client otherwise.
+ * Guarantee: a measurement ends within WRITE_MODE_BUDGET_MS plus one deadline, even if no write
+ * becomes visible. The resolution is limited by the polling interval. Writer and reader run in one
+ * process, so they have separate client caches only if they use different mounts.
  */
 import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createRegisterFile } from '../fs/registers/register.ts';
@@ -14,14 +15,15 @@ import { medianOf, milliseconds, until } from './examination.ts';
 
 const CAPACITY = 4096;
 const ROUNDS = 15;
-/** A side that does not see a message within this time counts as blind. */
+/** The measurement fails (`isBlind`) if a message is not visible within this time. */
 export const ROUND_DEADLINE_MS = 3_000;
 /** No further round starts after this time. */
 const CARRIER_BUDGET_MS = 4_000;
 const POLL_MS = 0.5;
 
 /**
- * One direction of a carrier: writes a numbered message, and checks whether the other side sees it.
+ * One direction of a round trip: writes a numbered message, and checks whether the other side can
+ * read it.
  */
 interface Direction {
   readonly write: (sequence: number) => void;
@@ -72,7 +74,7 @@ const freshDirection = (name: string, writer: string, reader: string): Direction
   write: (sequence) => {
     const path = `${writer}/${name}.${sequence}`;
     writeFileSync(path, lineOf(sequence), { flag: 'wx', flush: true });
-    // A register also keeps its last two files.
+    // Retain only the last two files, as a master does in this mode.
     if (sequence > 2) unlinkSync(`${writer}/${name}.${sequence - 2}`);
   },
   sees: (sequence) =>
@@ -109,7 +111,10 @@ const roundTrip = async (there: Direction, back: Direction): Promise<RoundTrips>
   };
 };
 
-/** `here` and `there` are two paths of the same directory. */
+/**
+ * Measures both write modes. `here` and `there` are two paths to the same directory. In the result,
+ * `kept` is for rewriting in place and `fresh` for new files.
+ */
 export const measureCarriers = async (here: string, there: string) => {
   const measure = (name: string, open: typeof freshDirection): Promise<RoundTrips> =>
     roundTrip(open(`${name}-there`, here, there), open(`${name}-back`, there, here));

@@ -1,11 +1,9 @@
 /**
- * The process that runs the probes, so that a hanging file system cannot block the `doctor`
- * command.
+ * The child process that runs the file system probes, so that a hanging file system cannot block
+ * the `doctor` command. Its only argument is a `DoctorTask` as JSON: `node child.js JSON`.
  *
- *   node child.js JSON     {directory, peer, timeoutMs}
- *
- * Before and after each probe it writes one line of JSON (`Line` in examination.ts). If its
- * standard input closes, it removes its files and exits early.
+ * Before and after each probe it writes one line of JSON (`DoctorMessage` in examination.ts). If
+ * its standard input closes, it removes its files and exits early.
  */
 import {
   accessSync,
@@ -56,7 +54,7 @@ export interface DoctorTask {
 const LOCK_FILE = 'probe.lock';
 
 const send = (line: Line): void => {
-  // The parent is gone, but the probes' files must still be removed.
+  // Ignore write errors: even if the parent has exited, the probes' files must still be removed.
   unlessFailing(() => writeSync(1, `${JSON.stringify(line)}\n`));
 };
 

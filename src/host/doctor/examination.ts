@@ -7,7 +7,7 @@ import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 import type { Doctor } from '../../base/records/generated/doctor.ts';
 
-/** The outcome of one probe. Its name is stable, so that programs can match it. */
+/** The outcome of one probe. Probe names are stable, so that programs can match on them. */
 export type Reading = Readonly<Doctor['probes'][number]>;
 
 /** A message from the child. `creating` names the directory that it is about to create. */
@@ -27,7 +27,7 @@ export type Line =
 export interface Measured {
   readonly figure: string;
   readonly diagnoses?: readonly Diagnosis[];
-  /** The probe has failed without throwing. */
+  /** True if the probe failed without throwing. */
   readonly failed?: boolean;
 }
 

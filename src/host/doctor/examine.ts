@@ -1,10 +1,11 @@
 /**
- * Examines a directory through a child process, and abandons the child if it stops reporting.
+ * Runs the `doctor` probes on a directory in a child process, and abandons the child if it stops
+ * reporting.
  *
- * Guarantee: a result within `silenceMs` of the child's last message, plus the time in which this host
- * starts a probe's processes, even if the file system never answers. The probes' files are removed, or
- * named in a diagnosis. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
- * kernel ends it when the mount answers or is removed.
+ * Guarantee: even if the file system never responds, there is a result within `silenceMs` of the
+ * child's last message, plus an allowance for starting helper processes. The probes' files are
+ * either removed or reported as left behind. A child that is stuck on a dead mount is killed, but
+ * may not exit until the mount responds or is removed.
  */
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
@@ -33,8 +34,9 @@ export interface ExamineOptions extends DoctorTask {
 /** How long the child may take to remove its files after a stop request. */
 const CLEANUP_MS = 5_000;
 /**
- * The most lock processes that one probe starts in turn. On a busy host each takes seconds, as the
- * child itself does, and that says nothing about the file system.
+ * The maximum number of lock helper processes that one probe starts in sequence. On a busy host
+ * each can take seconds to start, which is not the file system's fault, so the deadline is extended
+ * by this multiple of the child's own startup time.
  */
 const STARTS_MAX = 4;
 

@@ -1,8 +1,9 @@
 /**
- * The probes of one directory on this host. Each returns a measurement and its diagnoses.
+ * The `doctor` probes that test one directory from this host. Each returns a measurement and its
+ * diagnoses.
  *
- * Guarantee: the probes write only in private directories, which the caller removes. Not
- * guaranteed: anything about other hosts.
+ * The probes write only to private directories, which the caller removes. They prove nothing about
+ * other hosts.
  */
 import {
   fstatSync,
@@ -58,7 +59,10 @@ const CODE_BY_ERRNO: Readonly<Record<string, DiagnosisCode>> = {
   EIO: 'write-back',
 };
 
-/** The errno of an error or of one of its causes, which is where a FlockstepError keeps it. */
+/**
+ * Finds the errno in an error or its chain of causes, since a FlockstepError wraps the system
+ * error. Returns '' if there is none.
+ */
 const deepErrno = (error: unknown, depth = 0): string => {
   if (!isError(error) || depth === 5) return '';
   if (isFlockstepError(error)) return error.details.errno ?? deepErrno(error.cause, depth + 1);
@@ -185,7 +189,8 @@ const ownership = ({ left }: LocalContext): Measured => {
   const kept = mode & 0o777;
   const umasked = MODE & ~process.umask();
   const figure = `uid ${uid}, mode ${kept.toString(8)}`;
-  // A mapped owner does no harm to root, which may use any user's files.
+  // If the server assigns new files to another user, that is a problem for everyone but the root
+  // user, who can access any file.
   const isMapped = uid !== user && user !== 0;
   return {
     figure,
@@ -316,7 +321,10 @@ export const FILE_PROBES: readonly Probe[] = [
   { name: 'watching', run: watching },
 ];
 
-/** These lock the file in this process, so they run only after the lock service has answered. */
+/**
+ * These probes access the lock file from this process, so they run only after the lock service has
+ * been shown to respond.
+ */
 export const AFTER_LOCK_PROBES: readonly Probe[] = [
   { name: 'times_and_links', run: times, needs: ['lock_exclusion'] },
 ];

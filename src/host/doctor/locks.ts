@@ -1,10 +1,9 @@
 /**
- * The lock probes. They lock through a separate process first, so that a deadline can detect a
- * hanging lock service, and only then in this process.
+ * The `doctor` probes for flock. They first take the lock in a separate process, the witness, so
+ * that a hanging lock service can be detected with a deadline. Only then do they lock in this
+ * process.
  *
- * Guarantee: this process makes no lock call before one has returned in another process. Not
- * guaranteed: that the service still answers a moment later. The deadline in examine.ts covers
- * that.
+ * The service may still hang on a later call. The deadline in examine.ts covers that case.
  */
 import {
   constants,
@@ -33,8 +32,8 @@ export const lockFailureCode = (text: string): DiagnosisCode =>
   DIAGNOSIS_OF_FAILURE[decodeFailure(text).kind] ?? 'lock-failed';
 
 /**
- * A lock process for files below `root`. Its timeout is doubled, so that the witness reports a hang
- * first.
+ * Creates a helper process that locks files under `root`. Its own timeout is doubled, so that the
+ * deadline passed to `witness.ask` expires first and reports the hang.
  */
 export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
   new LockProcess({ root, callTimeoutMs: 2 * timeoutMs });
@@ -121,7 +120,8 @@ const holderAnswers = ({
 }: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> =>
   withLockFile(lockFile, constants.O_RDWR, async (descriptor) => {
     const [first, again] = [lockOutcomeText(descriptor), lockOutcomeText(descriptor)];
-    // If the lock is refused to both processes, this one holds it only if its writes succeed.
+    // With mandatory locks, even the holder's second attempt is denied. This process still holds
+    // the lock if it can write and the witness is denied too.
     const isKept =
       again === 'acquired' ||
       (again === 'contended' &&
@@ -164,9 +164,9 @@ export const isListed = (
 };
 
 /**
- * Finds whether the file system or only the local kernel keeps the lock. /proc/locks omits a flock
- * that a FUSE file system handles, and lists one that it does not. For other file systems the list
- * proves nothing, because the kernel keeps a copy of their locks.
+ * Determines whether the lock reaches the file system or exists only in the local kernel. On FUSE,
+ * /proc/locks lists a flock only if the file system does not handle it. For other file systems the
+ * list proves nothing, because the kernel keeps a copy of their locks.
  */
 const keeper = async ({ lockFile, isFuse }: LocalContext): Promise<Measured> => {
   if (!isFuse) return { figure: 'known for FUSE file systems only' };

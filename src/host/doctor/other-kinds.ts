@@ -1,6 +1,7 @@
 /**
- * The probes of the kinds of lock besides flock. A failure is no diagnosis, because a job needs only
- * one kind; `base/mounts/lock-advice.ts` chooses it from the outcomes.
+ * The `doctor` probes for lock types other than flock. A failure here produces no diagnosis,
+ * because a job needs only one working type. `base/mounts/lock-advice.ts` recommends a type based
+ * on the outcomes.
  */
 import { linkSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -19,13 +20,13 @@ import { isListed, lockProcessIn } from './locks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface PeerContext extends LocalContext {
-  /** The path of `own` through the other mount. */
+  /** The probes' private directory (`own`), as reached through the second mount. */
   readonly peer: string;
 }
 
 export const VISIBLE_MS_MAX = 5_000;
 
-/** Makes a probe of a check that returns its figure or throws. */
+/** Wraps a check as a probe. The check returns the text to display, or throws on failure. */
 const withoutDiagnosis =
   <Context>(check: (context: Context) => Promise<string> | string) =>
   async (context: Context): Promise<Measured> => {
@@ -57,7 +58,10 @@ const checkFcntl = async (
   }
 };
 
-/** On FUSE, /proc/locks lists only the locks that the kernel keeps to itself. */
+/**
+ * Tests fcntl locks on this host. On FUSE, a lock that appears in /proc/locks is local to this
+ * kernel, so the test fails.
+ */
 const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise<string> => {
   await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
     const file = fileStatusOf(statSync(lockFile, { bigint: true }));
@@ -78,7 +82,10 @@ export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerC
   return 'excludes both ways';
 });
 
-/** Links one name through `first`, then through `second`, which must be refused. */
+/**
+ * Creates the same hard link through two mounts, and throws unless the second attempt fails with
+ * EEXIST.
+ */
 const checkOneWinner = (first: string, second: string, name: string): void => {
   const link = (side: string, source: string): void => {
     writeFileSync(`${side}/${source}`, source);

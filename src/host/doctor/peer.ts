@@ -1,9 +1,10 @@
 /**
- * The probes of one directory through two mounts on this host: whether the lock excludes between
- * them, and how soon each sees the other's writes.
+ * The `doctor` probes that test one directory through two mounts on this host: whether a lock on
+ * one mount excludes the other, and how soon each sees the other's writes.
  *
- * Guarantee: every wait has a deadline. Not guaranteed: anything about other hosts. Only the
- * superblock shows whether two mounts share one client.
+ * Every wait has a deadline. The probes prove nothing about other hosts. Two mounts may also share
+ * one file system client, which can be detected only by comparing their superblocks (device
+ * numbers).
  */
 import {
   existsSync,
@@ -88,7 +89,7 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
   touch(`${own}/${lock}`);
   writeFileSync(`${own}/${data}`, 'old', { flush: true });
   await until(() => readdirSync(peer).includes(data), VISIBLE_MS_MAX);
-  // Fills this client's cache, without which a stale read could not occur.
+  // Prime the second mount's cache, without which a stale read could not occur.
   readFileSync(`${peer}/${data}`, 'latin1');
   await whileHeld(`${own}/${lock}`, async () => {
     writeFileSync(`${own}/${data}`, 'new!', { flush: true });

@@ -1,6 +1,7 @@
 /**
- * A job names each capability without which a program would misread or damage it, by an empty
- * directory beside its marker. This release refuses a job that names one which it lacks.
+ * Checks that this release supports the format features (capabilities) that a job requires. A job
+ * declares each one with an empty subdirectory of its coordination directory. A release that lacks
+ * a capability could misread or damage the job, so it refuses to open it.
  */
 import { listNames } from './read.ts';
 import { anotherReleaseText } from '../../base/async/record-reader.ts';
@@ -9,7 +10,9 @@ import { lackingReason } from '../../base/records/envelope.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 
-/** Throws E_RECORD. `root` is the coordination directory. */
+/**
+ * Throws E_RECORD if the job requires an unknown capability. `root` is the coordination directory.
+ */
 export const checkCapabilities = (root: string): void => {
   const lacking = (listNames(root) ?? [])
     .filter((name) => name.startsWith(layout.requiresPrefix))

@@ -1,10 +1,10 @@
 /**
- * Reads the cluster key, a secret that all masters of a run have, either on each host or in a
+ * Reads the cluster key, a secret shared by all masters of a run. It is stored on each host or in a
  * shared home directory.
  *
- * The key must be a regular file, or a link to one, that this user owns and no other user may
- * access. It has 32 to 4096 bytes, and all of them count, including a final newline. Each refusal
- * is one line that says what to do and reveals nothing of the key.
+ * The key must be a regular file, or a link to one, that this user owns and no other user can
+ * access. It has 32 to 4096 bytes, all of which are significant, including a trailing newline. Each
+ * error is one actionable line that reveals nothing about the key.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { FlockstepError, errnoOf, messageOf } from '../../base/errors/errors.ts';

@@ -1,8 +1,8 @@
 /**
- * Removes directory trees for garbage collection, within a budget of names and time.
+ * Removes directory trees for garbage collection, within a budget of directory entries and time.
  *
  * Links are not followed, so nothing outside the given path is removed. The removal can be
- * interrupted at any point and run again. A name that cannot be removed is recorded as a failure,
+ * interrupted at any point and run again. An entry that cannot be removed is recorded as a failure,
  * and the removal continues.
  */
 import { messageOf } from '../../base/errors/errors.ts';
@@ -15,7 +15,7 @@ const FAILURES_MAX = 100;
 export class CollectionBudget implements RemovalObserver {
   removed = 0;
   readonly failures: { readonly path: string; readonly text: string }[] = [];
-  /** True once a name was left in place because the budget was used up. */
+  /** True once an entry was left in place because the budget was exhausted. */
   ended = false;
   private readonly filesMax: number;
   private readonly deadlineMs: number;
@@ -27,7 +27,10 @@ export class CollectionBudget implements RemovalObserver {
     this.now = now;
   }
 
-  /** 66 if a name could not be removed, and 68 if the budget was used up first. */
+  /**
+   * The exit status: 66 if an entry could not be removed, otherwise 68 if the budget ran out,
+   * otherwise 0.
+   */
   get exitCode(): 0 | 66 | 68 {
     if (this.failures.length > 0) return 66;
     return this.ended ? 68 : 0;
@@ -42,7 +45,7 @@ export class CollectionBudget implements RemovalObserver {
       this.failures.push({ path: path.toString(), text: messageOf(error) });
   }
 
-  /** Whether one more name may be removed. */
+  /** Whether the budget allows one more entry to be removed. */
   take(): boolean {
     if (this.removed >= this.filesMax || this.now() >= this.deadlineMs) this.ended = true;
     return !this.ended;

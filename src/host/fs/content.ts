@@ -2,8 +2,9 @@
  * Hashes and copies files of any size as streams.
  *
  * The returned digest and size describe the bytes that were read through one descriptor of a
- * regular file; the file may have changed since. A directory, FIFO, device or socket is refused
- * without blocking.
+ * regular file; the file may have changed since. If a file cannot be used, the functions return a
+ * refusal (`ContentRefusal`) with the reason instead of throwing. A directory, FIFO, device or
+ * socket is refused without blocking.
  */
 import { readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
@@ -41,8 +42,8 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 import { doublingPauses } from '../../base/async/waiting.ts';
 
 /**
- * An unreadable input is reported as refused, which must not happen because a server was busy for a
- * moment. Other errors, such as a denied permission, are thrown at once.
+ * Briefly retries a read after a transient error, so that an input is not rejected merely because
+ * the server was busy. Other errors, such as a denied permission, are thrown immediately.
  */
 export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
   retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? ''));
@@ -50,15 +51,15 @@ export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
 export interface ContentOptions {
   readonly maxBytes: number;
   /**
-   * Whether a symbolic link in the last component is followed. Default false. Such a file may lie
-   * anywhere, so it gets the calls of input-calls.ts.
+   * Whether to follow a symbolic link in the last component. Default: false. The target may be on
+   * any file system, so input-calls.ts then chooses between blocking and thread pool I/O.
    */
   readonly follow?: boolean;
   /** Ends a long read early. The file is then refused as unreadable. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the size of each chunk of a long read. */
   readonly onRead?: (bytes: number) => void;
-  /** Receives the status of the open file before it is read, or refused as too large. */
+  /** Receives the fstat result of the open file, before the size check and the read. */
   readonly onStatus?: ((status: BigIntStats) => void) | undefined;
 }
 
@@ -136,8 +137,9 @@ export const sha256OfFile = async (path: string | Buffer): Promise<string | null
 };
 
 /**
- * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the
- * file is not small, or on any error; `hashFile` then decides.
+ * A synchronous fast path of `hashFile`, for files on a local disk that are known to be regular.
+ * Returns null if the file is too large or on any error, in which case the caller falls back to
+ * `hashFile`.
  */
 export const hashSmallFile = (
   path: string,
@@ -180,7 +182,7 @@ const readThrough = async (
   if (status.size > maxBytes) return tooLarge(maxBytes);
   let start = Buffer.alloc(0);
   if (sink === null && status.size < QUICK_BYTES) {
-    // The file is smaller than the buffer, so a short read proves its end.
+    // The buffer is one byte larger than the file, so a short read proves that the end was reached.
     const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
     start = buffer.subarray(0, await calls.read(descriptor, buffer, 0));
     if (start.length < buffer.length)
@@ -216,9 +218,9 @@ const readThrough = async (
 };
 
 /**
- * Copies a file to a new name and syncs the data, but not the name. Returns the digest of the copy.
- * A problem with the source is returned as a refusal, and one with the target is thrown. In both
- * cases the target is removed.
+ * Copies a file to a new path and syncs its data, but not its directory entry. Returns the digest
+ * of the copy. A problem with the source is returned as a refusal, whereas a problem with the
+ * target is thrown. In both cases the target is removed.
  */
 export const copyFileDurable = async (
   source: string | Buffer,

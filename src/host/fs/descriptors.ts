@@ -1,6 +1,6 @@
 /**
- * Calls on plain descriptors. A FileHandle would not do for the thread pool, because the same
- * descriptors also get synchronous calls.
+ * Helpers for raw file descriptors. They are used instead of `FileHandle` because the same
+ * descriptor gets both asynchronous and synchronous calls.
  */
 import { closeSync, openSync, close, fstat, fsync, open, write } from 'node:fs';
 import { promisify } from 'node:util';
@@ -12,7 +12,10 @@ export const fsyncAsync = promisify(fsync);
 export const openAsync = promisify(open);
 export const writeAsync = promisify(write);
 
-/** Closes the descriptor after `use`, and throws the first error. Only close may report a full quota. */
+/**
+ * Runs `use`, closes the descriptor, and throws the first error from either. Errors from close
+ * matter, because it may be the only call that reports an exceeded quota.
+ */
 export const closeAfter = async <T>(
   descriptor: number,
   use: (descriptor: number) => Promise<T>,

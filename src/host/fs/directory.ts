@@ -1,7 +1,9 @@
 /**
- * Implements base/ports/directory.ts on real files. The port documents what each operation promises.
+ * Implements the `SharedDirectory` interface on real files. base/ports/directory.ts documents the
+ * guarantees of each operation. A register is the small state file that each master rewrites and
+ * the others poll.
  *
- * Get an instance from `openCoordinationDirectory` (host/fs/open.ts), which refuses unsafe
+ * Get an instance from `openCoordinationDirectory` (host/fs/open.ts), which rejects unsafe
  * directories.
  */
 import { randomBytes } from 'node:crypto';
@@ -61,8 +63,8 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 
 export interface RealDirectoryOptions {
   /**
-   * Forces or forbids a sync after each register write. By default, `Medium` decides by
-   * measurement.
+   * Forces or disables a sync after each register write. By default, `Medium` decides from the
+   * measured read latency.
    */
   readonly syncRegisters?: boolean;
 }
@@ -74,7 +76,7 @@ const REGISTERS = `${layout.registers}/`;
  */
 const CALIBRATION_READS = 8;
 const CALIBRATION_MS = 10;
-/** How many reads in a row must be slow before a quick medium counts as slow. */
+/** The number of consecutive slow reads after which a fast file system is reclassified as slow. */
 const WARM_READS = 4;
 
 /** Bounds the cache of directories that this process has synced. */
@@ -87,15 +89,18 @@ export class RealDirectory implements SharedDirectory {
   readonly #appender = new Batcher<Uint8Array>(appendChunks);
   readonly #directorySync = new Batcher(fsyncDirectory);
   readonly #durableDirectories = new BoundedMap<true>(KNOWN_DIRECTORIES_MAX);
-  /** By path, so that callers who need a directory at the same time sync it once. */
+  /**
+   * Serializes directory creation by path, so that concurrent callers sync a directory only once.
+   */
   readonly #making = new SerialQueue();
   /**
-   * Held only while this process has a register, so that an observer does not keep the mount busy.
+   * An open handle on the directory of registers. It is held only while this process has a
+   * register, so that a read-only observer does not keep the mount busy.
    */
   readonly #registers = new HeldFolder();
   /** Known once this process has a register. */
   private hasDirectReads = false;
-  /** The creations and removals that are under way. */
+  /** The number of creations and removals in progress. */
   #changes = 0;
   #ownTime: boolean | null = null;
   #oneClock: boolean | null = null;
@@ -132,7 +137,8 @@ export class RealDirectory implements SharedDirectory {
     };
     const wasQuick = medium.isQuick;
     let bytes = read(known);
-    // A read after a sleep finds the processor's caches cold, which must not make a local disk seem slow.
+    // Repeat an unexpectedly slow read. The CPU caches are cold after a sleep, which must not make
+    // a local disk seem slow.
     for (let count = 0; count < WARM_READS && wasQuick && !medium.isQuick; count++)
       bytes = read(bytes);
     return bytes;
@@ -150,7 +156,8 @@ export class RealDirectory implements SharedDirectory {
   }
 
   /**
-   * Times a few reads of a small existing file, to measure the medium before any register exists.
+   * Times a few reads of a small existing file, to measure the file system's latency before any
+   * register exists.
    */
   calibrate(path: SharedPath, maxBytes: number): void {
     const hostPath = this.hostPath(path);
@@ -164,7 +171,8 @@ export class RealDirectory implements SharedDirectory {
 
   listFresh(path: SharedPath): string[] | null {
     const hostPath = this.hostPath(path);
-    // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29 s.
+    // Reopen the directory each time: on NFS, rewinding an open handle returns a stale listing for
+    // 29 s.
     return timeBlocking('readdir', hostPath, () => listNames(hostPath))?.sort() ?? null;
   }
 
@@ -229,7 +237,10 @@ export class RealDirectory implements SharedDirectory {
     });
   }
 
-  /** A retired name never returns, so a directory that has its name now had it during the link. */
+  /**
+   * Throws ENOENT if `directory` has been retired (renamed away). A retired path is never reused,
+   * so a directory that is in place now was also in place when the file was linked into it.
+   */
   async #requireInPlace(directory: string): Promise<void> {
     const calls = callsFor(directory);
     await renewNamesNow(calls, dirname(directory));
@@ -243,8 +254,9 @@ export class RealDirectory implements SharedDirectory {
   }
 
   /**
-   * A single small change is made on this thread. Root makes one for each member at once, and their sum
-   * would stop its heartbeat, so `change` is told whether others are under way.
+   * Runs `change`, and passes it whether other changes are in progress. A lone small change can use
+   * blocking calls. Concurrent changes must not: root makes one per member at the same time, and
+   * together they would stall its heartbeat.
    */
   async #change<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
     this.#changes += 1;
@@ -271,8 +283,8 @@ export class RealDirectory implements SharedDirectory {
       return await createOnceAt(request);
     } catch (error) {
       if (!isFlockstepError(error) || error.details.errno !== 'ENOENT') throw error;
-      // The temporary directory may have been removed. If another process has already recreated it,
-      // only the path in the error shows that it was the missing one.
+      // The temporary directory may have been removed. Another process may already have recreated
+      // it, so also check whether the error's path is inside it.
       const isTemporary = String(error.details.path).startsWith(`${request.temporaryDirectory}/`);
       if (!isTemporary && isDirectoryAt(request.temporaryDirectory)) throw error;
       await makeDirectoryDurable(request.temporaryDirectory);
@@ -284,7 +296,8 @@ export class RealDirectory implements SharedDirectory {
     const temporary = `${this.hostPath(layout.temporary)}/${randomBytes(16).toString('hex')}`;
     await writeNewFile(temporary, bytes, { durable: false, isOwn: true });
     await renameOver(temporary, this.hostPath(path)).catch((error: unknown) => {
-      // `gc` or root has removed the temporary file, because it seemed to be left by a dead writer.
+      // Retry on ENOENT: `gc` or root may have removed the temporary file, mistaking it for the
+      // leftover of a dead process.
       if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
       return this.replace(path, bytes, triesLeft - 1);
     });

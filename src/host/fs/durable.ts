@@ -1,10 +1,13 @@
 /**
- * Durable file operations. They sync both data and names, and check every error, including those of
- * close, which may be the only call that reports a full quota.
+ * Durable file operations. They sync both file data and directory entries, and check every error,
+ * including those from close, which may be the only call that reports an exceeded quota.
  *
- * What a syncing operation did survives a crash of this host once it resolves, provided that the
- * file system honours fsync. An error after a visible step means "visible, durability unknown".
+ * Once a syncing operation resolves, its effect survives a crash of this host, provided that the
+ * file system honours fsync. If it fails partway, its effect may be visible without being durable.
  * Syncs run in the thread pool, so that a slow disk never delays a heartbeat.
+ *
+ * Several functions handle a lost reply: a network file system performs a call, the reply is
+ * dropped, and the retransmitted call fails because the first one succeeded.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -81,15 +84,15 @@ export const fsyncDirectory = async (directory: string | Buffer): Promise<void> 
 export const fsyncDescriptor = (descriptor: number, path: string): Promise<void> =>
   fsyncAsync(descriptor).catch(asStoreError('sync', path));
 
-/** Removes a name if that is possible. Garbage collection removes leftovers in tmp/. */
+/** Removes a file, ignoring errors. Garbage collection removes leftovers in tmp/. */
 export const unlinkQuietly = (path: string | Buffer): Promise<void> =>
   unlink(path).catch(ignoreFailure);
 
 export const unlinkQuietlySync = (path: string): void => void unlessFailing(() => unlinkSync(path));
 
 /**
- * Removes a small file, by default synchronously. An absent file is no error, because our own removal
- * may have succeeded with a lost reply.
+ * Removes a small file, by default synchronously. A missing file is not an error, because our own
+ * removal may have succeeded with a lost reply.
  */
 export const unlinkIfPresent = async (path: string, calls = blockingCalls): Promise<void> => {
   try {
@@ -100,8 +103,9 @@ export const unlinkIfPresent = async (path: string, calls = blockingCalls): Prom
 };
 
 /**
- * Up to this size, closing an unsynced file takes no longer than any other call of a poll, even if
- * the close sends the data to a server. A trip through the thread pool would cost more.
+ * Files up to this size are closed synchronously. Even if the close sends their data to a server,
+ * it takes about as long as any other file system call, and less than a trip through the thread
+ * pool.
  */
 export const QUICK_BYTES_MAX = 64 * 1024;
 
@@ -124,7 +128,7 @@ export const writeAllAt = (
     );
 };
 
-/** Like `writeAllAt` at the file's offset, by the given calls. */
+/** Writes all bytes at the file's current offset, using `calls`. */
 export const writeAllWith = async (
   calls: FileCalls,
   descriptor: number,
@@ -136,7 +140,7 @@ export const writeAllWith = async (
 
 /**
  * Creates a file under a name that no other process uses. EEXIST for an empty file therefore means
- * that our own creation succeeded with a lost reply. Any other existing file is refused.
+ * that our own creation succeeded with a lost reply. Any other existing file is an error.
  */
 export const createOwnFile = (path: string, flags: number): number => {
   try {
@@ -146,7 +150,10 @@ export const createOwnFile = (path: string, flags: number): number => {
   }
 };
 
-/** Like `createOwnFile`, by the given calls. Only the rare recovery from a lost reply blocks. */
+/**
+ * Like `createOwnFile`, but uses `calls`. Only the rare recovery from a lost reply is always
+ * synchronous.
+ */
 export const createOwnFileWith = (calls: FileCalls, path: string, flags: number): Promise<number> =>
   openWith(calls, path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE).catch(
     (error: unknown) => reopenOwnFile(path, flags, error),
@@ -170,9 +177,12 @@ export interface NewFileOptions {
   readonly durable: boolean;
   /** No other process uses this name, so a lost reply can be recognised (see `createOwnFile`). */
   readonly isOwn?: boolean;
-  /** A file that was written whole is not removed if its sync fails. */
+  /** If true, a completely written file is not removed when its sync fails. */
   readonly staysIfWhole?: boolean;
-  /** Other changes are under way, so this one must not block the thread while it waits for a server. */
+  /**
+   * True if other changes are in progress, in which case this one must not block the event loop
+   * while it waits for a server.
+   */
   readonly overlaps?: boolean;
 }
 
@@ -185,8 +195,8 @@ export const writeNewFile = async (
   bytes: Uint8Array,
   { durable, isOwn = false, staysIfWhole = false, overlaps = false }: NewFileOptions,
 ): Promise<void> => {
-  // Other masters wait for an unsynced file, so it takes the quickest calls. A synced file needs the
-  // thread pool for its sync in any case.
+  // Other masters are waiting for unsynced files, so these use blocking calls, which have the
+  // lowest latency. A synced file needs the thread pool for its sync anyway.
   const calls = durable || overlaps ? callsFor(path) : blockingCalls;
   const descriptor = isOwn
     ? await createOwnFileWith(calls, path, WRITE_FLAGS)
@@ -265,17 +275,20 @@ export const makeDirectoryOnce = async (path: string): Promise<void> => {
     }
 };
 
-/** Detects a mkdir race as a sync would, by opening the directory. */
+/**
+ * Opens a directory that will not be synced, to detect a mkdir race just as the sync would have.
+ */
 const confirmDirectory = async (path: string): Promise<void> => {
   const calls = callsFor(path);
   await openWith(calls, path, DIRECTORY_FLAGS).then(calls.close).catch(asStoreError('open', path));
 };
 
 /**
- * Creates directories, which are listed parents first, and syncs each of their parents once.
+ * Creates directories, which must be listed parents first, and syncs each of their parents once.
  *
- * A file system without a journal may still lose a directory that was never synced itself. Its first
- * durable entry syncs it, so only a directory that must survive while empty needs `keepsEmpty`.
+ * A file system without a journal may still lose a directory that was never synced itself. Durably
+ * creating a file in it syncs it, so `keepsEmpty`, which also syncs the new directories, is needed
+ * only if they must survive a crash while empty.
  */
 export const makeDirectoriesTogether = async (
   paths: readonly string[],
@@ -301,7 +314,9 @@ export const makeDirectoriesTogether = async (
     }
 };
 
-/** Creates one directory under an existing parent. Syncs the directory first, and then its name. */
+/**
+ * Creates one directory under an existing parent. Syncs the directory first, and then the parent.
+ */
 export const makeDirectoryDurable = (path: string): Promise<void> =>
   makeDirectoriesTogether([path], { keepsEmpty: true });
 
@@ -343,8 +358,8 @@ export const renameWithRetry = async (
 };
 
 /**
- * An absent `source` is no error: another process has renamed it, or we have and the reply was
- * lost.
+ * Renames `source` if it exists. It may be missing because another process renamed it, or because
+ * our own rename succeeded with a lost reply.
  */
 export const renameIfPresent = async (source: string, target: string): Promise<void> => {
   try {
@@ -394,7 +409,10 @@ export const retireDirectory = async (
   return 'moved';
 };
 
-/** Returns false if the directory has entries, and true if it is absent. */
+/**
+ * Removes a directory if it is empty. Returns true if it was removed or did not exist, and false if
+ * it has entries.
+ */
 export const removeEmptyDirectory = (path: string): boolean => {
   try {
     rmdirSync(path);

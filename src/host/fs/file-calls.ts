@@ -1,12 +1,13 @@
 /**
- * Chooses how a file call is made: on this thread, or in the thread pool.
+ * Chooses whether a file system call blocks this thread or runs in the thread pool.
  *
- * On a local file system a call takes microseconds, and a trip through the pool costs several times as
- * much. Anywhere else a call may wait for a server, and calls on this thread could not overlap. The type
- * of the mount decides. A timed read cannot: under an NFS delegation it is as fast as a local one, while
- * each creation and removal still waits for the server.
+ * On a local file system a call takes microseconds, and a trip through the pool costs several times
+ * as much. On any other, a call may wait for a server, and blocking calls could not run
+ * concurrently. The choice is based on the mount type. Timing a read would be misleading: under an
+ * NFS delegation reads are as fast as local ones, while every creation and removal still waits for
+ * the server.
  *
- * Syncs are not among these calls, because they always run in the pool (host/fs/descriptors.ts).
+ * Syncs are not included, because they always run in the pool (host/fs/descriptors.ts).
  */
 import * as fs from 'node:fs';
 import { errnoOf } from '../../base/errors/errors.ts';
@@ -18,7 +19,10 @@ type Path = string | Buffer;
 
 /** Each call rejects with Node's own error. */
 export interface FileCalls {
-  /** The calls block, so a long series of them must yield to the event loop (`yieldIfDue`). */
+  /**
+   * True if the calls block, in which case a long series of them must yield to the event loop
+   * (`yieldIfDue`).
+   */
   readonly isQuick: boolean;
   readonly open: (path: Path, flags: number | string, mode?: number) => Promise<number>;
   readonly close: (descriptor: number) => Promise<void>;
@@ -31,7 +35,10 @@ export interface FileCalls {
   readonly stat: (path: Path) => Promise<fs.BigIntStats | null>;
   /** Null for ENOENT. */
   readonly lstat: (path: Path) => Promise<fs.BigIntStats | null>;
-  /** Resolves if the name exists. Unlike `stat`, it makes no NFS client fetch the attributes. */
+  /**
+   * Resolves if the path exists. Unlike `stat`, it does not make an NFS client fetch the
+   * attributes.
+   */
   readonly access: (path: Path) => Promise<void>;
   readonly readdir: (path: Path) => Promise<string[]>;
   readonly readlink: (path: Path) => Promise<Buffer>;
@@ -69,7 +76,10 @@ export const blockingCalls: FileCalls = {
 
 type Call<T> = (done: (error: Error | null, value?: T) => void) => void;
 
-/** Costs one promise for each call, where `fs.promises` costs several. */
+/**
+ * Promisifies a callback-style call. This allocates one promise, whereas `fs.promises` allocates
+ * several.
+ */
 const inPool = <T>(call: Call<T>): Promise<T> =>
   new Promise((resolve, reject) =>
     call((error, value) => (error ? reject(error) : resolve(value as T))),
@@ -101,16 +111,22 @@ export const pooledCalls: FileCalls = {
   utimes: (path, accessed, modified) => inPool((done) => fs.utimes(path, accessed, modified, done)),
 };
 
-/** Bounds the table in a program that opens one job after another. */
+/** Limits the size of `directories` in a program that opens many jobs in succession. */
 const DIRECTORIES_MAX = 64;
 
-/** The calls below each directory. Null until its mount has been looked up. */
+/**
+ * The `FileCalls` to use under each job directory. The value is null until the directory's mount
+ * has been looked up.
+ */
 const directories = new BoundedMap<FileCalls | null>(DIRECTORIES_MAX);
 
-/** Makes a job's directory known to `callsFor`. The path is absolute. */
+/** Registers a job's directory with `callsFor`. The path must be absolute. */
 export const noteJobDirectory = (directory: string): void => void directories.set(directory, null);
 
-/** The calls for a path at or below a job's directory. Any other path gets those of the pool. */
+/**
+ * Returns blocking calls for a path in a job directory on a local file system, and thread pool
+ * calls for any other path.
+ */
 export const callsFor = (path: Path): FileCalls => {
   const text = String(path);
   let deepest = '';

@@ -14,7 +14,7 @@ const LOOKS_ESCAPED = /\\x(?:[89a-f][0-9a-f]|5c)/;
 
 export interface FileName {
   readonly text: string;
-  /** Nothing was escaped, so the text can be used to open the file. */
+  /** True if nothing was escaped, so that the text can be used to open the file. */
   readonly isExact: boolean;
 }
 
@@ -25,7 +25,7 @@ export const fileName = (bytes: Buffer): FileName => {
   return { text: escapeRawBytes(text.replaceAll('\\', '\\x5c')), isExact: false };
 };
 
-/** The bytes of a name that `fileName` has converted. */
+/** Recovers the original bytes of a name that `fileName` converted to text. */
 export const unescapeName = (text: string): Buffer => {
   const byteOf = (escape: string): string => String.fromCharCode(parseInt(escape.slice(2), 16));
   const latin1 = Buffer.from(text).toString('latin1');
@@ -38,7 +38,7 @@ export const pathBelow = (parent: string | Buffer, leaf: string | Buffer): strin
     ? `${parent}/${leaf}`
     : Buffer.concat([Buffer.from(parent), Buffer.from('/'), Buffer.from(leaf)]);
 
-/** Like `dirname`, also for the bytes of an absolute path. */
+/** Like `dirname`, but also accepts an absolute path as a Buffer. */
 export const directoryOf = (path: string | Buffer): string | Buffer =>
   typeof path === 'string'
     ? dirname(path)

@@ -1,16 +1,18 @@
 /**
- * Decides which file a name leads to, and whether a file has changed. Nothing else compares inode
- * numbers or file times; python/flockstep/_file_stamp.py does the same for Python workers.
+ * Determines which file a path refers to, and whether a file has changed. No other module compares
+ * inode numbers or file times; python/flockstep/_file_stamp.py is the counterpart for Python
+ * workers.
  *
- * Every status here has bigints, because neighbouring inode numbers on Lustre or GlusterFS are equal
- * as doubles. Both rules below compare the times of one file, so no clock matters to them.
+ * All stat results ("statuses") use bigints, because adjacent inode numbers on Lustre or GlusterFS
+ * are equal as doubles.
  *
- * There are two rules:
+ * There are two rules for detecting a change. Both compare a file's times only with its own earlier
+ * times, so clock skew is irrelevant.
  *
- *   live     `changeBetween` compares two looks of one process. It uses the inode and the status change
- *            time, which no program can set, so it notices `cp -p` and `mv`.
- *   stored   `stampOf` keeps the size and modification time, which survive a copy of the project.
- *            `matchesStamp` of base/records/items/stamp.ts compares them.
+ * - The live rule (`changeBetween`) compares two statuses read by one process. It includes the
+ *   inode and the ctime, which no program can set, so it detects `cp -p` and `mv`.
+ * - The stored rule uses a stamp (`stampOf`): the size and modification time, which survive copying
+ *   the project. `matchesStamp` in base/records/items/stamp.ts compares stamps.
  */
 import { fstatSync, statSync, type BigIntStats } from 'node:fs';
 import type { FileIdentity } from '../../base/ports/locks.ts';
@@ -28,22 +30,23 @@ import { FOLLOWING_FLAGS, isGone, withOpened, withOpenedSync } from './read.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
- * Follows links, and returns null on any error. A network file system may answer from its cache, which
- * is at least as new as what a process on this host has last opened.
+ * Stats a path, following links. Returns null on any error. A network file system may answer from
+ * its cache, which is no older than the last time that a process on this host opened the file.
  */
 export const cachedStatus = (path: string | Buffer): BigIntStats | null =>
   unlessFailing(() => statSync(path, { bigint: true, throwIfNoEntry: false }) ?? null);
 
 /**
- * Like `cachedStatus`, but also finds a name that an NFS client has cached as absent. That client forgets
- * the absent names of a directory when it sees that the directory has changed. FUSE goes by time alone.
+ * Like `cachedStatus`, but also finds a file that an NFS client has cached as missing. It refreshes
+ * the parent, because NFS drops a directory's negative cache entries when it sees that the
+ * directory has changed. This does not help on FUSE, where entries only expire with time.
  */
 const foundStatus = (path: string | Buffer): BigIntStats | null => {
   try {
     return statSync(path, { bigint: true });
   } catch (error) {
     ignoreFailure(error);
-    // A circle of links ends here, with ELOOP.
+    // A symbolic link loop fails with ELOOP, which ends the recursion here.
     if (!isGone(error)) return null;
   }
   const parent = directoryOf(path);
@@ -52,16 +55,17 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
   return target === null ? cachedStatus(path) : foundStatus(target);
 };
 
-/** Whether the path leads to something, even if another host has only just made it. */
+/** Whether the path exists, even if another host has only just created it. */
 export const existsNow = (path: string | Buffer): boolean => {
   renewName(path);
   return foundStatus(path) !== null;
 };
 
 /**
- * Opens a regular file or directory, which makes an NFS client ask its server (nfs(5), close-to-open
- * consistency). Nothing else is opened, because that can wake the writer of a FIFO or move a tape.
- * A file that another host moves aside and replaces during this run may still be found (name-cache.ts).
+ * Returns an up-to-date status by opening the file or directory, which makes an NFS client ask its
+ * server (close-to-open consistency in nfs(5)). Special files are not opened, because that can wake
+ * the writer of a FIFO or move a tape. If another host renames and replaces the file during this
+ * run, the old file may still be found (see name-cache.ts).
  */
 export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   renewName(path);
@@ -74,11 +78,17 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   return opened ?? cachedStatus(path);
 };
 
-/** Like `cachedStatus`, for a file of an item. The `…Async` functions block only on a local disk. */
+/**
+ * Like `cachedStatus`, but suitable for per-item use: the `…Async` functions block only on a local
+ * disk.
+ */
 export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | null> =>
   statAsync(path).catch(onFailure(null));
 
-/** Like `statAsync`, but it sees the names that other hosts have changed before this run began. */
+/**
+ * Like `statAsync`, but first refreshes the name cache, so that it sees changes that other hosts
+ * made before this run started.
+ */
 export const renewedStatAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
   await renewDirectoryAsync(directoryOf(path));
   const status = await lstatAsync(path);
@@ -101,7 +111,7 @@ const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | nu
   return target === null ? cachedStatusAsync(path) : foundStatusAsync(target);
 };
 
-/** Like `freshStatus`, for a file of an item. */
+/** The asynchronous form of `freshStatus`. */
 export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
   const found = await foundStatusAsync(path);
   if (found === null || !(found.isFile() || found.isDirectory())) return found;
@@ -118,10 +128,13 @@ export const identityOf = (status: BigIntStats): FileIdentity => ({
   inode: String(inodeOf(status)),
 });
 
-/** Equal for all names of a file within one mount. */
+/** A key that is the same for all hard links to a file within one mount. */
 export const identityKey = (status: BigIntStats): string => `${status.dev}:${inodeOf(status)}`;
 
-/** Equal on all clients while the file is unchanged. Each mount has a device number of its own. */
+/**
+ * A key that is the same on all clients while the file is unchanged. It omits the device number,
+ * which differs between mounts.
+ */
 export const keyAcrossMounts = ({ ino, ctimeNs }: BigIntStats): string => `${ino} ${ctimeNs}`;
 
 /** False if either file is absent. */
@@ -129,15 +142,15 @@ export const isSameFile = (one: BigIntStats | null, other: BigIntStats | null): 
   one !== null && other !== null && identityKey(one) === identityKey(other);
 
 /**
- * The live rule as a text, for a cache of what was read from a file or directory. It also changes with
- * a new hard link or mode, which costs such a cache only another reading.
+ * The live rule as a string key, for caching data read from a file or directory. A new hard link or
+ * a chmod also changes the key, which merely causes an extra read.
  */
 export const versionKey = ({ ino, size, mtimeNs, ctimeNs, nlink }: BigIntStats): string =>
   `${ino}:${size}:${mtimeNs}:${ctimeNs}:${nlink}`;
 
 /**
- * The live rule. A file is 'touched' if only its status change time differs. Then only its content tells
- * a `cp -p` over it from a chmod or a hard link.
+ * Applies the live rule. A file is 'touched' if only its ctime differs. In that case, only
+ * comparing the content can distinguish an overwrite by `cp -p` from a chmod or a new hard link.
  */
 export const changeBetween = (
   before: BigIntStats,
@@ -175,7 +188,7 @@ export const modifiedUsOf = ({ mtimeNs }: BigIntStats): number => {
 export interface FileStatus {
   readonly kind: 'status';
   readonly device: bigint;
-  /** Signed, as stored items have it. */
+  /** The inode number as a signed integer, which is how items store it. */
   readonly inode: bigint;
   readonly bytes: number;
   readonly modifiedNs: bigint;
@@ -195,7 +208,9 @@ export const fileStatusOf = ({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats):
 /** The time by the file system's own clock at which the file was last written, moved or linked. */
 export const touchedNs = ({ ctimeNs }: BigIntStats): bigint => ctimeNs;
 
-/** The times of a file, to compare them with those of a file that flockstep has written. */
+/**
+ * A file's modification and status change times, for comparison with a file that flockstep wrote.
+ */
 export interface FileTimes {
   readonly modifiedMs: number;
   readonly changedMs: number;
@@ -206,6 +221,6 @@ export const timesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
   changedMs: Number(ctimeNs) / 1e6,
 });
 
-/** Stays the same while a file is only renamed. */
+/** A key that does not change when the file is renamed. */
 export const keyAcrossRenames = ({ ino, size, mtimeNs }: BigIntStats): string =>
   `${ino} ${size} ${mtimeNs}`;

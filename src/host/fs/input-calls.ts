@@ -1,7 +1,7 @@
 /**
- * The calls for a user's file. It may lie on any medium, wherever the job's directory is, and tiered
- * storage may take minutes to recall it. Such calls get at most half of the thread pool, so that the
- * ledger, the registers and the results always find a thread.
+ * File system calls for the user's files. Such a file may be on a different file system than the
+ * job, and tiered storage may take minutes to recall it. These calls use at most half of the thread
+ * pool, so that threads remain for the ledger, heartbeats and results.
  */
 import { constants, type BigIntStats, createReadStream, createWriteStream } from 'node:fs';
 import { copyFile, mkdir, realpath, stat } from 'node:fs/promises';
@@ -32,8 +32,9 @@ export const pooledInputCalls: FileCalls = {
 };
 
 /**
- * For a file on a local disk. Tiered storage may lie behind such a mount too, and may report blocks for
- * data that is on tape. So the data is read in the pool, and only the other calls are made on this thread.
+ * The calls for a file on a local mount. Even that may be backed by tiered storage, which can
+ * report allocated blocks for data that is on tape. Reads therefore run in the thread pool, and
+ * only the other calls block.
  */
 const localInputCalls: FileCalls = {
   ...blockingCalls,
@@ -56,8 +57,8 @@ const copyData = (source: Path, target: Path, mode: number): Promise<void> =>
   );
 
 /**
- * Copies a user's file to a new name, which occupies a thread until the copy is whole. Where chmod is
- * rejected, the copy is created with only the permissions in `mask`.
+ * Copies a user's file to a new path, occupying one thread for the whole copy. If the file system
+ * rejects chmod, the copy is created with the source's permissions limited by `mask`.
  */
 export const copyInput = (source: Path, target: Path, mask = 0o777): Promise<void> =>
   withThread(() => copyFile(source, target, constants.COPYFILE_EXCL)).catch(
@@ -68,7 +69,7 @@ export const copyInput = (source: Path, target: Path, mask = 0o777): Promise<voi
     },
   );
 
-/** Makes a directory in the user's tree, with its parents. */
+/** Creates a directory among the user's files, including missing parents. */
 export const makeInputDirectory = (path: Path): Promise<unknown> =>
   withThread(() => mkdir(path, { recursive: true }));
 
@@ -85,7 +86,10 @@ const isLocalDirectory = (directory: Path): Promise<boolean> => {
 
 const isInLocalDirectory = (path: Path): Promise<boolean> => isLocalDirectory(directoryOf(path));
 
-/** The calls for the names in a user's directory, which read no file's data. */
+/**
+ * Returns the calls to use for metadata operations in a user's directory. They must not be used to
+ * read file data.
+ */
 export const callsInDirectory = async (directory: Path): Promise<FileCalls> =>
   (await isLocalDirectory(directory)) ? blockingCalls : pooledInputCalls;
 
@@ -100,8 +104,9 @@ const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> 
 };
 
 /**
- * No read of these calls blocks. A file with a size but no blocks is also opened in the pool: tiered
- * storage may have moved ("released") its data to tape, and may recall it when the file is opened.
+ * Returns the calls to use for a user's file. Reads always run in the thread pool. A non-empty file
+ * without allocated blocks is also opened there: tiered storage may have moved ("released") its
+ * data to tape, and may recall it on open.
  */
 export const callsForInput = async (path: Path): Promise<FileCalls> => {
   const status = await localStatus(path);

@@ -17,13 +17,19 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
 const WITHIN_OUTPUT = '.flockstep';
 
-/** The job's other directory, or null if `directory` has no link file. */
+/**
+ * Given one of a job's two directories, returns the other. Returns null if `directory` has no link
+ * file.
+ */
 export const linkedFrom = (directory: string, side: keyof typeof JOB_LINKS): string | null => {
   const text = textOrEmpty(join(directory, JOB_LINKS[side])).trimEnd();
   return text === '' ? null : resolve(directory, text);
 };
 
-/** Replaces a small file that only readers use, if that is possible. */
+/**
+ * Atomically replaces a small advisory file. Failures are ignored, because masters do not depend on
+ * it.
+ */
 export const writeHint = (path: string, text: string): void => {
   if (textOrEmpty(path) === text) return;
   const temporary = `${path}-${randomBytes(8).toString('hex')}`;
@@ -39,7 +45,8 @@ export const writeHint = (path: string, text: string): void => {
 /** Both paths must be absolute, and both directories must exist. */
 export const linkJobDirectories = (dir: string, output: string): void => {
   if (dir === join(output, WITHIN_OUTPUT)) {
-    // An earlier job with this output directory may have used another coordination directory.
+    // Remove any link left by a previous job that used this output directory with a different
+    // coordination directory.
     rmSync(join(output, JOB_LINKS.output), { force: true });
     return;
   }

@@ -1,12 +1,14 @@
 /**
- * Implements JournalFiles (base/ports/journal.ts) in one directory, which may be local or shared.
+ * Stores the journal of remote calls in one directory, which may be local or shared (implements
+ * `JournalFiles` from base/ports/journal.ts). A journal consists of append-only segment files. Each
+ * belongs to a journal generation (`life`), which has a single writer.
  *
  * Synced data survives a crash of this host, provided that the file system honours fsync. Symbolic
  * links are not followed.
  *
  * Space is preallocated with zero bytes, because a sync that must also record a new file size takes
  * several times as long. Syncs run on the event loop while they are fast, and otherwise in the
- * thread pool, so a disk that turns slow blocks the master for one sync.
+ * thread pool, so a disk that turns slow blocks the master for only one sync.
  */
 import { fdatasync, fdatasyncSync, fstatSync, ftruncateSync, lstatSync, openSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -54,9 +56,15 @@ const isOpenAt = (descriptor: number, path: string): boolean =>
 const PREALLOCATED_BYTES = { min: 256 * 1024, max: 4 * 1024 * 1024 };
 const ZEROS = Buffer.alloc(64 * 1024);
 
-/** A faster sync blocks the event loop no longer than reading a few files does. */
+/**
+ * A sync that takes less than this counts as fast: it blocks the event loop no longer than reading
+ * a few files.
+ */
 const QUICK_SYNC_MS = 1;
-/** Syncs move to the event loop only if most of the last so many were fast. */
+/**
+ * The number of recent syncs to consider. Syncs move to the event loop only if most of them were
+ * fast.
+ */
 const SYNC_SAMPLES = 16;
 /** After a sync that took SLOW_SYNC_MS or longer, this many run in the thread pool. */
 const SYNCS_AFTER_SLOW = 256;
@@ -102,8 +110,8 @@ class FileSegment implements SegmentHandle {
   }
 
   /**
-   * The name is random, so EEXIST means that our own creation lost its reply. Retries with a new
-   * name.
+   * Creates a segment under a random temporary name. EEXIST can only mean that the creation
+   * succeeded but the server's reply was lost, so it retries with a new name.
    */
   static async create(directory: string): Promise<FileSegment> {
     for (let attempt = 1; ; attempt += 1) {
@@ -158,14 +166,15 @@ class FileSegment implements SegmentHandle {
   }
 
   /**
-   * The name includes the life, which has only one writer, so the rename replaces no other file.
+   * Gives the segment its final name. The name includes the journal generation, which has only one
+   * writer, so the rename cannot replace another file.
    */
   async name({ life, index }: SegmentName): Promise<void> {
     const target = `${this.#directory}/${life}.${index}.ndjson`;
     try {
       await rename(this.#path, target);
     } catch (error) {
-      // The rename may have succeeded with a lost reply.
+      // The rename may have succeeded despite the error, if the server's reply was lost.
       if (!isOpenAt(this.#descriptor, target)) throw storeError('rename', target, error);
     }
     this.#path = target;

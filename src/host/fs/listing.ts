@@ -32,7 +32,10 @@ export const yieldToEventLoop = (): Promise<void> =>
 const TURN_MS = 10;
 let yieldedAtMs = 0;
 
-/** For a long series of synchronous calls, in which yielding after each would cost too much. */
+/**
+ * Yields to the event loop at most once per `TURN_MS`. Use it in a long series of synchronous
+ * calls, where yielding after each would cost too much.
+ */
 export const yieldIfDue = (): Promise<void> | undefined =>
   performance.now() - yieldedAtMs < TURN_MS
     ? undefined
@@ -46,8 +49,11 @@ const isVanishedEntry = (error: unknown): boolean =>
   errnoOf(error) === 'ENOENT' && (error as NodeJS.ErrnoException).syscall === 'lstat';
 
 /**
- * `readdir` would queue the lstat of every name without a type at once, ahead of the master's own
- * calls. An NFS client lists a large directory with types only while its names are being looked up.
+ * Reads a directory in batches. Returns null if a vanished file caused a batch to be lost.
+ *
+ * `readdir` is avoided because it would queue an lstat for every untyped entry at once, ahead of
+ * the master's other calls. Such entries are common on NFS, which returns types for a large
+ * directory only while its names are being looked up.
  */
 const readEntries = async (path: string | Buffer, batchSize: number): Promise<Listed[] | null> => {
   const listed = new Map<string, Listed>();
@@ -81,7 +87,10 @@ export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
     async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
   );
 
-/** The names alone. The path and the names may hold raw bytes (base/strings/bytes.ts). */
+/**
+ * Like `listEntries`, but returns only the names. The path and the names may contain non-UTF-8
+ * bytes, encoded as in base/strings/bytes.ts.
+ */
 export const listEntryNames = async (path: string): Promise<string[]> =>
   (await listEntries(bytesOfText(path))).map(({ bytes }) => textOfBytes(bytes));
 

@@ -1,11 +1,14 @@
-/** The files that a member's program reads and writes itself: those of its items and of large values. */
+/**
+ * File access for a program that has joined a group. The program reads and writes its items' files
+ * and large values directly, without going through its agent.
+ */
 import { mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 
-/** Reads the next part while the caller works on one. */
+/** Yields a file in chunks, reading the next chunk while the caller processes the current one. */
 async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   const file = await open(path, 'r');
   try {
@@ -16,7 +19,8 @@ async function* readParts(path: string): AsyncGenerator<Uint8Array> {
       const { buffer, bytesRead } = await reading;
       if (bytesRead === 0) return;
       reading = file.read(spare);
-      // The next turn awaits this read, unless the caller has stopped and needs no more parts.
+      // The next iteration awaits this read and throws any error. If the caller stops early, the
+      // error is irrelevant.
       reading.catch(handledElsewhere);
       spare = buffer;
       yield buffer.subarray(0, bytesRead);
@@ -26,7 +30,10 @@ async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Closing the file sends it to the server, and reports a full disk. An incomplete file is removed. */
+/**
+ * Writes chunks to a new file, and removes it on failure. The close is checked too, because it
+ * flushes the data to the server and may report a full disk.
+ */
 const writeParts = async (path: string, parts: Iterable<Uint8Array>): Promise<void> => {
   const file = await open(path, 'wx');
   const append = async (part: Uint8Array): Promise<void> => {

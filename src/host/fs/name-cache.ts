@@ -1,17 +1,18 @@
 /**
- * Makes a run find the names that other hosts have created, removed or replaced before it began.
+ * Refreshes ("renews") the NFS client's name cache, so that a run sees the files that other hosts
+ * created, removed or replaced before it started.
  *
- * A Linux NFS client keeps using a cached name until it sees that the name's directory has changed
- * (`nfs_check_verifier` in fs/nfs/dir.c), and it caches the attributes of a directory for up to a
- * minute. Opening a file renews only that file, which after `mv F F~` is the old one. Opening a
- * directory renews its attributes (`nfs_lookup_verify_inode`), even if the user may not read it. So each
- * directory on the way to a file is opened once in a run, the outermost first.
+ * A Linux NFS client keeps using a cached name until it sees that the parent directory has changed
+ * (`nfs_check_verifier` in fs/nfs/dir.c), and it caches directory attributes for up to a minute.
+ * Opening a file refreshes only that inode, which after `mv F F~` is the old file. Opening a
+ * directory refreshes its attributes (`nfs_lookup_verify_inode`), even if the user may not read it.
+ * Each ancestor directory of a file is therefore opened once per run, outermost first.
  *
- * The work exists in two forms, which share the set of renewed directories. `renewName` blocks, for the
- * checks of a command line and other synchronous callers. `renewInput…` serves the files of items, for
- * which the master's thread must not wait for a server.
+ * There are two variants, which share the set of refreshed directories. `renewName` blocks, and is
+ * for command-line validation and other synchronous callers. The `renew…Async` functions are for
+ * items' files, where the event loop must not wait for a server.
  *
- * Not guaranteed: anything on a mount with `nocto`, or on FUSE, whose names expire by time alone.
+ * This has no effect on a mount with `nocto`, or on FUSE, where cached names only expire with time.
  */
 import { constants, readlinkSync } from 'node:fs';
 import { textOfBytes } from '../../base/strings/bytes.ts';
@@ -24,16 +25,22 @@ import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 type Path = string | Buffer;
 
-/** With these flags a link fails to open, which shows that the way to its target needs renewing too. */
+/**
+ * With these flags, opening a symbolic link fails, which signals that the path to its target must
+ * be refreshed too.
+ */
 const FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 const DIRECTORIES_REMEMBERED = 65_536;
-/** The limit of Linux for the links in one path. */
+/** The maximum number of symbolic links that Linux follows in one path. */
 const LINKS_MAX = 40;
 
 const renewed = new BoundedMap<true>(DIRECTORIES_REMEMBERED);
 const renewing = new Map<string, Promise<void>>();
 
-/** Call this when a run or a reading begins, because one process may make several. */
+/**
+ * Call this whenever a run starts or a job is opened for reading, because one process may do so
+ * several times.
+ */
 export const forgetRenewedNames = (): void => renewed.clear();
 
 const keyOf = (directory: Path): string => {
@@ -48,11 +55,11 @@ const isTop = (path: Path): boolean => String(directoryOf(path)) === String(path
 export const besideLink = (path: Path, target: Buffer): Path =>
   target.indexOf('/') === 0 ? target : pathBelow(directoryOf(path), target);
 
-/** Where a symbolic link leads, or null for any other name. */
+/** Returns the target of a symbolic link, or null if `path` is not a link. */
 export const targetOf = (path: Path): Path | null =>
   unlessFailing(() => besideLink(path, readlinkSync(path, 'buffer')));
 
-/** Like `targetOf`. It blocks only on a local disk. */
+/** The asynchronous form of `linkTargetOf`. It blocks only on a local disk. */
 export const targetOfAsync = async (path: Path): Promise<Path | null> =>
   (await callsInDirectory(directoryOf(path)))
     .readlink(path)
@@ -72,7 +79,10 @@ const renewDirectory = (directory: Path, links: number): void => {
   markRenewed(key);
 };
 
-/** Call this before the first look at a path that the user has named. It follows links. */
+/**
+ * Refreshes the directories leading to a user-supplied path, following links. Call this before the
+ * path is first accessed.
+ */
 export const renewName = (path: Path, links = 0): void => {
   renewDirectory(directoryOf(path), links);
   const target = links < LINKS_MAX ? targetOf(path) : null;
@@ -80,8 +90,9 @@ export const renewName = (path: Path, links = 0): void => {
 };
 
 /**
- * Renews the names in one directory each time, for names that peers replace during a run. It costs a
- * request to a file server, and nothing on a local disk. The call that follows reports any error.
+ * Refreshes one directory unconditionally, for files that other masters replace during a run. This
+ * costs one request on a file server, and nothing on a local disk. Errors are ignored, because the
+ * caller's next operation reports them.
  */
 export const renewNamesNow = async (calls: FileCalls, directory: Path): Promise<void> => {
   if (calls.isQuick) return;
@@ -102,11 +113,12 @@ const openDirectoryAsync = async (directory: Path, links: number): Promise<void>
   markRenewed(keyOf(directory));
 };
 
-/** Renews the names in a directory, and those on the way to it. It blocks only on a local disk. */
+/** Refreshes a directory and its ancestors. It blocks only on a local disk. */
 export const renewDirectoryAsync = async (directory: Path, links = 0): Promise<void> => {
   const key = keyOf(directory);
   if (renewed.has(key)) return;
-  // In a circle of links, a renewal would wait for itself.
+  // After following a link, do not wait for a refresh in progress: in a symbolic link loop, it
+  // would be waiting for itself.
   if (links > 0) return openDirectoryAsync(directory, links);
   const running =
     renewing.get(key) ?? openDirectoryAsync(directory, 0).finally(() => renewing.delete(key));
@@ -114,7 +126,7 @@ export const renewDirectoryAsync = async (directory: Path, links = 0): Promise<v
   return running;
 };
 
-/** Like `renewName`, for a file of an item that has turned out to be a link. */
+/** Refreshes the directories leading to the target of an item's file that is a symbolic link. */
 export const renewLinkAsync = async (path: Path, links = 0): Promise<void> => {
   const target = links < LINKS_MAX ? await targetOfAsync(path) : null;
   if (target === null) return;

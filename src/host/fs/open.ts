@@ -1,10 +1,11 @@
 /**
  * Opens the coordination directory and the output directory.
  *
- * An unsuitable directory is refused with one line that names the path and the remedy. It may be
- * absent, not a directory, a symbolic link, owned by another user, world-writable or not writable.
- * A coordination directory is also refused if it holds unrelated files or the marker of another
- * version, or requires a capability.
+ * A directory is rejected, with a one-line error that gives the path and the remedy, if it is
+ * missing, not a directory, a symbolic link, owned by another user, world-writable or not writable.
+ * A coordination directory is identified by a marker file. It is also rejected if it contains
+ * unrelated files or another version's marker, or requires a format feature that this release
+ * lacks.
  *
  * Many masters may open the same empty directory at once. The checks are made only on opening;
  * every user who may write to the directory is trusted.
@@ -36,8 +37,9 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export interface OpenOptions {
   /**
-   * Creates the directory if only its last component is missing. Pass `false` only where the user has
-   * this option, because the error for a missing directory then suggests it.
+   * Creates the directory if only its last component is missing. An explicit `false` makes the
+   * error for a missing directory suggest `create`, so pass it only where the user can set that
+   * option.
    */
   readonly create?: boolean;
   /** With `create`, also creates missing parents. */
@@ -108,7 +110,10 @@ const accessProblem = (path: string): string | null => {
   }
 };
 
-/** Whether a directory that is made with mode 700 in `path` is writable by everybody all the same. */
+/**
+ * Tests whether the mount ignores file modes, by checking whether a new directory with mode 700
+ * ends up world-writable.
+ */
 const ignoresModes = (path: string): boolean => {
   try {
     const probe = mkdtempSync(`${path}/.flockstep-probe-`);
@@ -151,7 +156,8 @@ const canonicalParent = (path: string): string => {
 
 /** Returns the absolute path of a directory that this process may work in. Throws E_DIRECTORY. */
 const checkedDirectory = async (given: string, options: OpenOptions): Promise<string> => {
-  // Another host may have moved the directory aside, and made a new one.
+  // Refresh the name cache, because another host may have renamed the directory and created a new
+  // one.
   await renewDirectoryAsync(dirname(resolve(given)));
   const path = canonicalParent(resolve(given));
   watchDirectory(path);
@@ -170,7 +176,10 @@ const checkedDirectory = async (given: string, options: OpenOptions): Promise<st
   return path;
 };
 
-/** Names that may exist before the marker does, or before this client sees it. */
+/**
+ * True for the entries that a coordination directory may contain before its marker exists or is
+ * visible to this client.
+ */
 const isOurName = (name: string): boolean =>
   [...FIXED_DIRECTORIES, layout.requests, layout.submissions, layout.retired].includes(name) ||
   name.startsWith(layout.requiresPrefix) ||

@@ -1,4 +1,7 @@
-/** Implements base/ports/output-files.ts on real files. */
+/**
+ * The file operations on a job's output directory: implements base/ports/output-files.ts on a real
+ * file system.
+ */
 import { randomBytes } from 'node:crypto';
 import { constants, link, type BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
@@ -61,18 +64,27 @@ import type { Concurrency } from '../../base/ports/concurrency.ts';
 
 const linkAsync = promisify(link);
 
-/** New files stay open until their sync, and a process may have as few as 1024 descriptors. */
+/**
+ * Limits the number of open files. New files stay open until they are synced, and a process may
+ * have as few as 1024 descriptors.
+ */
 const withDescriptor = limitTo(256);
 
-/** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
+/**
+ * Limits concurrent copies separately from concurrent syncs, so that a large copy does not delay
+ * the syncs of other results.
+ */
 const withCopySlot = limitTo(16);
 
-/** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
+/**
+ * A file up to this size is hashed while it is open for its sync. A larger one would occupy one of
+ * the limited sync slots for too long.
+ */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
 
 /**
- * `renewTime` leaves a file alone if its time is this recent. A site's purge of old files counts in days,
- * and many items of one run may have equal output, each of which would cost a request.
+ * `renewTime` skips a file that was modified this recently. Clusters purge files only after days,
+ * and many items in a run may have identical output, each of which would otherwise cost a request.
  */
 const RECENT_US = 3_600_000_000;
 
@@ -85,7 +97,10 @@ const ignoreGone = (error: unknown): null => {
   return null;
 };
 
-/** Throws if `found` reports a failure of the file system instead of a fault of the file. */
+/**
+ * Throws if `found` reports a failure of the file system, as opposed to a problem with this
+ * particular file.
+ */
 const checkFileSystem = (operation: string, path: FilePath, found: object): void => {
   const errno = 'errno' in found ? String(found.errno) : '';
   if (!isOfFileSystem(errno)) return;
@@ -130,9 +145,9 @@ const syncAndRead = (calls: FileCalls, path: FilePath, hashes: boolean): Promise
   }).catch(asStoreError('open', String(path)));
 
 /**
- * Syncs through the descriptor that wrote the file, because only that one is sure to report every
- * write error. Only the sync waits for a slot: if all files of a batch are written first, their
- * syncs take less than half the processor time.
+ * Creates a file and syncs it through the descriptor that wrote it, because only that descriptor is
+ * sure to report every write error. Only the sync is subject to the limit on concurrent syncs: if
+ * all files of a batch are written first, their syncs take less than half the CPU time.
  */
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
   const calls = callsFor(path);
@@ -151,12 +166,15 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
     if (part !== null && Buffer.compare(part, bytes.subarray(0, part.length)) === 0)
       await unlinkQuietly(path);
   } catch (error) {
-    // The file is complete, or the next publication replaces it.
+    // Safe to ignore: either the file is complete, or the next attempt to store it replaces it.
     ignoreFailure(error);
   }
 };
 
-/** Calls mkdir without looking first, which saves a request. After any failure, the caller looks. */
+/**
+ * Calls mkdir without checking for the directory first, which saves a request. Returns false on any
+ * failure, and the caller then checks.
+ */
 const makesNewDirectory = (path: string): Promise<boolean> =>
   callsFor(path)
     .mkdir(path, DIRECTORY_MODE)
@@ -201,7 +219,8 @@ export class RealOutputFiles implements OutputFiles {
 
   async stillExists(path: string): Promise<boolean> {
     try {
-      // This fails for a file that another host has removed. It takes one request, and an open three.
+      // Setting the times fails if another host has removed the file. It takes one server request,
+      // whereas opening the file takes three.
       await this.#calls.utimes(this.hostPath(path), new Date(), new Date());
       return true;
     } catch (error) {
@@ -245,12 +264,14 @@ export class RealOutputFiles implements OutputFiles {
         if (visited > entriesMax) return null;
         if (folder.status !== undefined)
           onDirectory?.(placeOf(folder), attributesOf(folder.status));
-        // A directory may have a million files, so their statuses are not kept.
+        // Stat results are retained only for subdirectories, because a directory may contain a
+        // million files.
         const examined = await examineEach(names, async (name) => {
           const child = childOf(folder, Buffer.from(name, 'latin1'));
           const status = await statusOf(child.path);
           if (status?.isDirectory() === true) return { ...child, status };
-          // A name that cannot be examined counts as a file, because opening it reports the cause.
+          // An entry that cannot be examined is listed as a file, so that opening it later reports
+          // the cause.
           return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
         });
         const folders: (typeof top)[] = [];
@@ -285,7 +306,7 @@ export class RealOutputFiles implements OutputFiles {
     timeoutMs = 0,
     onAttributes?: (attributes: Attributes) => void,
   ): Promise<ContentFacts | ContentRefusal> {
-    // A small file is read synchronously, and a command may leave many.
+    // Yield regularly: small files are read synchronously, and a command may write many of them.
     await yieldIfDue();
     const onStatus = onAttributes && ((status: BigIntStats) => onAttributes(attributesOf(status)));
     const found = await hashKnownFile(this.#exactPath(path), { maxBytes, onStatus }, timeoutMs);
@@ -322,7 +343,8 @@ export class RealOutputFiles implements OutputFiles {
     if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
     const target = this.hostPath(path);
     const modified = secondsOf(modifiedUsOf(status));
-    // Only its owner may set the time of a file, and the content is stored in any case.
+    // Only a file's owner may set its times. A failure is harmless, because the content is stored
+    // either way.
     await this.#calls.utimes(target, new Date(), modified).catch(nullUnlessOutage('write', target));
   }
 
@@ -381,7 +403,7 @@ export class RealOutputFiles implements OutputFiles {
     } catch (error) {
       const errno = errnoOf(error) ?? '';
       if (LINK_REFUSED.has(errno)) return 'refused';
-      // Any other error may be a lost reply.
+      // After any other error, the link may still have succeeded if the server's reply was lost.
       if (errno === 'EEXIST' || (await this.exists(target))) return 'exists';
       throw storeError('link', this.hostPath(target), error);
     }
@@ -392,7 +414,7 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async move(source: string, target: string): Promise<void> {
-    // A directory must be writable to get another parent.
+    // Moving a directory to another parent requires write permission on the directory itself.
     const status = await statusOf(this.hostPath(source));
     if (status?.isDirectory() === true) await makeAccessible(this.hostPath(source), status);
     await renameIfPresent(this.hostPath(source), this.hostPath(target));

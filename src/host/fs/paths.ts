@@ -1,8 +1,9 @@
 /**
- * Converts paths to absolute ones on this host.
+ * Converts paths to absolute paths on this host.
  *
- * A shared path cannot name anything outside the root, except through a symbolic link. Directories are
- * checked for links only when they are opened or created (host/fs/open.ts and `makeDirectory`).
+ * A `SharedPath` is relative to a root directory, and cannot refer to anything outside it except
+ * through a symbolic link. Directories are checked for links only when they are opened or created
+ * (host/fs/open.ts and `makeDirectory`).
  */
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -13,7 +14,9 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 const SEGMENTS = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;
 const SEGMENT = /^(?!\.{1,2}$)[^/\0]+$/;
 
-/** An absolute path, or an empty, '.' or '..' segment, is a bug of the caller. */
+/**
+ * Joins `path` to `root`. Asserts that `path` is relative and has no empty, '.' or '..' segment.
+ */
 export const hostPathOf = (root: string, path: SharedPath): string => {
   invariant(SEGMENTS.test(path), `shared path is relative and plain: ${JSON.stringify(path)}`);
   return `${root}/${path}`;
@@ -25,7 +28,10 @@ export const checkLeaf = (name: string): string => {
   return name;
 };
 
-/** Also resolves a path that does not exist yet, such as the output directory of a dry run. */
+/**
+ * Like `realpath`, but also resolves a path that does not exist yet, such as the output directory
+ * of a dry run.
+ */
 export const realPathOf = (given: string): string => {
   const path = resolve(given);
   const real = path === '/' ? path : unlessFailing(() => realpathSync.native(path));

@@ -71,15 +71,19 @@ export interface CreateOnceRequest {
   /** Default true: data and name are synced before the promise resolves. */
   readonly durable?: boolean;
   /**
-   * No other process uses this name. The file is created with O_EXCL, without a temporary file, and
-   * is not read back if all calls succeeded. Takes effect only with `durable: false`.
+   * True if no other process uses this name. The file is then created with O_EXCL, without a
+   * temporary file, and is not read back if all calls succeeded. Takes effect only with
+   * `durable: false`.
    */
   readonly alone?: boolean;
-  /** Where links are refused, a failed sync leaves the file, because readers may have acted on it. */
+  /**
+   * On a file system without hard links, leaves a complete file in place if its sync fails, because
+   * readers may already have acted on it.
+   */
   readonly staysIfWhole?: boolean;
   /** See `NewFileOptions`. */
   readonly overlaps?: boolean;
-  /** The largest content of another writer that is read back. */
+  /** The maximum size to read back if another writer created the file. */
   readonly maxBytes?: number;
   /**
    * Batches directory syncs with other publications. Without it, each publication syncs by itself.
@@ -124,8 +128,8 @@ const verify = async (
       const stable = viaLink || (prior !== null && Buffer.compare(prior, found) === 0);
       if (seemsComplete(found, bytes) && stable) return { outcome: 'exists', bytes: found };
     }
-    // A file with content may still be being written. An absent or empty file that another client
-    // created may take longer to become visible.
+    // A non-empty file may still be being written. A missing or empty file gets a separate timeout,
+    // because another client's file may take longer to become visible.
     const absentMs = reported === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
     const timeoutMs = (found?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
     if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {
@@ -141,8 +145,9 @@ const verify = async (
 };
 
 /**
- * A small file that need not be durable is published synchronously. Its caller holds the cluster
- * lock or has peers waiting, and a trip through the thread pool costs more than the call itself.
+ * True for a small file that need not be durable, which is published synchronously. Other masters
+ * are waiting for the file or for a lock that the caller holds, and a trip through the thread pool
+ * costs more than the call itself.
  */
 const isQuick = (request: CreateOnceRequest): boolean =>
   request.durable === false &&
@@ -155,8 +160,8 @@ const discard = async (request: CreateOnceRequest, temporary: string): Promise<v
 };
 
 /**
- * The temporary name is random, so EEXIST means that our own creation lost its reply. That file is
- * removed, and another name is tried.
+ * Writes the temporary file. Its name is random, so EEXIST means that our own creation succeeded
+ * but the reply was lost. That file is removed, and another name is tried.
  */
 const writeTemporary = async (request: CreateOnceRequest): Promise<string> => {
   const { durable = true, overlaps = false } = request;
@@ -173,7 +178,10 @@ const writeTemporary = async (request: CreateOnceRequest): Promise<string> => {
   }
 };
 
-/** Asks the server, because a client may still show a name that another has removed. */
+/**
+ * Tests whether the temporary file is gone by unlinking it. Unlike a stat, this asks the server,
+ * whereas the cache may still show a file that another client removed.
+ */
 const wasRemoved = (temporary: string): Promise<boolean> =>
   unlink(temporary).then(
     () => false,
@@ -196,7 +204,10 @@ const publishByLink = async (
   return verify(request, null, true);
 };
 
-/** Used where links are refused. A failed write removes the half-written file. */
+/**
+ * Creates the target directly, for file systems without hard links. A failed write removes the
+ * half-written file.
+ */
 const publishByCreation = async (request: CreateOnceRequest): Promise<CreateOnceOutcome> => {
   try {
     await writeNewFile(request.target, request.bytes, {

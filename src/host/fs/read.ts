@@ -1,14 +1,14 @@
 /**
- * Reads a whole file by name.
+ * Reads files by name.
  *
- * Each read opens the file anew, because on NFS and GlusterFS a descriptor that is kept open stops
+ * Each read reopens the file, because on NFS and GlusterFS a descriptor that stays open stops
  * seeing changes. Only a regular file of at most `maxBytes` is read, and a symbolic link in the
- * last component is not followed. The content may be incomplete or stale; readers verify it by its
+ * last component is not followed. The content may be incomplete or stale; callers verify it by its
  * digest.
  *
- * `readRegularFile` is synchronous on purpose. Every poll of a register opens, reads and closes a small
- * file, which takes about 10 µs, a tenth of the time of the asynchronous calls. What is read for
- * each item goes through `readWholeFile`.
+ * `readRegularFile` is deliberately synchronous. Polling another master's state file means opening,
+ * reading and closing a small file, which takes about 10 µs, a tenth of the time of the
+ * asynchronous calls. Per-item reads use `readWholeFile` instead.
  */
 import { closeSync, constants, fstatSync, openSync, readSync, readdirSync } from 'node:fs';
 import {
@@ -43,11 +43,14 @@ const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
 
 export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(error) ?? '');
 
-/** Whether a name that was to be removed or renamed is gone already. */
+/** Whether the error means that the file to be removed or renamed no longer exists. */
 export const isGone = (error: unknown): boolean =>
   ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
 
-/** A rejection handler. It throws if the file system failed, which says nothing about the file. */
+/**
+ * Creates a rejection handler that returns null for a problem with the file itself. It throws if
+ * the file system failed, because the file's state is then unknown.
+ */
 export const nullUnlessOutage =
   (operation: string, path: string | Buffer) =>
   (error: unknown): null => {
@@ -84,7 +87,7 @@ export const openFresh = (path: string | Buffer, flags: number, mode?: number): 
     }
 };
 
-/** Like `openFresh`, by the given calls. */
+/** Like `openFresh`, but uses `calls`. */
 export const openWith = async (
   calls: FileCalls,
   path: string | Buffer,
@@ -99,11 +102,14 @@ export const openWith = async (
     }
 };
 
-/** Like `closeQuietly`, by the given calls. */
+/** Like `closeQuietly`, but uses `calls`. */
 export const closeWith = (calls: FileCalls, descriptor: number): Promise<void> =>
   calls.close(descriptor).catch(ignoreFailure);
 
-/** Opens a file for `use`, and ignores an error of the close. Node's other errors are passed on. */
+/**
+ * Opens a file, runs `use` and closes the file. Errors from the close are ignored, and all others
+ * propagate unchanged.
+ */
 export const withOpened = async <T>(
   calls: FileCalls,
   path: string | Buffer,
@@ -196,7 +202,7 @@ const readToEnd = (
   known: Uint8Array | null,
 ): Uint8Array => {
   const room = Math.min(scratch.length, maxBytes + 1);
-  // A regular file reads short at its end only, so the usual case is a single call.
+  // A regular file returns a short read only at its end, so one call is usually enough.
   const filled = readFirst(descriptor, path, room);
   if (filled > maxBytes) throw tooLarge(path, maxBytes);
   if (filled > 0 && filled < room) {
@@ -242,7 +248,8 @@ export const readFilePart = (path: string, offset: number, length: number): Uint
     if (!status.isFile()) throw notRegular(path);
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, status.size - offset)));
     let filled = 0;
-    // A read may return fewer bytes than the file has, and callers take a short part for its end.
+    // Loop until the buffer is full: a read may return fewer bytes than are available, and callers
+    // treat a short result as the end of the file.
     while (filled < bytes.length) {
       const count = readSync(descriptor, bytes, filled, bytes.length - filled, offset + filled);
       if (count === 0) break;
@@ -264,7 +271,7 @@ export const readRegularFile = (
 ): Uint8Array | null =>
   withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
 
-/** Like `withOpenFile`, by calls that run in the thread pool. */
+/** Like `withOpenFile`, but runs in the thread pool. */
 const withPooledFile = async (
   calls: FileCalls,
   path: string,
@@ -294,7 +301,7 @@ const withPooledFile = async (
   }
 };
 
-/** Like `readRegularFile`, but in the thread pool where the medium is not quick. */
+/** Like `readRegularFile`, but uses the thread pool unless the file system is local. */
 export const readWholeFile = async (
   path: string,
   maxBytes: number,
@@ -303,7 +310,7 @@ export const readWholeFile = async (
   if (calls.isQuick) return readRegularFile(path, maxBytes);
   return withPooledFile(calls, path, async (descriptor, size) => {
     if (size > maxBytes) throw tooLarge(path, maxBytes);
-    // The byte of room beyond the size shows whether the file has grown.
+    // One extra byte in the buffer reveals whether the file has grown.
     let target = Buffer.allocUnsafe(size + 1);
     for (let filled = 0; ;) {
       const count = await calls.read(descriptor, target.subarray(filled), filled);
@@ -315,7 +322,7 @@ export const readWholeFile = async (
   });
 };
 
-/** Like `readFilePart`, but in the thread pool where the medium is not quick. */
+/** Like `readFilePart`, but uses the thread pool unless the file system is local. */
 export const readFilePartWith = async (
   calls: FileCalls,
   path: string,
@@ -375,7 +382,10 @@ export const listNames = (path: string): string[] | null => {
   }
 };
 
-/** Empty if the directory does not exist. Unlike `listNames`, it throws for ENOTDIR and ESTALE. */
+/**
+ * Lists a directory in sorted order. Returns [] if it does not exist. Unlike `listNamesSync`, it
+ * throws for ENOTDIR and ESTALE.
+ */
 export const sortedNames = (path: string): string[] => {
   try {
     return readdirSync(path).sort();
@@ -385,7 +395,7 @@ export const sortedNames = (path: string): string[] => {
   }
 };
 
-/** Makes the client forget which names of a directory it has cached as absent. */
+/** Lists a directory in order to clear the client's cache of failed lookups in it. */
 export const refreshNames = (directory: string | Buffer): void => {
   // The read that follows reports the error.
   unlessFailing(() => readdirSync(directory));

@@ -17,7 +17,10 @@ import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from './lanes.ts';
 
-/** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
+/**
+ * Larger files are unlinked in the thread pool, because freeing their blocks can take seconds for
+ * gigabytes.
+ */
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
 
 /**
@@ -30,17 +33,17 @@ const ENTERED_PATH_BYTES_MAX = 2048;
 const LISTINGS_MAX = 4;
 
 export interface RemovalObserver {
-  /** Whether one more name may be removed. */
+  /** Whether one more entry may be removed. */
   take(): boolean;
   noteRemoved(): void;
-  /** The removal continues with the next name, unless this throws. */
+  /** Reports a failure. The removal continues with the next entry, unless this throws. */
   noteFailure(path: FilePath, error: unknown): void;
 }
 
 /** Lets the owner list, change and move a directory, whatever mode a command has given it. */
 export const makeAccessible = async (path: FilePath, status: BigIntStats): Promise<void> => {
   const mode = Number(status.mode);
-  // The call that needs the permission reports the error.
+  // A chmod failure is ignored: the call that needs the permission reports the error.
   if ((mode & 0o700) !== 0o700)
     await callsFor(path)
       .chmod(path, (mode & 0o7777) | 0o700)
@@ -53,7 +56,9 @@ export class TreeRemoval {
   readonly #observer: RemovalObserver;
   /** Directories that were moved to the top, and are still to be removed. */
   readonly #moved: FilePath[] = [];
-  /** The paths that each directory probably holds. */
+  /**
+   * The entries that the caller expects in each directory, which may make a listing unnecessary.
+   */
   readonly #expected = new Map<FilePath, Set<string>>();
   #failures = 0;
 
@@ -93,8 +98,8 @@ export class TreeRemoval {
   }
 
   /**
-   * Removes the expected entries and then the directory, without a listing, which takes several requests.
-   * Returns false if the directory is still there.
+   * Removes the expected entries and then the directory. This avoids a listing, which takes several
+   * server requests. Returns false if the directory is still there.
    */
   async #removeUnlisted(path: FilePath): Promise<boolean> {
     if (this.#expected.size === 0) return false;
@@ -107,13 +112,16 @@ export class TreeRemoval {
     return this.#calls.rmdir(path).then(() => true, onFailure(false));
   }
 
-  /** An examination costs a request to a server, and a call in the thread pool does not need the size. */
+  /**
+   * Tries to unlink a file without an lstat, which saves a server request. The size is irrelevant
+   * here, because the unlink runs in the thread pool anyway.
+   */
   #unlinkUnexamined(path: string): Promise<boolean> | false {
     if (this.#calls.isQuick) return false;
     return withSyncSlot(() => this.#calls.unlink(path)).then(() => true, onFailure(false));
   }
 
-  /** False if no more names may be removed. */
+  /** Lists, empties and removes a directory. Returns false if the observer stops the removal. */
   async #removeListed(path: FilePath): Promise<boolean> {
     const failuresBefore = this.#failures;
     for (let listings = 1; ; listings += 1) {
@@ -145,7 +153,8 @@ export class TreeRemoval {
     if (bytes <= ENTERED_PATH_BYTES_MAX) return false;
     const target = pathBelow(this.#root, randomBytes(8).toString('hex'));
     if (bytes <= Buffer.byteLength(target)) return false;
-    // Noted first, because a rename that reports a failure may have taken effect.
+    // Record the target before the rename, because a rename that reports a failure may still have
+    // taken effect.
     this.#moved.push(target);
     await rename(path, target);
     return true;

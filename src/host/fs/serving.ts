@@ -30,15 +30,16 @@ const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
 ];
 
 /**
- * Makes this process exit with the master. Descriptor 3 carries no data; when the master's end
- * closes, the process is killed even in a hanging call, though not in uninterruptible sleep.
+ * Makes this process exit with the master. Descriptor 3 is a pipe that carries no data. When the
+ * master's end of it closes, the kernel kills this process, even during a hung call, unless it is
+ * in uninterruptible sleep.
  */
 export const exitWithMaster = (): void => {
   for (const signal of SIGNALS_LEFT_TO_MASTER) process.on(signal, () => {});
   endWithPeer(LIFELINE);
 };
 
-/** Blocks until each request line arrives, and ends with the input. */
+/** Yields request lines until the input ends, blocking while it waits for each. */
 export function* requestLines(): Generator<string> {
   const chunk = Buffer.alloc(CHUNK_BYTES);
   const lines: string[] = [];

@@ -1,14 +1,14 @@
 /**
- * Limits how many files one process syncs or reads at once.
+ * Limits how many files one process syncs or reads concurrently.
  *
- * An fsync occupies a thread of libuv's pool until the disk answers. The syncs never take all
- * threads, so that the ledger, the proof and the registers do not queue behind a backlog of them.
+ * An fsync occupies a thread of libuv's pool until the disk responds. Syncs never take all the
+ * threads, so that ledger writes, lock proofs and heartbeats do not queue behind them.
  */
 import { limitTo } from '../../base/async/queues.ts';
 import { poolThreads } from '../process/thread-pool.ts';
 
 const SYNCS_MAX = 16;
-/** A process may have as few as 1024 descriptors. */
+/** The maximum number of concurrent reads. A process may have as few as 1024 descriptors. */
 const READS_MAX = 64;
 
 export const syncSlotsFor = (threads: number): number =>
@@ -19,5 +19,8 @@ export const withSyncSlot = limitTo(syncSlotsFor(poolThreads));
 /** For reading the records and outputs of many items together, in at most half of the pool. */
 export const withResultSlot = limitTo(Math.min(READS_MAX, Math.ceil(poolThreads / 2)));
 
-/** The same for a user's files. They have slots of their own, because one may take minutes to open. */
+/**
+ * Limits concurrent reads of the user's files. They have a separate limit, because opening one may
+ * take minutes on tiered storage.
+ */
 export const withInputSlot = limitTo(READS_MAX);

@@ -1,22 +1,26 @@
 /**
- * The log does not hold a long output, but refers to the file in the attempt's stage. If the attempt is
- * not published, that file is moved beside the log before the stage is removed.
+ * Preserves the long output of an attempt whose result is not stored. The log does not contain such
+ * output, but refers to a file in the attempt's staging directory. That file is moved next to the
+ * log before the staging directory is removed.
  */
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { callsFor } from './file-calls.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
-/** A failure is ignored, because no result depends on a log. `logs` then reports the bytes as missing. */
+/**
+ * Moves `spool` to `target`. A failure is ignored, because results do not depend on logs. The
+ * `logs` command then reports the output as missing.
+ */
 export const moveBesideLog = async (spool: string, target: string): Promise<void> => {
   try {
     if ((await callsFor(spool).lstat(spool))?.isFile() !== true) return;
     await mkdir(dirname(target), { recursive: true });
-    // With --dir the logs may be on another file system.
+    // Fall back to a copy, because with --dir the logs may be on another file system.
     const isMoved = await rename(spool, target).then(() => true, onFailure(false));
     if (!isMoved) await copyFile(spool, target);
   } catch (error) {
-    // The stage is removed all the same.
+    // The caller removes the staging directory regardless.
     ignoreFailure(error);
   }
 };

@@ -1,10 +1,11 @@
 /**
- * Writes the files that a user has asked for: standard output, the job log, metrics, reports and exports.
+ * Writes the files that a user has asked for: standard output, the job log, metrics, reports and
+ * exports.
  *
- * Guarantee: a promise of this module resolves only if every byte was written and the file system has
- * reported no error at `fsync` or `close`, which is where NFS reports a full quota. A failure is thrown as
- * the error of the system call, so that the caller can name the file as the user did (`storeError`).
- * Not guaranteed: that the name of a new file survives a power loss; directories are not synced.
+ * Guarantee: a write resolves only if every byte was written and the file system reported no error
+ * at `fsync` or `close`, which is where NFS reports an exceeded quota. System errors are thrown
+ * unwrapped, so that the caller can report the path as the user typed it (`storeError`).
+ * Directories are not synced, so a new file may be lost in a power failure.
  */
 import { randomBytes } from 'node:crypto';
 import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
@@ -37,7 +38,10 @@ export const writeAll = async (descriptor: number, bytes: Uint8Array): Promise<v
     }
 };
 
-/** Accepts a pipe, a device or a file system that has no `fsync`. */
+/**
+ * Syncs a descriptor. Succeeds without effect on a pipe, a device or a file system that does not
+ * support `fsync`.
+ */
 export const syncData = async (descriptor: number): Promise<void> => {
   try {
     await fsyncAsync(descriptor);
@@ -57,10 +61,11 @@ const withFile = async (
 export const syncFile = (path: string | Buffer): Promise<void> => withFile(path, 'r', syncData);
 
 /**
- * A time as `utimes` takes it.
+ * Converts microseconds to a time argument for `utimes`.
  *
- * Node drops what is below a microsecond, so a rounding error must lead away from zero. It takes a
- * negative number for the present time, but not a negative number in a string.
+ * Node truncates to whole microseconds, so half a microsecond is added away from zero to absorb
+ * rounding errors. The result is a string because Node interprets a negative number, but not a
+ * negative numeric string, as the current time.
  */
 export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
 
@@ -81,12 +86,13 @@ export const replaceBy = async (
     await make(temporary);
     await renameOver(temporary, path).catch((error: Error) => Promise.reject(error.cause as Error));
   } finally {
-    // Also after success: rename does nothing if both names are links to one file.
+    // Remove the temporary file even after success, because rename does nothing if both names are
+    // links to the same file.
     await unlinkQuietly(temporary);
   }
 };
 
-/** Readers find either the previous file or all of `bytes`. */
+/** Replaces a file atomically: readers find either the previous content or all of `bytes`. */
 export const replaceFile = (path: string | Buffer, bytes: Uint8Array): Promise<void> =>
   replaceBy(path, (temporary) =>
     withFile(temporary, 'wx', async (descriptor) => {

@@ -1,8 +1,9 @@
 /**
- * Lists a directory tree, sorted, without following symbolic links to directories.
+ * Lists a directory tree in sorted order, without following symbolic links to directories.
  *
  * Names are compared by code units, so that all hosts get the same order whatever their locale. A
- * name that is not UTF-8 is escaped. An unreadable directory below the root becomes an entry.
+ * name that is not UTF-8 is escaped. An unreadable subdirectory is returned as an entry of kind
+ * 'closed'.
  */
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { fileName, pathBelow } from './file-names.ts';
@@ -33,7 +34,7 @@ export interface Folder {
   readonly path: string | Buffer;
 }
 
-/** The entry of `folder` whose name has these bytes. */
+/** Returns the name and path of the entry in `directory` whose raw name is `bytes`. */
 export const childOf = (folder: Folder, bytes: Buffer): Folder & { readonly leaf: string } => {
   const { text: leaf, isExact } = fileName(bytes);
   const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;

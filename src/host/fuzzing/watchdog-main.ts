@@ -1,11 +1,11 @@
 /**
- * Ends the fuzzers and examined programs of a master that has died or is frozen, before another
- * master takes their directories.
+ * A watchdog process that kills a master's fuzzers and crash reruns if the master dies or freezes,
+ * before another master takes over their directories. Usage: `node watchdog-child.js TIMEOUT_MS
+ * KILL_MS`.
  *
- *   node watchdog-child.js TIMEOUT_MS KILL_MS
- *
- * Each line of standard input lists all pids; a negative one is a process group. They get TERM if the
- * input ends or no line comes for TIMEOUT_MS, which may be Infinity, and KILL after KILL_MS more.
+ * Each line of standard input lists all the pids to watch; a negative pid is a process group. They
+ * get TERM if the input ends or no line arrives for TIMEOUT_MS, which may be Infinity, and KILL
+ * after a further KILL_MS.
  */
 import { createInterface } from 'node:readline';
 import { signalEach } from '../process/process-tree.ts';
@@ -21,7 +21,8 @@ const endAll = (): void => {
   setTimeout(() => signalEach(chosen, 'SIGKILL'), killMs);
 };
 
-// A batch system signals every process of the job, and this one must outlive the master.
+// Ignore these signals: a batch system sends them to every process of the job, and the watchdog
+// must outlive the master.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'])
   process.on(signal, () => undefined);
 

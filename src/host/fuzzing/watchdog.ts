@@ -1,4 +1,7 @@
-/** The master's side of watchdog-main.ts. */
+/**
+ * Starts and feeds the watchdog process (watchdog-main.ts), which kills the registered processes if
+ * this master dies or stops sending heartbeats.
+ */
 import { Child } from '../process/child.ts';
 import { packageFile } from '../process/package-files.ts';
 
@@ -25,12 +28,16 @@ export class Watchdog {
     this.#tell();
   }
 
-  /** Lets the processes live for another `timeoutMs`. Replaces a watchdog process that has died. */
+  /**
+   * Sends a heartbeat, which lets the processes run for another `timeoutMs`. Starts the watchdog
+   * process if it is not running.
+   */
   beat(): void {
     if (this.#pids.size === 0) return;
     if (this.#child?.isRunning !== true)
       this.#child = Child.node([packageFile('watchdog'), `${this.#timeoutMs}`, `${KILL_MS}`], {
-        // Its own process group, so that it survives a KILL for the master's.
+        // Use a separate process group, so that the watchdog survives a KILL sent to the master's
+        // group.
         detached: true,
         stdio: ['pipe', 'ignore', 'ignore'],
       });

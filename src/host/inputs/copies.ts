@@ -1,6 +1,6 @@
 /**
- * Copies of lists and tables that are read in place of their files. The file's own path still
- * decides the names and origins of the items, and appears in messages.
+ * Stored copies of input lists and tables, which are read instead of the original files. The
+ * original's path still determines the names and identities of the items, and appears in messages.
  */
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
@@ -11,10 +11,12 @@ export interface Copy {
   readonly read: () => Buffer;
 }
 
-/** The key is the path of the original, as the options name it. '-' is standard input. */
+/** Copies by the path of their original, as given in the options. '-' is standard input. */
 export type Copies = ReadonlyMap<string, Copy>;
 
-/** The readers check the length of lines between chunks, so these must be as small as a file's. */
+/**
+ * Matches the chunk size of a file stream, because readers check line lengths only between chunks.
+ */
 const CHUNK_BYTES = 64 * 1024;
 
 const keyOf = (path: string): string => (path === '-' ? path : resolve(path));

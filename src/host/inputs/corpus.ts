@@ -1,13 +1,14 @@
 /**
- * Implements InputPort and ResultPort on real file systems, by combining these parts:
+ * A master's access to its inputs and results on real file systems (InputPort and ResultPort). It
+ * combines these parts:
  *
- *   host/inputs/files/file-inputs.ts     inputs that are files
- *   host/inputs/values/value-inputs.ts   inputs that are values
- *   host/inputs/files/multiplied.ts      each file with each of the values
- *   host/inputs/durable-contents.ts      inputs submitted while the job runs
- *   runner/commit/result-store.ts      the output of commands
+ * - host/inputs/files/file-inputs.ts: inputs that are files.
+ * - host/inputs/values/value-inputs.ts: inputs that are values.
+ * - host/inputs/files/multiplied.ts: every combination of a file and values.
+ * - host/inputs/durable-contents.ts: inputs submitted while the job runs.
+ * - runner/commit/result-store.ts: the output of commands.
  *
- * No path of this host enters a record, unless the user named an input by that path.
+ * Host-specific paths are never stored in a record, unless the user named an input by that path.
  */
 import { constants, copyFile } from 'node:fs/promises';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
@@ -57,7 +58,7 @@ import type { CommandValues } from '../../base/template/expansion.ts';
 import { PathOwners } from './paths/path-owners.ts';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
 
-/** By default all files are inputs, and the catalog is in memory only. */
+/** By default no file is filtered out, and the catalog of input sources exists only in memory. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
   readonly epoch: string;
   /** The coordination directory on this host. */
@@ -65,15 +66,24 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   /** The output directory on this host. It must exist. */
   readonly output: string;
   readonly input: InputSource | readonly InputSource[];
-  /** If set, the items are these values, or each file with each of them. */
+  /** If set, the items are these values, or every combination of an input file with them. */
   readonly values?: Values | null;
-  /** The results of other jobs, and what all items share. */
+  /**
+   * Provides the results of upstream jobs (`--from`) and the inputs that all items share
+   * (`--with`).
+   */
   readonly step?: StepSource | undefined;
-  /** Present with `declared`. */
+  /** Manages the `--makes` paths. Present whenever `declared` is. */
   readonly outputs?: DeclaredOutputs | undefined;
-  /** For `--dry-run`: a scan waits neither for new files nor for an earlier job, and writes nothing. */
+  /**
+   * For `--dry-run`: a scan waits neither for new files nor for an upstream job, and writes
+   * nothing.
+   */
   readonly isPreview?: boolean;
-  /** This master was restarted, and its earlier process has already read the pipes among the inputs. */
+  /**
+   * True if this master was restarted, and its previous process has already consumed any input
+   * pipes.
+   */
   readonly skipsPipes?: boolean;
   /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
   readonly itemBytesMax?: number | undefined;
@@ -90,7 +100,10 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly inputOptions?: string;
   /** The coordination directory, if scans are to store the order of the inputs there. */
   readonly storesOrderIn?: SharedDirectory;
-  /** The lists and tables among the inputs. They are stored if the order is. */
+  /**
+   * The lists and tables among the inputs. They are stored in the job only if `storesOrderIn` is
+   * set.
+   */
   readonly lists?: Lists | undefined;
   /** See `RootsOptions.isAddition`. */
   readonly isAddition?: boolean;
@@ -185,11 +198,12 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const { storesOrderIn: directory, outputs, lists, epoch, declared } = this.settings;
     if (directory !== undefined && lists !== undefined && share.rank === 0)
       storeLists(this.settings, selection, lists);
-    // A filtered scan cannot count positions.
+    // A filtered scan skips inputs, so it cannot store their order.
     if (directory === undefined || share.only !== undefined) return scan(share);
     const job = { directory, epoch, selection };
-    // Files and the results of other jobs can change while the list stays the same.
-    // A job with `--name` has a step too, and needs the full listing for its corrected values.
+    // `scanList` skips the scan if the list is unchanged, which is valid only for plain values:
+    // files and upstream results can change while the list stays the same. A job with `--name` also
+    // has `step` set, and needs the full scan to detect corrected values.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return storingOrder(scan(share), share, job);
@@ -203,7 +217,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
-    // A rank beyond the size has an empty share.
+    // An out-of-range rank gets an empty share of the inputs, so the consumed pipe is not read
+    // again.
     const share = this.hasSpentPipe ? { ...given, rank: given.size } : given;
     return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
@@ -241,7 +256,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const copy = this.inputDirectory(item, token);
     await copyFile(bytesOfText(path), bytesOfText(copy), constants.COPYFILE_FICLONE).catch(
       (error: unknown) => {
-        // The command then fails, and runs again if its stage was removed.
+        // Ignore ENOENT. The command will fail, and is retried if the cause was the removal of its
+        // staging directory.
         if (errnoOf(error) !== 'ENOENT') throw storeError('copy an input to', copy, error);
       },
     );
@@ -261,7 +277,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.outputRecords.saved.settleAll(warn);
   }
 
-  /** Says what `prepareDeclared` would do. */
+  /** Returns what `prepareDeclared` would do, without doing it. */
   async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<Plan> {
     return this.settings.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
   }

@@ -1,9 +1,10 @@
 /**
- * Stores contents under their digests: the job's copies of inputs, and the inputs that are submitted
- * while it runs.
+ * Content-addressed storage for the job's copies of inputs, and for inputs that are submitted while
+ * it runs.
  *
- * A content is durable when the call resolves. Storing it again changes nothing, and a refused
- * content leaves no file. The ledger decides separately whether a stored content becomes an item.
+ * The content is durable when the call resolves. Storing the same content again changes nothing,
+ * and rejected content leaves no file. Storing content does not by itself create an item in the
+ * ledger.
  */
 import { randomBytes } from 'node:crypto';
 import { ContentStore } from '../../runner/commit/content-store.ts';
@@ -32,7 +33,10 @@ export class DurableContents {
     this.store = new ContentStore(files, this.directories);
   }
 
-  /** `write` creates and syncs a temporary file in `directory`, which is relative to the root. */
+  /**
+   * Stores one file at `targetOf(sha256)`. `write` must create and sync the temporary file, which
+   * is placed in `directory`, relative to `root`.
+   */
   async add(
     directory: string,
     write: (hostPath: string) => Promise<Written>,
@@ -51,7 +55,10 @@ export class DurableContents {
     return written;
   }
 
-  /** Stores a submitted input among the adopted files. The root must be the output directory. */
+  /**
+   * Stores a submitted input alongside the commands' output files. `root` must be the output
+   * directory.
+   */
   async keep(content: Parameters<InputPort['keep']>[0], maxBytes: number): Promise<Kept> {
     const write = async (temporary: string): Promise<Written> => {
       if (!('bytes' in content))

@@ -1,8 +1,9 @@
 /**
- * Recognises and converts the encodings in which editors and spreadsheets save text.
+ * Detects and converts the encodings in which editors and spreadsheets save text.
  *
- * Bytes that are neither UTF-8 nor UTF-16 are left to the caller. A list of paths tries them as they
- * are, because a file name may hold any bytes. A table reads them as Windows-1252.
+ * Bytes that are neither UTF-8 nor UTF-16 are left to the caller. In a list of paths they are tried
+ * unchanged, because a file name may contain any bytes. In a table they are decoded as
+ * Windows-1252.
  */
 
 const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);

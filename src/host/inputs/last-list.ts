@@ -1,7 +1,7 @@
 /**
- * Records the last long list of values, so that a run with the same list need not turn it into items
- * again [P-323]. The record is checked against the ledger before use, so it may be stale or missing,
- * and is not synced.
+ * Records the digest of the most recent long list of values, so that a run with the same list can
+ * reselect its items without scanning it again [P-323]. The record is only a cache: it is checked
+ * against the ledger before use, may be stale or missing, and is not synced.
  */
 import { hash } from 'node:crypto';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -15,7 +15,10 @@ import type { Values } from './values/value-inputs.ts';
 
 interface List {
   readonly values: Values;
-  /** Everything besides the values that decides whether `scan` accepts them. */
+  /**
+   * The settings that affect whether `scan` accepts the values. They are included in the list's
+   * digest.
+   */
   readonly checks?: unknown;
   readonly scan: (share: ScanShare) => AsyncIterable<ScanEntry>;
 }
@@ -39,7 +42,10 @@ export const storeLastList = (
   return directory.replace(layout.lastList(epoch), record).catch(ignoreFailure);
 };
 
-/** Scans a whole list, or only a sample of it if `share.reselect` has selected its items. */
+/**
+ * Scans a list. If the list is unchanged and `share.reselect` selects all its items at once, only a
+ * sample is yielded.
+ */
 export async function* scanList(
   source: List,
   share: ScanShare,

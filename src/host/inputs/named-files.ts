@@ -1,4 +1,7 @@
-/** Says whether a value is the path of a file, relative to the working directory. */
+/**
+ * Determines whether an item's value is the path of an existing file, relative to the working
+ * directory. Command expansion treats such values as paths.
+ */
 import { lstatSync, type BigIntStats } from 'node:fs';
 import { stampOf } from '../fs/file-stamp.ts';
 import { lstatAsync } from '../fs/input-calls.ts';
@@ -18,8 +21,9 @@ const isOutage = (error: unknown): boolean => {
 };
 
 /**
- * Directories and dangling links count too. So does a name that a failing server cannot look up,
- * because a path that a shell splits can overwrite another file.
+ * Whether `value` is an existing path, including a directory or a dangling link. Also returns true
+ * if the server fails: that is the safe choice, because a shell could split an unquoted path and
+ * overwrite another file.
  */
 export const namesFile = (value: string): boolean => {
   try {
@@ -31,10 +35,15 @@ export const namesFile = (value: string): boolean => {
 
 const ANSWERS_REMEMBERED = 4096;
 
-/** Answers `namesFile` for the expansion of a command, which cannot wait, from lookups made ahead. */
+/**
+ * Provides `namesFile` for command expansion, which is synchronous, using results that were looked
+ * up asynchronously in advance.
+ */
 export class PathValues {
   private readonly answers = new BoundedMap<boolean>(ANSWERS_REMEMBERED);
-  /** Collects the questions of a trial expansion. */
+  /**
+   * During a trial expansion, collects the values that are passed to `namesFile`. Otherwise null.
+   */
   private asked: Set<string> | null = null;
 
   readonly namesFile = (value: string): boolean => {
@@ -43,7 +52,10 @@ export class PathValues {
     return true;
   };
 
-  /** Looks up the values that `expand` asks for, and returns what it makes of the answers. */
+  /**
+   * Runs `expand` once to find the values that it tests, looks those up, and then runs it again
+   * with the real answers.
+   */
   async lookUp<T>(expand: () => T): Promise<T> {
     const asked = (this.asked = new Set<string>());
     try {

@@ -1,6 +1,6 @@
 /**
- * Counts the items that the scan of a run yields, and describes the first few. It creates, copies and
- * stores nothing, and reads only a few files, however many there are.
+ * Previews a run's inputs for `--dry-run`: counts the items and describes the first few. It writes
+ * nothing, and reads only a few files, however many there are.
  */
 import type { CommandValues } from '../../base/template/expansion.ts';
 import type { InputPort, FoundInput, OpenedContent, ScanShare } from '../../base/ports/inputs.ts';
@@ -18,19 +18,25 @@ import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files
 export interface Preview {
   readonly items: number;
   readonly toRun: number;
-  /** The placeholder values of the first items. Each says why it would run, unless the job is new. */
+  /**
+   * The placeholder values of the first items. Unless the job is new, each includes the reason why
+   * it would run.
+   */
   readonly first: readonly (CommandValues & {
     readonly reason?: string;
     readonly refusal?: string;
   })[];
   readonly refused: readonly { readonly name: string; readonly text: string }[];
-  /** What would become of the declared paths of all items that would run. Empty if none is described. */
+  /**
+   * The planned changes to the `--makes` paths of the items that would run. Empty if the preview
+   * describes no items.
+   */
   readonly planned: Pick<PlannedActions, 'actions' | 'refused'>;
 }
 
 /** An item that still has to run. */
 export interface OpenItem {
-  /** Its key, if the job has a ledger. */
+  /** The item's key, if the job has a ledger. */
   readonly item?: string;
   readonly name: string | null;
   readonly origin?: string | undefined;
@@ -70,7 +76,8 @@ export const commandValuesOf = async (
   input: Omit<FoundInput, 'stored'> & { readonly stored?: boolean; readonly adopted?: boolean },
   output: string,
 ): Promise<CommandValues | null> => {
-  // An adopted file may not exist yet: if its master was killed, the next run publishes it.
+  // An input that is another item's output (`adopted`) is not opened, because it may not exist yet:
+  // if its master was killed, the next run publishes it.
   const left = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
   const staged = input.from && `${output}/${new StageLayout('').input(input.id, 1)}`;
   const path = staged ?? textOfValues(input.parameters) ?? left;
@@ -82,7 +89,10 @@ export const commandValuesOf = async (
   return { ...input, path: opened.path, out: `${output}/${out}` };
 };
 
-/** Gives each input of a run with a single master to `onInput`. Resolves to the refused inputs. */
+/**
+ * Scans all inputs as a single master would, and calls `onInput` for each. Resolves to the rejected
+ * inputs.
+ */
 export const scanInputs = async (
   corpus: InputPort,
   onInput: (input: FoundInput) => Promise<void> | void,
@@ -96,14 +106,17 @@ export const scanInputs = async (
   return refused;
 };
 
-/** The scan reads the first files that it lists, which are not always the first that it yields. */
+/**
+ * Hashes an input that the scan left unhashed. The scan hashes only the first files that it lists,
+ * which are not always the first that it yields.
+ */
 const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundInput> => {
   const { unhashed, ...facts } = input;
   const opened = unhashed && (await corpus.open({ adopted: false, stored: false, ...input }));
   return opened && 'changed' in opened ? { ...facts, ...opened.changed } : input;
 };
 
-/** `count` is the number of items to describe. `onOpen` gets all items. */
+/** `count` is the number of items to describe. `onOpen` is called for every item that would run. */
 export const preview = async (
   options: PreviewOptions,
   count: number,

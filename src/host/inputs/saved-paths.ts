@@ -1,6 +1,7 @@
 /**
- * Notes the paths whose files are saved (paths/saved-files.ts). After a kill, no later attempt may declare
- * such a path, so the end of the job settles whatever is still noted.
+ * Tracks which `--makes` paths have temporary backups (paths/saved-files.ts), with one note file
+ * per path. If a master is killed, there may be no later attempt for such a path, so any remaining
+ * backups are finalized when the job ends.
  */
 import { hash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -20,7 +21,7 @@ export class SavedPaths {
     this.directory = directory;
   }
 
-  /** A missing note costs no data, so a failure is ignored. */
+  /** Adds a note for a path. A failure is ignored, because a missing note loses no data. */
   async add(path: string): Promise<void> {
     await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
       .then(() => writeFile(this.noteOf(path), this.nameOf(path), { mode: FILE_MODE }))
@@ -31,7 +32,7 @@ export class SavedPaths {
     return unlinkQuietly(this.noteOf(path));
   }
 
-  /** No command may be running. */
+  /** Finalizes all remaining backups. Call this only while no command is running. */
   async settleAll(warn: (text: string) => void): Promise<void> {
     if ((await freshStatusAsync(this.directory)) === null) return;
     for (const { bytes } of await listEntries(this.directory).catch(onFailure([]))) {
@@ -45,7 +46,7 @@ export class SavedPaths {
     }
   }
 
-  /** A relative name stays valid when the project moves. */
+  /** The path is stored in relative form, so that it stays valid when the project moves. */
   private nameOf(path: string): Buffer {
     return bytesOfText(relative(this.directory, path));
   }

@@ -1,6 +1,6 @@
 /**
- * Records the lists and tables from which a selection was read, so that readers notice an edit of them.
- * No run depends on the record, so it is not synced.
+ * Records the lists and tables from which a selection was read, so that commands such as `status`
+ * can detect edits to them. No run depends on the record, so it is not synced.
  */
 import { sealRecord } from '../../base/records/envelope.ts';
 import { INPUT_LISTS, type InputLists } from '../../base/records/generated/input-lists.ts';
@@ -10,7 +10,9 @@ import type { Placeholders, ValuesSpec } from './values/load.ts';
 
 export type Lists = Pick<InputLists, 'files' | 'values'>;
 
-/** The content of `values`: what `load` needs to read the values again. */
+/**
+ * The content of `Lists.values`: the arguments that `loadValues` needs to read the values again.
+ */
 export interface ValuesReading {
   readonly spec: ValuesSpec;
   readonly placeholders: Placeholders;

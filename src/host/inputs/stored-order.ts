@@ -1,10 +1,10 @@
 /**
- * The positions of the inputs in a job's last selection. The ledger does not update the position of a
- * finished item, so it cannot tell where a later run has inserted or moved an input.
+ * Stores the order of the inputs in a job's latest selection. The ledger cannot provide it, because
+ * it does not update a finished item's position when a later run inserts or moves inputs.
  *
- * Each master stores its share as `orders/<selection>.<SHA-256 of the content>`. The content has a line
- * for each input, with its position and its name in JSON. A run with unchanged inputs only renames the
- * file. The first run of a job stores nothing, because its positions equal `{#}`.
+ * Each master stores the inputs that it scanned as `orders/<selection>.<SHA-256 of the content>`,
+ * with one JSON line per input that gives its position and name. A run with unchanged inputs only
+ * renames the file. The first run of a job stores nothing, because its positions equal `{#}`.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -50,7 +50,10 @@ const pathOf = ({ epoch, selection }: SelectionOfJob, digest: string): string =>
 const earlierFiles = async (job: SelectionOfJob): Promise<OrderFile[]> =>
   (await filesOf(job)).filter((file) => file.selection < job.selection);
 
-/** Takes over an earlier file with this digest. Resolves to whether the selection has it now. */
+/**
+ * Reuses an earlier selection's file with this digest by renaming it. Resolves to whether the
+ * current selection now has the file.
+ */
 const reuse = async (
   job: SelectionOfJob,
   digest: string,
@@ -64,7 +67,7 @@ const reuse = async (
   return true;
 };
 
-/** Resolves to the digest of the text. */
+/** Stores one order file, and resolves to its digest. */
 const store = async (job: SelectionOfJob, text: string): Promise<string> => {
   const { directory, epoch } = job;
   const bytes = Buffer.from(text);
@@ -73,13 +76,13 @@ const store = async (job: SelectionOfJob, text: string): Promise<string> => {
   if (await reuse(job, digest, earlier)) return digest;
   await directory.makeDirectory(layout.orders(epoch));
   await directory.createOnce(pathOf(job, digest), bytes, { maxBytes: FILE_BYTES_MAX });
-  // Other masters may still rename the files of the previous selection.
+  // Remove old files, but not those of the previous selection, which other masters may still reuse.
   const previous = Math.max(...earlier.map((file) => file.selection));
   for (const file of earlier) if (file.selection < previous) await directory.remove(file.path);
   return digest;
 };
 
-/** Takes over the files of an unchanged list. Resolves to false if one is missing. */
+/** Reuses the order files of an unchanged list. Resolves to false if any is missing. */
 export const reuseOrder = async (
   digests: readonly string[],
   { persist = (step) => step() }: Pick<ScanShare, 'persist'>,
@@ -90,7 +93,10 @@ export const reuseOrder = async (
   return true;
 };
 
-/** Passes the entries of a scan on, and stores the positions of its inputs. Adds each file to `digests`. */
+/**
+ * Passes a scan's entries through while storing the positions of its inputs. Appends the digest of
+ * each stored file to `digests`.
+ */
 export const storingOrder: typeof storingPositions = (entries, share, job, digests) =>
   job.selection <= 1 ? entries : storingPositions(entries, share, job, digests);
 
@@ -116,7 +122,10 @@ async function* storingPositions(
   await flush();
 }
 
-/** The positions by origin, or else by name. Empty if the last selection has stored none. */
+/**
+ * Reads the positions, keyed by each input's `origin` if it has one, and otherwise by its name. The
+ * map is empty if the latest selection stored no order.
+ */
 export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, number>> => {
   const { directory, epoch } = job;
   const positions = new Map<string | null, number>();

@@ -1,8 +1,9 @@
 /**
- * Compiles a bundle with the code that V8 has compiled for earlier processes on this host. A cache that
- * is missing, damaged or unwritable costs only time.
+ * Compiles a JavaScript bundle using the V8 code cache that earlier processes on this host have
+ * saved. If the cache is missing, damaged or unwritable, startup is merely slower.
  *
- * Node's larger modules are loaded at their first use, because a small program does not need them.
+ * Node's larger built-in modules are loaded lazily, because small bundles skip the cache and do not
+ * need them.
  */
 import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
@@ -19,7 +20,7 @@ import {
   writeCode,
 } from './code-folder.ts';
 
-/** A smaller bundle compiles in less time than the use of the cache takes. */
+/** Smaller bundles are not cached, because compiling them is faster than loading the cache. */
 const CACHED_LENGTH_MIN = 100_000;
 
 interface Entry {
@@ -28,13 +29,14 @@ interface Entry {
   readonly code: Buffer | null;
 }
 
-/** The directories that may hold the cache's folder, in the order of preference. */
+/** The candidate parents of the cache directory, in order of preference. */
 const parentDirectories = (): string[] => {
   const { FLOCKSTEP_CODE_CACHE: chosen, NODE_V8_COVERAGE, TMPDIR = '' } = process.env;
-  // Cached functions lack the counters for coverage.
+  // Disable the cache when measuring coverage, because cached functions lack coverage counters.
   if (NODE_V8_COVERAGE) return [];
   if (chosen) return isAbsolute(chosen) ? [chosen] : [];
-  // A file server that hangs would block the start and the exit, where nothing limits the wait.
+  // Use TMPDIR only if it is local. A hung file server would block startup and exit, where no
+  // timeout applies.
   return isAbsolute(TMPDIR) && staysOnLocalMounts(TMPDIR) ? [TMPDIR, '/tmp'] : ['/tmp'];
 };
 
@@ -44,20 +46,21 @@ const identityOf = (path: string): unknown[] => {
 };
 
 /**
- * Of a source, V8 compares only the length. It also accepts code of another release of Node that has the
- * same version of V8, and then crashes.
+ * Computes the cache key. V8's own checks are insufficient: it compares only the length of the
+ * source, and it accepts code from a different Node release with the same V8 version, and then
+ * crashes.
  */
 const keyOf = (path: string, source: string): string => {
   const facts = {
-    // The build writes it into the last line.
+    // The build writes the bundle's digest into its last line.
     digest: source.slice(source.lastIndexOf('//')),
-    // The code holds the path for stack traces.
+    // The cached code embeds the bundle's path for stack traces.
     bundle: identityOf(path),
     // This is the running binary, even if an upgrade has replaced its file.
     node: identityOf('/proc/self/exe'),
     versions: process.versions,
     flags: [process.execArgv, process.env['NODE_OPTIONS']],
-    // This covers the flags of V8 and the features of the processor.
+    // This covers the V8 flags and the CPU features.
     tag: process.getBuiltinModule('node:v8').cachedDataVersionTag(),
     host: process.getBuiltinModule('node:os').hostname(),
   };
@@ -76,15 +79,15 @@ const findEntry = (path: string, source: string): Entry | null => {
 };
 
 /**
- * V8 compiles a function at its first call, so the first process, perhaps a `--help`, leaves out what
- * others need. Only the costly serialization shows whether a process has more. So runs 4, 9, 16 and so on
- * add their functions.
+ * Whether this run should update the cache. V8 compiles functions lazily, so the cache from the
+ * first run, perhaps a `--help`, lacks functions that other runs need. Finding out whether a run
+ * has compiled more requires an expensive serialization, so only runs 4, 9, 16 and so on do it.
  */
 const addsFunctions = (run: number | null): boolean =>
   run !== null && Number.isInteger(Math.sqrt(run));
 
 const save = (parent: string, key: string, script: Script): void => {
-  // The folder may have been removed or replaced since the start.
+  // Check the directory again, because it may have been removed or replaced since startup.
   const folder = openFolder(parent);
   if (folder === null) return;
   const isAdding = addsFunctions(countRun(folder, key));
@@ -95,7 +98,8 @@ const save = (parent: string, key: string, script: Script): void => {
   removeOldFiles(folder);
   if (!hasRoom(folder)) return;
   const code = script.createCachedData();
-  // A long run may have less, because V8 discards the code of functions that are no longer called.
+  // Replace the cache only with a larger one. A long run may end with less code, because V8
+  // discards functions that are no longer called.
   if (code.length > (stored?.length ?? 0)) writeCode(folder, key, code);
 };
 

@@ -1,10 +1,10 @@
 /**
- * The files of the code cache. V8 runs their content without checking it, so they lie in a private
- * folder and have a checksum. A failed file call throws.
+ * Manages the files of the V8 code cache. V8 executes their content without validating it, so they
+ * are stored in a private directory and have a checksum. File system errors are thrown.
  *
- *   KEY.code         the code, and a CRC-32
- *   KEY.runs         one byte for each process that has ended
- *   KEY.PID.partial  code that is being written
+ * - `KEY.code`: the code, followed by a CRC-32.
+ * - `KEY.runs`: a run counter, to which each process appends one byte when it exits.
+ * - `KEY.PID.partial`: code that is still being written.
  */
 import {
   appendFileSync,
@@ -30,17 +30,22 @@ const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = consta
 
 const OWN_NAME = /^[0-9a-f]{64}\.(code|runs|\d+\.partial)$/;
 const CHECKSUM_BYTES = 4;
-/** Enough for all programs of several installations. */
+/** The cache's size limit, which is enough for all bundles of several installations. */
 const FOLDER_BYTES_MAX = 64 * 2 ** 20;
 const UNUSED_MS_MAX = 14 * 24 * 3600 * 1000;
 
 const isPrivate = ({ uid, mode }: Stats): boolean =>
   uid === process.geteuid?.() && (mode & 0o077) === 0;
 
-/** Without the sticky bit, whoever may write to a directory can replace a folder in it. */
+/**
+ * Whether other users are unable to replace a directory's entries. Without the sticky bit, anyone
+ * with write access can.
+ */
 const protectsEntries = ({ mode }: Stats): boolean => (mode & 0o022) === 0 || (mode & 0o1000) !== 0;
 
-/** Returns null for anything but a private regular file. It does not wait for the other end of a FIFO. */
+/**
+ * Opens a file for `use`. Returns null unless it is a private regular file. Never blocks on a FIFO.
+ */
 const withPrivateFile = <T>(path: string, flags: number, use: (file: number) => T): T | null => {
   const file = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK, 0o600);
   try {
@@ -51,7 +56,7 @@ const withPrivateFile = <T>(path: string, flags: number, use: (file: number) => 
   }
 };
 
-/** It covers the key, so the code of one key is not valid under another. */
+/** The checksum includes the key, so that code stored under one key is not valid under another. */
 const checksumOf = (key: string, code: Buffer): Buffer => {
   const { crc32 } = process.getBuiltinModule('node:zlib');
   const checksum = Buffer.alloc(CHECKSUM_BYTES);
@@ -59,10 +64,14 @@ const checksumOf = (key: string, code: Buffer): Buffer => {
   return checksum;
 };
 
-/** Creates this user's folder in `parent`. Returns null if another user could change its content. */
+/**
+ * Creates this user's cache directory in `parent` if necessary, and returns its path. Returns null
+ * if another user could change its content.
+ */
 export const openFolder = (parent: string): string | null => {
   if (!protectsEntries(statSync(parent))) return null;
-  // A batch job may work in its TMPDIR. With this name, neither `--input .` nor `*` selects the folder.
+  // The name is hidden because a batch job may work in its TMPDIR, where neither `--input .` nor
+  // `*` should select the cache.
   const folder = join(parent, `.flockstep-code-${process.geteuid?.()}`);
   unlessFailing(() => mkdirSync(folder, 0o700));
   const found = lstatSync(folder);
@@ -79,7 +88,10 @@ export const readCode = (folder: string, key: string): Buffer | null => {
   return checksumOf(key, code).equals(bytes.subarray(-CHECKSUM_BYTES)) ? code : null;
 };
 
-/** It needs no sync, because the checksum reveals what a crash has left incomplete. */
+/**
+ * Writes a cache file atomically. No sync is needed, because the checksum detects a file that a
+ * crash left incomplete.
+ */
 export const writeCode = (folder: string, key: string, code: Buffer): void => {
   const partial = join(folder, `${key}.${process.pid}.partial`);
   try {
@@ -93,7 +105,7 @@ export const writeCode = (folder: string, key: string, code: Buffer): void => {
   }
 };
 
-/** Returns the number of this run, from 1, or null if it cannot be counted. */
+/** Increments the run counter and returns its new value, or null on failure. */
 export const countRun = (folder: string, key: string): number | null =>
   unlessFailing(() =>
     withPrivateFile(join(folder, `${key}.runs`), O_WRONLY | O_APPEND | O_CREAT, (file) => {
@@ -102,13 +114,13 @@ export const countRun = (folder: string, key: string): number | null =>
     }),
   );
 
-/** The cache must not take the last free space, which a job may need. */
+/** Whether there is ample free space. The cache must not use up space that a job may need. */
 export const hasRoom = (folder: string): boolean => {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize >= FOLDER_BYTES_MAX;
 };
 
-/** Keeps the most recently used files, within the limits of age and size. */
+/** Evicts the least recently used files, to enforce the age and size limits. */
 export const removeOldFiles = (folder: string): void => {
   const find = (name: string): Stats | undefined =>
     lstatSync(join(folder, name), { throwIfNoEntry: false });

@@ -1,4 +1,7 @@
-/** The entry point of each helper program, such as the worker host. It is bundled as CommonJS. */
+/**
+ * The entry point of each helper process, such as the one that starts a master's commands. It loads
+ * the helper's bundle, and is itself built as CommonJS.
+ */
 import { join } from 'node:path';
 import { loadBundle } from './load-bundle.ts';
 import { restorePreloads } from '../process/preloads.ts';

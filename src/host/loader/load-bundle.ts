@@ -1,6 +1,7 @@
 /**
- * Runs the files of dist/src/commands. Each is one function expression in ASCII (bundle.mjs), because
- * Node's own loaders give no access to the code cache.
+ * Loads the bundles in dist/src/commands. Node's own module loaders give no access to the V8 code
+ * cache, so bundle.mjs emits each bundle as a single ASCII function expression, which is compiled
+ * and called here.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -21,7 +22,10 @@ type Bundle = (
 
 const modules = new Map<string, Module>();
 
-/** `import()` fails inside a script that comes from the cache. */
+/**
+ * Passed to bundles as a replacement for `import()`, which fails inside a script loaded from the
+ * code cache.
+ */
 const importPackage = (name: string): Promise<unknown> => import(name);
 
 /** Runs the bundle unless it has run before, and returns its exports. */

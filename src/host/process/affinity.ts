@@ -6,7 +6,10 @@ export const numbersIn = (list: string): number[] =>
     Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
   );
 
-/** The online processors on which a process may run. Empty if the process is gone or hidden. */
+/**
+ * Returns the online CPUs on which a process may run. Empty if the process has exited or is not
+ * visible in /proc.
+ */
 export const affinityOf = (pid: number | 'self', read = textOrEmpty): number[] => {
   const allowed = /^Cpus_allowed_list:(.*)$/m.exec(read(`/proc/${pid}/status`))?.[1] ?? '';
   const online = new Set(numbersIn(read('/sys/devices/system/cpu/online')));

@@ -1,9 +1,10 @@
 /**
- * Supervises one child process: starts it, reports its end once, and enforces a deadline.
+ * Supervises one child process: starts it, reports its termination exactly once, and enforces a
+ * deadline.
  *
  * Guarantee: after `abandon()` or an expired deadline, `ended` resolves and the child no longer
- * keeps the event loop alive. Not guaranteed: that the child is gone by then, because SIGKILL does
- * not end a process in uninterruptible sleep, as on a dead mount.
+ * keeps the event loop alive. The child may still exist at that point, because SIGKILL does not end
+ * a process in uninterruptible sleep, as on a dead mount.
  */
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import type { Socket } from 'node:net';
@@ -71,7 +72,8 @@ export class Child {
     this.ended = new Promise((resolve) => (this.#resolveEnded = resolve));
     this.exited = new Promise((resolve) => {
       child.on('error', (error) => {
-        // Node also reports a failed kill(2) by this event.
+        // Node also emits this event for a failed kill(2). Only a failed start, which leaves no
+        // pid, is handled here.
         if (child.pid !== undefined) return;
         this.#startError = error;
         resolve();
@@ -92,7 +94,10 @@ export class Child {
       });
   }
 
-  /** Starts the Node that runs this process. `args` are its options, a script and its arguments. */
+  /**
+   * Starts a child with the same Node executable as this process. `args` are Node options, a script
+   * and its arguments.
+   */
   static node(args: readonly string[], options: ChildOptions): Child {
     const env = withoutPreloads(options.env ?? exactEnvironment());
     return new Child(process.execPath, [NO_DEBUGGER, ...args], { ...options, env });
@@ -112,7 +117,7 @@ export class Child {
     const { pid } = this.process;
     if (pid === undefined) return;
     if (!this.#signalsGroup) return void this.process.kill(signal);
-    // The group is already empty.
+    // Errors are ignored, because the group may already be empty.
     unlessFailing(() => process.kill(-pid, signal));
   }
 
@@ -125,7 +130,8 @@ export class Child {
     clearTimeout(this.#deadline);
     const dueAtMs = performance.now() + timeoutMs;
     this.#deadline = setTimeout(() => {
-      // The event loop was blocked, so the child may have exited unnoticed, or have been blocked too.
+      // If the timer is very late, the event loop was blocked. Restart the deadline, because the
+      // child may have exited unnoticed or been blocked too.
       if (performance.now() - dueAtMs >= LATE_TIMER_MS)
         return this.setDeadline(timeoutMs, killWaitMs);
       this.#timedOut = true;
@@ -143,7 +149,7 @@ export class Child {
     this.#end();
   }
 
-  /** Sets whether the child and its pipes keep the event loop alive, as they do at first. */
+  /** Sets whether the child and its pipes keep the event loop alive, as they do by default. */
   keepAlive(isKept: boolean): void {
     for (const handle of [this.process, ...this.#pipes]) handle[isKept ? 'ref' : 'unref']();
   }

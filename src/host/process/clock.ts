@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import type { Clock } from '../../base/ports/clock.ts';
 import { within } from '../../base/async/waiting.ts';
 
-/** A longer delay would overflow the timer and fire at once. */
+/** The longest delay that `setTimeout` supports. A longer one overflows and fires immediately. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
@@ -16,7 +16,7 @@ const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
       resolve();
     };
     const timer = setTimeout(finish, ms);
-    // Any number of sleeps may listen to one signal.
+    // Many sleeps may share one signal, so turn off Node's warning about leaked listeners.
     if (signal !== undefined) setMaxListeners(0, signal);
     signal?.addEventListener('abort', finish, { once: true });
   });
@@ -40,6 +40,6 @@ export class RealClock implements Clock {
   }
 }
 
-/** `within`, by the real clock. */
+/** Waits for `work` for at most `limitMs` of real time. Resolves to undefined on a timeout. */
 export const withinRealTime = <T>(limitMs: number, work?: Promise<T>): Promise<T | void> =>
   within(new RealClock(), limitMs, work);

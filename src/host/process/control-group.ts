@@ -11,8 +11,9 @@ export type ReadFile = (path: string) => string;
 const ROOT = '/sys/fs/cgroup';
 
 /**
- * The directories of the group and its ancestors, in version 2 and in the controller's hierarchy of
- * version 1. Some do not exist: a container sees its own group at the root.
+ * Lists the directories of this process's cgroup and its ancestors, for both cgroup v2 and the
+ * controller's v1 hierarchy. Some may not exist, because a container sees its own group at the
+ * root.
  */
 const directoriesOf = (controller: string, read: ReadFile): string[] =>
   [...read('/proc/self/cgroup').matchAll(/^[0-9]+:([^:\n]*):(\/.*)$/gm)].flatMap(
@@ -24,14 +25,17 @@ const directoriesOf = (controller: string, read: ReadFile): string[] =>
     },
   );
 
-/** Parses "150000 100000" into whole processors, at least one. "max" and -1 mean no quota: null. */
+/**
+ * Converts a quota and period such as "150000 100000" to whole CPUs, at least one. Returns null for
+ * "max" and -1, which mean no quota.
+ */
 export const quotaIn = (text: string): number | null => {
   const [, quota, period] = /^([0-9]+)\s+([0-9]+)/.exec(text) ?? [];
   if (quota === undefined || period === undefined) return null;
   return Math.max(1, Math.floor(Number(quota) / Number(period)));
 };
 
-/** In whole processors. Infinity without a quota. */
+/** The CPU quota in whole CPUs, or Infinity if there is none. */
 export const processorQuota = (read: ReadFile = textOrEmpty): number => {
   const quotas = directoriesOf('cpu', read).map((directory) =>
     quotaIn(
@@ -42,10 +46,10 @@ export const processorQuota = (read: ReadFile = textOrEmpty): number => {
   return Math.min(...quotas.filter((quota) => quota !== null));
 };
 
-/** Version 1 writes "no limit" as a number above this. */
+/** cgroup v1 represents "no limit" as a number above this. */
 const LIMIT_BYTES_MAX = 2 ** 60;
 
-/** In bytes. Infinity without a limit. */
+/** The memory limit in bytes, or Infinity if there is none. */
 export const memoryLimit = (read: ReadFile = textOrEmpty): number => {
   const limits = directoriesOf('memory', read).map((directory) =>
     Number.parseInt(read(`${directory}/memory.max`) || read(`${directory}/memory.limit_in_bytes`)),
@@ -55,14 +59,17 @@ export const memoryLimit = (read: ReadFile = textOrEmpty): number => {
 
 /** A limit on processes and threads, which the kernel counts alike and calls tasks. */
 export interface TaskLimit {
-  /** Tells the user where it is set. */
+  /** Where the limit is configured, for use in messages. */
   readonly name: string;
   readonly max: number;
-  /** How many may still be started. */
+  /** The number of tasks that can still be started. */
   readonly free: number;
 }
 
-/** The count of a group includes its descendants, and may exceed the limit. "max" means no limit. */
+/**
+ * Reads the task limits of the cgroup and its ancestors. `pids.current` includes descendant groups,
+ * and may exceed the limit. "max" means no limit.
+ */
 export const groupTaskLimits = (read: ReadFile = textOrEmpty): TaskLimit[] =>
   directoriesOf('pids', read).flatMap((directory) => {
     const max = Number.parseInt(read(`${directory}/pids.max`));

@@ -1,11 +1,11 @@
 /**
  * Finds and signals all processes of one command, whatever their group, session or parent.
  *
- * A process is the command's if it has the command's mark in its environment, if it is in a session
- * that the command or one of its processes leads, or if its parent is the command's. It stays so
- * until it ends.
+ * A process belongs to the command if its environment contains the command's mark (a unique ID in
+ * FLOCKSTEP_HOST), if it is in a session led by one of the command's processes, or if its parent
+ * belongs to the command. Once found, it is tracked until it exits.
  *
- * Guarantee: a pid gets a signal only if its start time, read just before, is still the same.
+ * Guarantee: a pid's start time is rechecked just before each signal, to guard against pid reuse.
  * Not guaranteed: finding a process that has left the session, lost its parent and cleared its
  * environment, all before the first search.
  */
@@ -21,15 +21,24 @@ import { signalEach, treeOf } from './process-tree.ts';
 
 /** A process in uninterruptible sleep stops late, so the wait for it is bounded. */
 const STOP_WAIT_MS_MAX = 1_000;
-/** A process of another user cannot be stopped, and may start new ones for ever. */
+/**
+ * Limits the searches in `suspend`. Another user's process cannot be stopped, and might keep
+ * forking forever.
+ */
 const SEARCHES_MAX = 20;
 
 let hostStartTicks: number | undefined;
 let tableOfTurn: readonly ProcessState[] | null = null;
-/** An environment is read once for each reading of the table, however many commands search it. */
+/**
+ * Caches the marks in each process's environment for one snapshot of the process table, so that
+ * commands share the reads.
+ */
 const knownMarks = new WeakMap<ProcessState, readonly string[]>();
 
-/** Commands that end together share one reading in each turn of the event loop. */
+/**
+ * Reads the process table at most once per event loop iteration, because many commands may exit
+ * together.
+ */
 const presentTable = (): readonly ProcessState[] => {
   if (tableOfTurn === null) setImmediate(() => (tableOfTurn = null));
   return (tableOfTurn ??= readProcessTable());
@@ -73,7 +82,10 @@ export class Descendants {
     this.leader = leader;
   }
 
-  /** For frequent calls. A process that has lost its parent may be found a second late. */
+  /**
+   * Returns the command's pids from a cached process table, so it is cheap to call often. An
+   * orphaned process may be found up to a second late.
+   */
   sample(): number[] {
     const leader = this.leader();
     if (leader === null) return [];
@@ -115,8 +127,9 @@ export class Descendants {
   }
 
   /**
-   * Uses STOP, because the kernel discards TSTP in a session without a terminal's shell. Skips the
-   * processes that are stopped already, so that `resume` leaves them so.
+   * Stops all processes of the command. Uses SIGSTOP, because the kernel discards SIGTSTP in an
+   * orphaned process group. Skips processes that are already stopped, so that `resume` does not
+   * wake them.
    */
   suspend(seen = new Set<number>(), searches = 1): void {
     const all = this.search();
@@ -127,11 +140,13 @@ export class Descendants {
       if (stateNow(each)?.isStopped !== false) continue;
       signalEach([each.pid], 'SIGSTOP');
       this.suspended.push(each);
-      // A shell with job control that sees its child stop goes on to its next command.
+      // Wait for the parent to stop first: a shell with job control would run its next command if
+      // it saw its child stop.
       if (all.some(({ parent, group }) => parent === each.pid && group !== each.group))
         awaitStop(each, untilMs);
     }
-    // A process may have started another since the reading, and cannot once it is stopped.
+    // Search again, because a process may have forked after the table was read and before it was
+    // stopped.
     if ((found.length > 0 || searches === 1) && searches < SEARCHES_MAX)
       this.nextSearch = setImmediate(() => this.suspend(seen, searches + 1));
   }

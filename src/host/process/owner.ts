@@ -1,8 +1,14 @@
-/** Lets root change the job of another user without leaving files that its owner cannot use. */
+/**
+ * Lets the root user change another user's job without leaving files that the job's owner cannot
+ * use.
+ */
 import { statSync } from 'node:fs';
 import { withStoreError } from '../../base/errors/errors.ts';
 
-/** Does nothing unless this process is root and `path` belongs to another user. It cannot be undone. */
+/**
+ * Irreversibly switches to the uid and gid of `path`. Does nothing unless this process runs as root
+ * and `path` belongs to another user.
+ */
 export const becomeOwnerOf = (path: string): void => {
   if (process.geteuid?.() !== 0) return;
   withStoreError('become the owner of', path, () => {

@@ -1,10 +1,16 @@
-/** The files of this package that are read or started at run time, from a bundle or a single module. */
+/**
+ * Locates the package files that are read or executed at run time. Works in both bundled and
+ * unbundled builds.
+ */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** Batch scripts and the running masters of releases up to 0.2.0 use these paths, so they stay. */
+/**
+ * Do not change these paths: batch scripts and running masters from releases up to 0.2.0 refer to
+ * them.
+ */
 export const PACKAGE_FILES = {
   manifest: 'package.json',
   main: 'dist/src/cli/main.js',
@@ -27,7 +33,7 @@ const findRoot = (): string | null => {
   return typeof manifest === 'string' ? dirname(manifest) : null;
 };
 
-/** Found at once, because an upgrade may take the package away for a moment while a job runs. */
+/** Resolved at import time, because an upgrade may briefly remove the package while a job runs. */
 const root = findRoot();
 
 /**

@@ -1,4 +1,7 @@
-/** Tells whether a process that was sent STOP can still change a file. It never waits for a file server. */
+/**
+ * Checks whether a process that was sent SIGSTOP can still modify a file. The check reads only
+ * /proc, so it never blocks on a file server.
+ */
 import { constants, readdirSync, readlinkSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { processState } from './process-table.ts';
@@ -12,7 +15,10 @@ const isInSystemCall = (thread: string): boolean => {
   return letter === 'D' || letter === 'S';
 };
 
-/** The page cache may hold data of such a file, which reaches the server even after a kill. */
+/**
+ * A file that is open for writing may have dirty pages, which reach the server even after the
+ * process is killed.
+ */
 const isOpenForWriting = (pid: number, descriptor: string): boolean => {
   const path = unlessFailing(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`));
   if (path === null || !path.startsWith('/') || /^\/dev\/| \(deleted\)$/.test(path)) return false;

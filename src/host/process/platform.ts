@@ -1,6 +1,8 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 
-/** Throws E_PLATFORM. A master needs /proc, which the commands that only read a job do not. */
+/**
+ * Throws E_PLATFORM on any system other than Linux. Masters need /proc; read-only commands do not.
+ */
 export const requireLinux = (platform = process.platform): void => {
   if (platform !== 'linux')
     throw new FlockstepError(

@@ -12,7 +12,7 @@ import { childrenOf } from './process-tree.ts';
 
 export interface ProcessFacts {
   readonly state: 'absent' | 'stopped' | 'in-call' | 'there';
-  /** The kernel function in which it waits, or ''. */
+  /** The kernel function in which the process is blocked, or ''. */
   readonly waitsIn: string;
 }
 

@@ -14,13 +14,13 @@ import { listPids, processState, readProcessTable } from './process-table.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { signalEach } from './process-tree.ts';
 
-/** The environment variable that marks every process started by a worker host. */
+/**
+ * The environment variable that holds marks: unique IDs inherited by every descendant of a worker
+ * host (the child process that starts a master's commands).
+ */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';
 
-/**
- * Appends a mark to those in the environment, because a command may itself be a run with a worker
- * host.
- */
+/** Appends `mark` to any inherited marks, because a command may itself run flockstep. */
 export const markVariable = (
   environment: NodeJS.ProcessEnv,
   mark: string,
@@ -37,7 +37,10 @@ export const markedEnvironment = (
   ...markVariable(environment, mark),
 });
 
-/** Returns false if the group is empty. Signal 0 only tests for that. */
+/**
+ * Signals the group, and returns false if it is empty. Signal 0 only checks whether the group has
+ * members.
+ */
 export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean => {
   try {
     process.kill(-leader, signal);
@@ -49,7 +52,7 @@ export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean
   }
 };
 
-/** Whether the leader has no child process. False if that cannot be told. */
+/** Whether the leader has no child process. False if this cannot be determined. */
 export const isChildless = (leader: number): boolean =>
   unlessFailing(() => {
     const threads = readdirSync(`/proc/${leader}/task`);

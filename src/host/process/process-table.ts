@@ -1,17 +1,17 @@
-/** The one reader of /proc/PID/stat. */
+/** Reads process states. All parsing of /proc/PID/stat is in this file. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** The unit of the times in /proc, which is the same on all architectures that Node supports. */
 export const TICK_MS = 10;
-/** Reading all processes of a host is slow, so frequent callers share one reading for this long. */
+/** How long `recentProcessTable` caches the table. Reading all processes of a host is slow. */
 const SHARED_MS = 1_000;
 
 export const listPids = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
 
 export interface ProcessState {
   readonly pid: number;
-  /** As `ps` shows it: R runs, S sleeps, and D waits in a call that no signal interrupts. */
+  /** The state as `ps` shows it: R for running, S for sleeping, D for uninterruptible sleep. */
   readonly letter: string;
   /**
    * False for a zombie, unless it is the main thread of a process whose other threads still run.
@@ -19,9 +19,9 @@ export interface ProcessState {
   readonly isAlive: boolean;
   /** Stopped by a signal or by a debugger. */
   readonly isStopped: boolean;
-  /** Since the host's boot. It tells apart the processes that have had the same pid. */
+  /** The start time, in ticks since boot. Distinguishes processes that reuse a pid. */
   readonly startTicks: number;
-  /** The processor time that the process has used, with that of its ended children. */
+  /** The CPU time used by the process and its reaped children. */
   readonly usedTicks: number;
   readonly parent: number;
   readonly group: number;
@@ -62,7 +62,10 @@ export const readProcessTable = (): ProcessState[] =>
 
 let shared = { atMs: Number.NEGATIVE_INFINITY, table: [] as readonly ProcessState[] };
 
-/** The table may be SHARED_MS old, so check an entry with `stateNow` before you act on it. */
+/**
+ * Returns a cached table that may be up to SHARED_MS old. Recheck an entry with `stateNow` before
+ * acting on it.
+ */
 export const recentProcessTable = (): readonly ProcessState[] => {
   if (performance.now() - shared.atMs >= SHARED_MS)
     shared = { table: readProcessTable(), atMs: performance.now() };

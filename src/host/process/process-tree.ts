@@ -39,7 +39,7 @@ export const treeOf = (...roots: readonly number[]): number[] => {
 
 export const signalEach = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids) {
-    // The process has ended in the meantime.
+    // The process may have exited in the meantime.
     unlessFailing(() => process.kill(pid, signal));
   }
 };

@@ -1,13 +1,20 @@
 /**
- * A rank of flockstep.mpi has the variables of a launcher, for its libraries. flockstep within that rank
- * reads the environment as the rank's master had it. See python/flockstep/mpi/_rank/variables.py.
+ * flockstep.mpi sets launcher-style environment variables in each rank, for libraries that expect
+ * them. When flockstep itself runs inside such a rank, it must see the original values, which this
+ * file restores. See python/flockstep/mpi/_rank/variables.py.
  */
 import type { Environment } from '../../base/records/environment.ts';
 
-/** Variables that are restored together. Null stands for one that is not set. */
+/**
+ * Variables that are restored together, each with the value given to the rank and its original
+ * value. Null means unset.
+ */
 type Group = Readonly<Record<string, readonly [given: string | null, former: string | null]>>;
 
-/** A group stays if the program, or a launcher within the rank, has changed one of its variables. */
+/**
+ * Returns the environment with the original values restored. A group is left unchanged if the
+ * program, or a launcher within the rank, has modified any of its variables.
+ */
 export const outsideRank = (environment: Environment): Environment => {
   const replaced = environment['FLOCKSTEP_MPI_REPLACED'] ?? '';
   if (replaced === '') return environment;

@@ -1,7 +1,7 @@
 /**
- * The true bytes of this process's arguments, environment and working directory, and a way to pass
- * such bytes to a child. Node replaces every byte that is not UTF-8 with U+FFFD, in both
- * directions. The strings here carry raw bytes as base/strings/bytes.ts describes.
+ * Reads the exact bytes of this process's arguments, environment and working directory, and passes
+ * such bytes to a child. Node replaces bytes that are not valid UTF-8 ("raw bytes") with U+FFFD in
+ * both directions. Strings in this file preserve them, using the encoding in base/strings/bytes.ts.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
@@ -19,7 +19,7 @@ const REPLACEMENT = '\ufffd';
 
 const asNodeDecodes = (text: string): string => bytesOfText(text).toString();
 
-/** Empty without /proc, where only the commands that read a job can run. */
+/** Returns an empty list on systems without /proc, which support only the read-only commands. */
 const stringsIn = (file: 'cmdline' | 'environ'): string[] =>
   unlessFailing(() =>
     textOfBytes(readFileSync(`/proc/self/${file}`))
@@ -27,11 +27,11 @@ const stringsIn = (file: 'cmdline' | 'environ'): string[] =>
       .slice(0, -1),
   ) ?? [];
 
-/** `words` are the last arguments of this process, as process.argv has them. */
+/** Restores the raw bytes in `words`, which must be the trailing elements of process.argv. */
 export const exactArguments = (words: readonly string[]): readonly string[] => {
   if (!words.some((word) => word.includes(REPLACEMENT))) return words;
   const exact = stringsIn('cmdline').slice(-words.length);
-  // A process title overwrites the command line.
+  // Setting the process title overwrites /proc/self/cmdline, so check that it still matches.
   return exact.map(asNodeDecodes).join('\0') === words.join('\0') ? exact : words;
 };
 
@@ -65,11 +65,11 @@ export const requireUtf8 = (what: string, text: string): void => {
   refuseUsage(`${what} ${escapeRawBytes(text)} ${why}`);
 };
 
-/** Like `requireUtf8`, for a path together with the working directory from which it starts. */
+/** Like `requireUtf8`, but resolves a relative path against the working directory first. */
 export const requireUtf8Path = (what: string, path: string): void =>
   requireUtf8(what, isAbsolute(path) ? path : resolve(workingDirectory(), path));
 
-/** Like `requireUtf8Path`, also for the directories to which links in the path lead. */
+/** Like `requireUtf8Path`, but also checks the path after resolving symbolic links. */
 export const requireUtf8RealPath = (what: string, path: string): void => {
   requireUtf8Path(what, path);
   let existing = resolve(path);
@@ -85,8 +85,8 @@ interface Invocation {
 const SHELL_NAME = /^[A-Za-z_]\w*$/;
 
 /**
- * Returns an invocation that Node can spawn, and that becomes the given one in the same process.
- * If there are raw bytes, a shell restores them with printf and then executes the program.
+ * Returns an equivalent invocation that Node can spawn. If there are raw bytes, a shell restores
+ * them with printf and then execs the program, so the pid stays the same.
  */
 export const spawnable = (invocation: Invocation): Invocation => {
   const { argv, environment } = invocation;
@@ -107,7 +107,8 @@ export const spawnable = (invocation: Invocation): Invocation => {
     const quoted = `'${word.replaceAll("'", String.raw`'\''`)}'`;
     return replaceRawBytes(quoted, (byte) => `'"$(printf '\\${byte.toString(8)}')"'`);
   });
-  // env would take a program whose name contains = for a variable.
+  // env would treat a program name that contains = as an assignment, so run the program through
+  // `nice -n 0`.
   if (argv[0]?.includes('=') === true)
     expressions.splice(restored.length, 0, '"$(command -pv nice || echo nice)" -n 0');
   const kept = variables.filter((variable) => !restored.includes(variable));

@@ -1,7 +1,9 @@
 import { Child, type ChildOptions } from './child.ts';
 import { packageFile } from './package-files.ts';
 
-/** The program and the script of this process, which start `flockstep` however it was installed. */
+/**
+ * The Node executable and main script, which together start `flockstep` however it was installed.
+ */
 export const selfWords = (): readonly [string, string] => [process.execPath, packageFile('main')];
 
 /** Starts `flockstep` with these arguments, and with the Node options of this process. */

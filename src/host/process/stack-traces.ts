@@ -12,7 +12,8 @@ const POSITION = /(file:\/\/\S+\.js):(\d+):(\d+)/g;
 const readSourceMap = (url: string): SourceMap | null => {
   const text = unlessFailing(() => readFileSync(new URL(`${url}.map`), 'utf8'));
   if (text === null) return null;
-  // Node throws a TypeError for JSON that is no source map, which would replace the error being shown.
+  // Node throws a TypeError if the JSON is not a source map. Catch it so that it does not mask the
+  // error being reported.
   return callForeign(() => new SourceMap(JSON.parse(text) as SourceMapPayload)).value ?? null;
 };
 

@@ -1,9 +1,11 @@
 /**
- * The first act of a run is a mark in this host's registry, which names its job. The job's own
- * directory shows the run only later, and may not exist yet.
+ * Lets pipeline steps that start at nearly the same time on one host discover each other. Each run
+ * first creates a mark: an entry in the host's local registry directory (registry.ts) that
+ * identifies its job. The job's own directory cannot serve this purpose, because the run appears
+ * there only later and the directory may not exist yet.
  *
- * A job is named by the real path of its coordination directory. Readers only compare these paths,
- * because the directory of an unrelated job may be on a server that hangs.
+ * A job is identified by the real path of its coordination directory. These paths are compared but
+ * never accessed, because an unrelated job may be on a hung server.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
@@ -20,22 +22,25 @@ import { openRegistry } from './registry.ts';
 import { threadsOf, treeOf } from './process-tree.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** A mark is a symbolic link, so that it appears with its content. */
+/** A mark is a symbolic link, so that its name and content appear atomically. */
 const MARK_NAME = /^run\.(\d+)\.(\d+)\.(\w+)/;
-/** A script starts its background commands within this time. */
+/** Processes that start within this interval may be background commands of the same script. */
 const TOGETHER_MS = 3_000;
-/** A run stores its mark long before any of these limits: processor time, one sleep, and total time. */
+/**
+ * Limits on CPU time, continuous sleep and total time. A process that exceeds one without creating
+ * a mark is assumed not to be a flockstep run.
+ */
 const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const LOOK_AGAIN_MS = 25;
 
 export interface MarkedRun extends ProcessState {
   /** The coordination directory of its job. */
   readonly dir: string;
-  /** `start`, or the digest of a job that the run reads. */
+  /** Either `start`, or the digest of the path of an upstream job that the run reads. */
   readonly tag: string;
 }
 
-/** Also removes the marks of killed processes. */
+/** Lists the marks of live runs, and removes those left by killed processes. */
 const markedRuns = (): MarkedRun[] => {
   const registry = unlessFailing(openRegistry);
   if (registry === null) return [];
@@ -54,7 +59,10 @@ const ownMarks = new Map<string, string[]>();
 
 const digestOf = (dir: string): string => createHash('sha256').update(dir).digest('hex');
 
-/** Marks only order the steps of a script, so a host without a usable registry still runs jobs. */
+/**
+ * Ignores failures: marks only order the steps of a script, so a host without a usable registry can
+ * still run jobs.
+ */
 const addMark = (dir: string, tag: string): void =>
   void unlessFailing(() => {
     const name = ['run', process.pid, processState(process.pid)?.startTicks, tag];
@@ -64,7 +72,7 @@ const addMark = (dir: string, tag: string): void =>
   });
 
 export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Promise<T> => {
-  // Killed runs must not pile up marks on a host where no step ever reads them.
+  // Remove stale marks, which would otherwise accumulate on a host where no step lists them.
   markedRuns();
   const marks: string[] = [];
   ownMarks.set(dir, marks);
@@ -77,12 +85,17 @@ export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Prom
   }
 };
 
-/** Notes that the run in `dir` reads these jobs. Has no effect outside `withStartMark`. */
+/**
+ * Records that the run in `dir` reads the `upstream` jobs. Has no effect outside `withStartMark`.
+ */
 export const markReading = (dir: string, earlier: readonly string[]): void => {
   if (ownMarks.has(dir)) for (const each of earlier) addMark(dir, digestOf(each));
 };
 
-/** Only older processes are waited for, and no ancestors, so no two wait for each other. */
+/**
+ * Selects the processes that are older than this one and are not its ancestors. Waiting only for
+ * these cannot deadlock.
+ */
 const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
   const ancestors = new Set([process.pid]);
   for (const pid of ancestors) ancestors.add(processState(pid)?.parent ?? 0);
@@ -103,8 +116,9 @@ const sharesDirectory = (pid: number): boolean =>
   unlessFailing(() => readlinkSync(`/proc/${pid}/cwd`) === readlinkSync('/proc/self/cwd')) === true;
 
 /**
- * The processes that the script of this one may have started just before it, except marked runs and
- * their commands. Any of them may be a shell or a wrapper that is about to start flockstep.
+ * Returns the processes that the calling script may have started just before this one, excluding
+ * marked runs and their commands. Any of them may be a shell or wrapper that is about to start
+ * flockstep.
  */
 export const startedTogether = (): ProcessState[] => {
   const ownTicks = processState(process.pid)?.startTicks ?? 0;
@@ -117,7 +131,10 @@ export const startedTogether = (): ProcessState[] => {
   );
 };
 
-/** Node reads its modules in other threads, while the main thread sleeps. */
+/**
+ * Checks every thread, because Node reads its modules in other threads while the main thread
+ * sleeps.
+ */
 const isAwake = (pid: number): boolean =>
   threadsOf(pid).some((thread) => /[RDTt]/.test(processState(Number(thread))?.letter ?? ''));
 

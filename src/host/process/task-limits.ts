@@ -1,4 +1,7 @@
-/** The limits on processes and threads. Node aborts or hangs, without naming them, if it cannot start a thread. */
+/**
+ * Reads the limits on processes and threads, for use in diagnostics. If Node cannot start a thread,
+ * it aborts or hangs without mentioning these limits.
+ */
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { groupTaskLimits, type TaskLimit } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
@@ -41,7 +44,10 @@ export const userTaskLimit = (): TaskLimit | null => {
   return { name: 'ulimit -u', max, free: Math.max(0, max - threadsOfUser()) };
 };
 
-/** Of the user's limit and those of the control groups, the one that leaves least. Null if all are ample. */
+/**
+ * Returns the limit with the least headroom, among `ulimit -u` and the cgroup limits. Null if all
+ * are ample.
+ */
 export const tightestTaskLimit = (): TaskLimit | null =>
   [userTaskLimit() ?? [], groupTaskLimits().filter(({ free }) => free < TASKS_PLENTY)]
     .flat()
@@ -50,7 +56,7 @@ export const tightestTaskLimit = (): TaskLimit | null =>
 export const taskLimitText = ({ name, max, free }: TaskLimit): string =>
   `only ${free} of ${max} processes and threads are left here (${name})`;
 
-/** The reason why a process has not started, with the limit that may be behind it. */
+/** Appends the tightest limit, as a possible cause, to the reason why a process failed to start. */
 export const withTaskLimit = (reason: string): string => {
   const limit = tightestTaskLimit();
   return limit === null ? reason : `${reason}; ${taskLimitText(limit)}`;

@@ -12,17 +12,18 @@ import { groupTaskLimits } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
 
 const SIZE = 'UV_THREADPOOL_SIZE';
-/** Says that the user has not set the size. */
+/** Set when the pool size was chosen by flockstep rather than by the user. */
 const MARK = 'FLOCKSTEP_SIZED_POOL';
 
 const THREADS_DEFAULT = 4;
 const THREADS_OF_MASTER = 64;
-/** For all masters of a host that are started together. */
+/** The total thread budget for masters that are started together on one host. */
 const THREADS_IN_ALL = 256;
 
 /**
- * libuv aborts if it cannot start a thread, and reserves 8 MiB of addresses for each. So the pool keeps
- * its default size under a limit of fewer than 1000 processes, or of less than 10 GB of addresses.
+ * Matches a limit of fewer than 1000 processes or less than 10 GB of address space. Under such a
+ * limit the pool keeps its default size, because libuv reserves 8 MiB per thread and aborts if it
+ * cannot start one.
  */
 const TIGHT_LIMIT = '^(Max processes +[0-9]{1,3} |Max address space +[0-9]{1,10} |[0-9]{1,3}$)';
 
@@ -32,7 +33,7 @@ export const PRINT_GROUP_LIMITS =
   'while [ "$group" != "${group%/*}" ]; do group=${group%/*}; ' +
   'read -r max <"/sys/fs/cgroup/$group/pids.max" && echo "$max"; done; done 2>/dev/null </proc/self/cgroup';
 
-/** One line for a shell that is about to start a master. */
+/** A shell command that sets the pool variables before starting a master. */
 export const SIZE_POOL_IN_SHELL =
   `[ -n "\${${SIZE}+set}" ] || ${PRINT_GROUP_LIMITS} | ` +
   `grep -Eqs '${TIGHT_LIMIT}' - /proc/self/limits 2>/dev/null || ` +
@@ -43,7 +44,10 @@ const hasTightLimit = (): boolean =>
     new RegExp(TIGHT_LIMIT, 'm').test(text),
   );
 
-/** The variables that give a process a pool of this size, unless the user or a tight limit decides. */
+/**
+ * The variables that give a process a pool of this size. Empty if the user has set the size or a
+ * tight limit applies.
+ */
 export const variablesForPool = (threads: number): Record<string, string> =>
   process.env[SIZE] !== undefined || hasTightLimit()
     ? {}
@@ -68,16 +72,19 @@ export const startPool = (variables: Readonly<Record<string, string>>): void => 
   if (ownThreads() === before) for (const name of Object.keys(variables)) delete process.env[name];
 };
 
-/** Call this first in a process that may have been started with those variables. */
+/**
+ * Unsets the variables from `variablesForPool`. Call this at startup in any process that may have
+ * inherited them.
+ */
 export const removePoolVariables = (): void => {
   if (process.env[MARK] === undefined) return;
-  // The pool must exist before its variable goes.
+  // Force libuv to create the pool before the variable is unset.
   access('/', () => {});
   delete process.env[SIZE];
   delete process.env[MARK];
 };
 
-/** As in libuv, a value that is no number means one thread. */
+/** As in libuv, a non-numeric value means one thread. */
 const threadsOf = (poolSize: string | undefined): number =>
   poolSize === undefined ? THREADS_DEFAULT : Number.parseInt(poolSize, 10) || 1;
 

@@ -10,7 +10,10 @@ const WRAPPERS = [
 ];
 const WRAPPER = new RegExp(`^(?:${WRAPPERS.join('|')})$`);
 
-/** A wrapper's name without a program behind it is the target itself, as when coreutils are explored. */
+/**
+ * Strips leading wrappers. A wrapper that is not followed by a program is itself the target, as
+ * when exploring coreutils.
+ */
 export const withoutWrappers = (command: readonly string[]): readonly string[] => {
   if (!WRAPPER.test(basename(command[0] ?? ''))) return command;
   const at = command.findIndex((word, index) => index > 0 && locateHere(word).file !== null);

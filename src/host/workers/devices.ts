@@ -1,6 +1,6 @@
 /**
- * Finds the devices (GPUs) that commands may use: those that the environment names or, failing
- * that, those that the driver lists.
+ * Finds the devices (GPUs) that commands may use. They come from environment variables or, failing
+ * that, from the driver.
  *
  * Not guaranteed: that a program uses only the devices that it is given.
  */
@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import type { Environment } from '../../base/records/environment.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** Each variable lists devices. The first one that names any determines the set. */
+/** Variables that list the visible devices. The first one with a non-empty list is used. */
 const VARIABLES = [
   'CUDA_VISIBLE_DEVICES',
   'ROCR_VISIBLE_DEVICES',
@@ -18,8 +18,8 @@ const VARIABLES = [
   'GPU_DEVICE_ORDINAL',
 ];
 /**
- * Slurm's numbers of the devices on the whole node. Where control groups confine a job, step or
- * task, the driver and VARIABLES number its devices from 0 instead (srun(1); gres_common.c).
+ * These variables hold Slurm's node-wide device numbers. When cgroups confine a job, step or task,
+ * the driver and VARIABLES renumber its devices from 0 (srun(1); gres_common.c).
  */
 const JOB_VARIABLES = ['SLURM_STEP_GPUS', 'SLURM_JOB_GPUS'];
 const JOB_ID_VARIABLES = ['SLURM_JOB_ID', 'PBS_JOBID', 'LSB_JOBID'];
@@ -28,7 +28,10 @@ const LISTING_MS_MAX = 30_000;
 export interface Devices {
   /** Identifiers that are the same for all masters on this host. */
   readonly ids: readonly string[];
-  /** True if the other tasks of this Slurm step were given other devices. Flux does not say, so they may. */
+  /**
+   * True if the other tasks of this Slurm step were given different devices. Assumed true under
+   * Flux, which does not provide this information.
+   */
   readonly isOfTask: boolean;
   /** The variables for a command that may use the devices at these indexes of `ids`. */
   readonly environment: (indexes: readonly number[]) => Record<string, string>;
@@ -70,7 +73,10 @@ const isBoundToTask = (environment: Environment, visible: number): boolean =>
 const allocatedIn = (environment: Environment): string[] =>
   JOB_VARIABLES.map((name) => namesIn(environment[name] ?? '')).find((ids) => ids.length > 0) ?? [];
 
-/** The elements of an LSF array have one id, but devices of their own. Outside arrays the index is 0. */
+/**
+ * Returns the batch job ID. The elements of an LSF array share an ID but have separate devices, so
+ * the array index is appended. LSB_JOBINDEX is 0 outside arrays.
+ */
 const jobIn = (environment: Environment): string => {
   const variable = JOB_ID_VARIABLES.find((name) => environment[name] !== undefined);
   if (variable === undefined) return '';
@@ -79,8 +85,8 @@ const jobIn = (environment: Environment): string => {
 };
 
 /**
- * A device number is valid only within one job, step or task, unless Slurm says which device of the
- * node it stands for.
+ * Builds host-wide device IDs. A device number is meaningful only within one job, step or task, so
+ * it is prefixed with that scope. Slurm's node-wide numbers are used where they can be matched up.
  */
 const identifiersOf = (names: readonly string[], environment: Environment): string[] => {
   const job = jobIn(environment);
@@ -95,7 +101,10 @@ const identifiersOf = (names: readonly string[], environment: Environment): stri
   return names.map((name) => (/^[0-9]/.test(name) ? `${scope}:${name}` : name));
 };
 
-/** If the driver lists no more devices than were allocated, it hides the others. */
+/**
+ * Prefers the driver's list if it is no longer than the allocation, which means that unallocated
+ * devices are already hidden.
+ */
 const namesFromDriver = (environment: Environment, listing: string): string[] => {
   const allocated = allocatedIn(environment);
   const listed = namesListed(listing);
@@ -118,7 +127,7 @@ export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices
   const names =
     source === undefined ? namesFromDriver(environment, facts.listing()) : namesOf(source);
   if (names.length === 0) return null;
-  // AMD's upper layers number only the devices that ROCR_VISIBLE_DEVICES leaves visible.
+  // On AMD, the other variables are indexes into the list in ROCR_VISIBLE_DEVICES.
   const isLayered =
     environment['ROCR_VISIBLE_DEVICES'] !== undefined &&
     (facts.isAmd || source === 'ROCR_VISIBLE_DEVICES');

@@ -1,15 +1,17 @@
 /**
- * The worker host: the child process of a master that starts all of its commands.
+ * The worker host: the child process of a master that starts all of its commands. In this file,
+ * "host" means this process, not the machine.
  *
  * It keeps process creation off the master's event loop, and owns the log of command output. When
- * the pipe to the master closes, the host sends TERM to all groups, sends KILL after the grace, and
- * exits. TSTP suspends all commands, and CONT continues them. They are also suspended while the master's
- * permit has expired (run-permit.ts).
+ * the pipe to the master closes, the host sends TERM to all process groups, sends KILL after the
+ * grace period, and exits. TSTP suspends all commands, and CONT resumes them. They are also
+ * suspended when the run permit, which the master renews with each heartbeat, expires
+ * (run-permit.ts).
  *
- * Guarantee: while the host lives, no process group outlives its command, and no command outlives
- * the master by more than the grace and about a second. If the host is killed, the master's pool
- * kills the groups that the host has reported. Not guaranteed: any cleanup if both are killed at
- * once. The commands then run to their end, and their results are not published.
+ * Guarantee: while the host is alive, no process group outlives its command, and no command
+ * outlives the master by more than the grace period plus about a second. If the host is killed, the
+ * master's pool kills the groups that the host has reported. Not guaranteed: any cleanup if both
+ * are killed at once. The commands then run to completion, and their results are not published.
  *
  * Usage: node host.js, with the pipe to the master as descriptor 3. The first line is the
  * configuration.
@@ -69,13 +71,19 @@ export interface HostConfiguration {
   readonly logPath: string;
   /** Identifies the processes that this host starts, through their environment. */
   readonly mark: string;
-  /** Variables that the commands get, although the host was started without them or their bytes. */
+  /**
+   * Variables to pass to commands that were removed from the host's own environment, or that
+   * contain non-UTF-8 bytes.
+   */
   readonly withheld?: Readonly<Record<string, string>>;
   readonly commands: CommandOptions;
   readonly guard?: HostGuard | undefined;
 }
 
-/** The host reports a hung call in these directories. It makes none of them on its event loop. */
+/**
+ * The host reports file operations in these directories that hang for `deadlineMs`. All of them run
+ * in the thread pool, so they cannot block its event loop.
+ */
 export interface HostGuard {
   readonly directories: readonly string[];
   readonly deadlineMs: number;
@@ -85,8 +93,8 @@ export interface HostGuard {
 const POLL_MS = 250;
 const DESCRIPTOR = 3;
 /**
- * Queued assignments are returned once the command before them has run this long, so that another
- * worker can take them.
+ * Once a command has run this long, the assignments queued behind it are handed back to the master,
+ * so that another worker can take them.
  */
 const QUEUE_WAIT_MS_MAX = 50;
 /**
@@ -98,7 +106,7 @@ const MESSAGE_DELAY_MS = 50;
 const STARTER_WAIT_MS_MAX = 1_000;
 /** How long the host waits for its commands to end after the final KILL. */
 const ENDED_MS_MAX = 2_000;
-/** A call that delays the exit for this long is reported. */
+/** A file operation that delays the host's exit for this long is reported. */
 const LOG_LATE_MS = 3_000;
 /** Limits an item's name in a notice. */
 const NAME_BYTES_MAX = 200;
@@ -117,7 +125,7 @@ class Worker {
   readonly resident = new ResidentStarter();
   /** The assignments that wait for the running command (`WorkerPool.queuesAssignments`). */
   readonly queue: WorkerAssign[] = [];
-  /** Returns the queued assignments. It restarts with each command. */
+  /** Hands the queued assignments back to the master when it fires. Restarted with each command. */
   queueTimer: NodeJS.Timeout | undefined;
   readonly number: number;
   stdout: CapturePipe;
@@ -193,9 +201,10 @@ class Host {
   }
 
   /**
-   * A launcher that signals the parent of the commands has signalled the commands too. The Python
-   * starter is the better evidence for that, because a kill of every `node` or `flockstep` process
-   * misses it. So the host's own signals count only without the starter.
+   * Handles a signal sent to the host. If a launcher signalled the commands' parent, it probably
+   * signalled the commands too. A signal received by the Python starter is stronger evidence of
+   * that, because killing all `node` or `flockstep` processes by name does not reach it. The host's
+   * own signals are therefore used only when there is no Python starter.
    */
   receiveSignal(signal: string): void {
     if (!this.starter.isReady) this.noteSignal(signal);
@@ -328,7 +337,8 @@ class Host {
     const elapsed = (): number => Math.round(performance.now() - startedAt);
     for (const stream of ['stdout', 'stderr'] as const)
       worker[stream].onData = (chunk) => {
-        // Spaced reads would change the order in which the log interleaves the two streams.
+        // Stop delaying reads on the other stream, because delays would change how the log
+        // interleaves the two.
         worker[stream === 'stdout' ? 'stderr' : 'stdout'].stopSpacing();
         return output.push(stream, chunk, elapsed()) ?? this.log.caughtUp();
       };
@@ -373,7 +383,10 @@ class Host {
     this.outbox.send({ ...nothing, released: true, startError: null });
   }
 
-  /** A possible failure is not delayed, because it may be the one that stops the job. */
+  /**
+   * Sends a message, or batches it if the worker has plenty queued. A nonzero exit is always sent
+   * immediately, because it may stop the job.
+   */
   private report(worker: Worker, message: FromHost): void {
     const mayHaveFailed = 'exitStatus' in message && message.exitStatus !== 0;
     if (worker.queue.length >= DELAY_FROM_QUEUED && !mayHaveFailed)
@@ -410,7 +423,8 @@ class Host {
       sha256: written[stream].sha256,
       truncated: output.isLogTruncated(stream),
     });
-    // These literals name their keys, because V8 adds each key after a spread by a slow call.
+    // These object literals list their keys explicitly, because V8 takes a slow path for each key
+    // that follows a spread.
     this.log.append(
       {
         schema: 'flockstep-log-v1',
@@ -502,7 +516,7 @@ class Host {
       if (call !== undefined) console.error(hangText(call.name, call.target.path, LOG_LATE_MS));
     }, LOG_LATE_MS);
     void this.endEverything().finally(() => {
-      // An exit would wait for the thread pool.
+      // process.exit() would block on the operations pending in the thread pool.
       if (pooledCallsInProgress.size > 0) process.kill(process.pid, 'SIGKILL');
       process.exit(0);
     });

@@ -1,6 +1,7 @@
 /**
- * Starts the worker host process. The host reads its configuration from its pipe, so it can be
- * started early and boot while the master looks for its view.
+ * Starts the worker host: the child process that runs a master's commands. It reads its
+ * configuration from a pipe, so it can be started early and boot while the master is still joining
+ * the other masters.
  */
 import { helperEnvironment } from '../../base/records/helper-environment.ts';
 import { Child } from '../process/child.ts';
@@ -27,7 +28,10 @@ export const startHostProcess = (program = packageFile('workerHost')): Child => 
 /** What Node prints for an uncaught error or for a lack of memory. */
 const CAUSE_LINE = /^(<ref \*\d+> )?(\w*Error\b|FATAL ERROR)/;
 
-/** Splits the standard error of a host into the line with the cause, and the trace from there on. */
+/**
+ * Parses a crashed worker host's stderr into the line that states the cause and the trace that
+ * starts at that line.
+ */
 export const crashOf = (stderr: string): { readonly cause: string; readonly trace: string[] } => {
   const lines = stderr.split('\n').filter((line) => !/^(Node\.js v|\s*$)/.test(line));
   const first = lines.findIndex((line) => CAUSE_LINE.test(line));

@@ -1,10 +1,11 @@
 /**
- * The resources of this machine that a pool gives to its commands: worker numbers, devices,
- * processors, scratch directories and the result of `--setup`. neighbours.ts shares them with other
- * local masters.
+ * The resources of this machine that the worker pool gives to its commands: worker numbers,
+ * devices, CPUs, scratch directories and the result of `--setup`. They are shared with the other
+ * masters on the machine through a local registry (neighbours.ts).
  *
- * Guarantee: a worker is admitted only when it has its devices and processors, and `--setup` has
- * succeeded on this machine. A scratch directory is created only for a command that uses one.
+ * Guarantee: a worker is admitted (allowed to run items) only when it has its devices and CPUs, and
+ * `--setup` has succeeded on this machine. A scratch directory is created only for a command that
+ * uses one.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
@@ -34,7 +35,7 @@ import type { CommandSource } from '../../base/template/template.ts';
 import { merged } from '../../base/errors/merged.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-/** Interval of the checks whether another master has freed devices or finished `--setup`. */
+/** How often to check whether another master has freed devices or finished `--setup`. */
 const POLL_MS = 250;
 /** The name and item under which the log records the `--setup` command. */
 const SETUP_NAME = 'setup';
@@ -48,9 +49,12 @@ export interface ResourceOptions extends CommandSource {
   readonly job: string;
   /** A shell command that runs once on each machine. */
   readonly setup?: string;
-  /** With `pooled`, the master takes that many, and each assignment says how many it gets. */
+  /**
+   * If `pooled` is set, the master reserves that many devices as a pool, and each assignment
+   * specifies its share.
+   */
   readonly devices?: { readonly perItem: number; readonly pooled?: number; readonly all: Devices };
-  /** The processors of each command, unless its assignment says so. */
+  /** The number of CPUs per command, unless the assignment overrides it. */
   readonly cpus?: number;
   readonly pin?: PinOptions;
   /** The minimum time between two starts of the job's commands on this machine. */
@@ -98,7 +102,9 @@ const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResu
   return signal === null ? `exit status ${exitStatus}` : `ended by signal ${signal}`;
 };
 
-/** A relative entry of PATH would mean another directory after the change to `--workdir`. */
+/**
+ * Makes relative PATH entries absolute, because they would resolve differently inside `--workdir`.
+ */
 const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<string, string> => {
   const entries = PATH?.split(delimiter) ?? [];
   return entries.every(isAbsolute)
@@ -109,7 +115,7 @@ const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<strin
 const leaseKey = ({ item, token }: Pick<Assignment, 'item' | 'token'>): string =>
   `${item} ${token}`;
 
-/** What the resources need from their pool. */
+/** The parts of the worker pool that HostResources uses. */
 interface ResourceUser {
   readonly workers: number;
   readonly onNotice: (kind: string, text: string) => void;
@@ -118,7 +124,10 @@ interface ResourceUser {
   /** Applies what `--setup` has changed to all later commands. */
   readonly changeEnvironment: (changes: EnvironmentChanges) => void;
   readonly isIdle: (worker: number) => boolean;
-  /** Takes back an idle worker until `onAdmitted`. False if the master is about to use it. */
+  /**
+   * Takes an idle worker out of service until `onAdmitted`. Returns false if the master is about to
+   * use it.
+   */
   readonly recall: (worker: number) => boolean;
   /** Called when `admits` may have become true for some worker. */
   readonly onAdmitted: () => void;
@@ -136,11 +145,13 @@ export class HostResources {
   private readonly devices = new Map<number, readonly number[]>();
   /** The indexes of the pooled devices. */
   private pooled: readonly number[] = [];
-  /** With a fraction of a device for each command: the worker of each assignment, by lease. */
+  /**
+   * The worker of each assignment, by lease. Tracked only when commands use a fraction of a device.
+   */
   private readonly sharers = new Map<string, number>();
   private readonly environments = new Map<number, Record<string, string>>();
   private readonly pinning: Pinning | null;
-  /** The workers that have been idle with their processors since the last poll. */
+  /** The admitted workers that have been idle since the last poll. */
   private idle = new Set<number>();
   /** The environment that all commands share. */
   private common: Readonly<NodeJS.ProcessEnv> = { ...process.env };
@@ -236,7 +247,7 @@ export class HostResources {
     const loads = all.ids.map((id) =>
       held.reduce((sum, each) => sum + (each.id === id ? each.load : 0), 0),
     );
-    // Taken all at once, so that two masters never wait for each other's part.
+    // Reserve the whole pool or nothing, so that two masters with partial pools cannot deadlock.
     if (this.pooled.length < pooled) this.pooled = takeDevices(loads, pooled) ?? [];
     if (this.pooled.length < pooled) return { devices: [] };
     for (const worker of this.workers) {
@@ -249,7 +260,10 @@ export class HostResources {
     };
   }
 
-  /** Processors are reserved only after the devices, so that two masters never wait for each other. */
+  /**
+   * CPUs are reserved only for workers that already have their devices, so that two masters cannot
+   * deadlock.
+   */
   private reserveProcessors(
     others: readonly Holding[],
   ): Pick<Holding, 'processors' | 'lacksProcessors'> {
@@ -258,14 +272,14 @@ export class HostResources {
     if (others.some(({ lacksProcessors }) => lacksProcessors === true))
       pinning.giveUp(this.workers, idle, this.pool.recall);
     const usable = this.options.devices === undefined ? this.pool.workers : this.devices.size;
-    // A master with an idle worker has no use for more processors.
+    // A master with an idle worker does not need more CPUs.
     const wanted = this.workers.slice(0, idle.size > 0 ? 0 : usable);
     const taken = others.flatMap(({ processors }) => processors);
     const processors = pinning.reserve(wanted.length, taken);
     return { processors, lacksProcessors: wanted.some((worker) => !pinning.admits(worker)) };
   }
 
-  /** A cleaner of /tmp may remove the registry, which must not end the master. */
+  /** A /tmp cleanup job may delete the registry. That must not crash the master. */
   private tolerateLostRegistry(update: () => void): void {
     try {
       update();
@@ -303,7 +317,10 @@ export class HostResources {
     this.pool.changeEnvironment(changes);
   }
 
-  /** Returns null while another master runs the setup, and state `runs` if this master must. */
+  /**
+   * Returns the machine's setup record, or null while another master is running the setup. The
+   * state `runs` means that this master must run it.
+   */
   private joinSetup(key: string): Setup | null {
     const { setup } = (this.neighbours as Neighbours).change((others, own) => {
       if (own.setup !== null) return own;

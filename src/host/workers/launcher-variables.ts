@@ -1,8 +1,9 @@
 /**
- * Removes a master's place among the tasks of its launcher from the environment of its commands. With
- * it, an MPI library in a command would join the masters' job, and compute together with other items.
+ * Removes the launcher's rank and connection variables from the environment of a master's commands.
+ * Otherwise an MPI library in a command would attach to the MPI job that launched the masters, and
+ * treat other items as its peers.
  *
- * The variables are named one by one, because the user's settings have the same prefixes.
+ * The variables are listed individually, because the user's own settings share the same prefixes.
  */
 import { type Environment, withoutVariables } from '../../base/records/environment.ts';
 import { outsideRank } from '../process/rank-variables.ts';
@@ -28,27 +29,37 @@ const OF_MPI = anyOf(
   'PMI_(FD|PORT|ID|RANK|SIZE|JOBID|HOSTNAME|SPAWNED|LOCAL_(RANK|SIZE)|UNIVERSE_SIZE)',
   'PMI_(CONTROL_PORT|SHARED_SECRET)|MPI_LOCAL(NRANKS|RANKID)|HYDI_CONTROL_FD',
   'PALS_(APID|APINFO|RANKID|LOCAL_RANKID|NODEID|SPOOL_DIR)',
-  // The others by which jobs/site/launcher.ts knows a task.
+  // The remaining variables that jobs/site/launcher.ts uses to detect a launcher.
   'MPIRUN_(RANK|NPROCS|ID)|JSM_NAMESPACE_.*|FLUX_(TASK_RANK|JOB_SIZE)',
   'LSF_PM_TASKID|_CONDOR_(PROCNO|NPROCS)',
 );
 
-/** Outside a launcher, a variable such as OMPI_MCA_pmix is the user's. */
+/**
+ * Variables that indicate a launcher. If none is set, a variable such as OMPI_MCA_pmix was set by
+ * the user and must be preserved.
+ */
 const RANKS = anyOf(
   'OMPI_COMM_WORLD_RANK|PMIX_RANK|PMI_(RANK|ID)|JSM_NAMESPACE_RANK|FLUX_TASK_RANK',
   'LSF_PM_TASKID|_CONDOR_PROCNO',
 );
 
-/** The variables that Slurm sets only in a step (env.c). SLURM_STEP_ID alone makes Open MPI 4 join it. */
+/**
+ * The variables that Slurm sets only in a job step (env.c). SLURM_STEP_ID alone is enough for Open
+ * MPI 4 to attach to the step.
+ */
 const OF_STEP = anyOf(
   'SLURM_STEP(_?ID|_NODELIST|_NUM_NODES|_NUM_TASKS|_TASKS_PER_NODE|_LAUNCHER_PORT|_RESV_PORTS)',
   'SLURM_(SRUN_COMM_(HOST|PORT)|LAUNCH_NODE_IPADDR|PTY_(PORT|WIN_COL|WIN_ROW))',
   'SLURM_PMI2_(SRUN_PORT|STEP_NODES|PROC_MAPPING)|SLURM_PMIXP?_(MAPPING_SERV|ABORT_AGENT_PORT)',
 );
 
-/** The variables of the allocation stay, so that a command can start a step of its own. */
+/**
+ * Removes the Slurm step's variables but preserves the allocation's, so that a command can start
+ * its own step.
+ */
 const outsideStep = (environment: Environment): Environment => {
-  // srun reads SLURM_CPU_BIND as its option, and the processors of this step are not those of the next.
+  // A nested srun would read SLURM_CPU_BIND as an option, but this step's CPU mask does not apply
+  // to a new step.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
   const kept = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
   // In a shell of `srun --pty`, SLURM_NTASKS is the user's request and not a count of masters.
@@ -70,13 +81,15 @@ export const withoutLauncher = (inherited: Environment): Environment => {
   return isTask ? withoutVariables(environment, OF_MPI) : environment;
 };
 
-/** No MPI library joins a job by one of these alone. */
+/**
+ * Rank variables that are safe to pass on: none of them alone makes an MPI library attach to a job.
+ */
 const READABLE_RANKS = /\b(SLURM_(PROCID|LOCALID|NODEID)|OMPI_COMM_WORLD_(LOCAL_)?RANK)\b/g;
 
 /**
- * The master's values of the rank variables that the command line names, as in
- * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a line asks for the rank, and lines written for version
- * 0.1.0 rely on it.
+ * Returns the master's values for any rank variables that the command mentions, as in
+ * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a command explicitly wants the rank, and commands
+ * written for version 0.1.0 depend on this.
  */
 export const ranksNamedBy = (
   command: readonly string[],

@@ -6,8 +6,8 @@
  * reported once per errno, and the lost records are counted. Not guaranteed: durability, because no
  * result depends on the log. A killed process loses up to WRITE_INTERVAL_MS of records.
  *
- * The file is closed after each batch. Until then, an NFS client keeps the bytes to itself, and a
- * MooseFS client holds a lock for which readers on other hosts wait.
+ * The file is closed after each batch. While it is open, an NFS client may not flush the data, and
+ * a MooseFS client holds a lock that blocks readers on other hosts.
  */
 import { constants } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
@@ -28,7 +28,10 @@ import { RealClock } from '../process/clock.ts';
 /** Above this backlog, no output is read and no command starts until the log has caught up. */
 export const LOG_BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Limits one write, whose data is in memory three times. */
+/**
+ * The approximate size limit for one write. Preparing a write holds three copies of the data in
+ * memory.
+ */
 const BATCH_BYTES = 1024 * 1024;
 
 /**
@@ -36,7 +39,7 @@ const BATCH_BYTES = 1024 * 1024;
  * command.
  */
 const BATCH_DELAY_MS = 100;
-/** The least time between two writes, each of which may be several requests to a file server. */
+/** The minimum time between writes, each of which may take several requests to the file server. */
 const WRITE_INTERVAL_MS = 1_000;
 
 export class LogWriter {
@@ -45,7 +48,7 @@ export class LogWriter {
   private readonly onFailure: (text: string) => void;
   private readonly reportedErrnos = new Set<string>();
   private readonly lines: string[] = [];
-  /** One for each of `lines`, in a log of command output. Other logs have no index. */
+  /** The index entry for each element of `lines`. Only logs of command output are indexed. */
   private readonly indexed: IndexedLine[] = [];
   private index: LogWriter | null = null;
   private fileBytes = 0;
@@ -128,7 +131,8 @@ export class LogWriter {
     const from = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
     const record = indexOf(from, lines);
     if (record === null) return;
-    // A failure is not reported, because readers search what the index lacks.
+    // Index write failures are not reported, because readers scan any part of the log that is not
+    // indexed.
     this.index ??= new LogWriter(indexPathOf(this.path), () => undefined);
     this.index.append(record);
   }
@@ -142,7 +146,7 @@ export class LogWriter {
     );
     const bytes = Buffer.from(this.torn ? `\n${text}` : text, 'utf8');
     await closeAfter(descriptor, async () => {
-      // A worker host that replaces another continues its log.
+      // Read the actual size, because an earlier process may have written to the same log.
       this.fileBytes = (await fstatAsync(descriptor)).size;
       for (let offset = 0; offset < bytes.length;) {
         const { bytesWritten } = await writeAsync(descriptor, bytes, offset);
@@ -154,7 +158,7 @@ export class LogWriter {
   }
 
   private async open(): Promise<number> {
-    // A job that was removed meanwhile must not get its directories back.
+    // Create the directory only once, so that a job deleted in the meantime is not recreated.
     if (!this.hasDirectory) await mkdir(dirname(this.path), { recursive: true });
     this.hasDirectory = true;
     const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;

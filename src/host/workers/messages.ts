@@ -1,5 +1,6 @@
 /**
- * The protocol between a master and its worker host: one JSON object per line, in both directions.
+ * The protocol between a master and its worker host (the child process that runs its commands): one
+ * JSON object per line, in both directions.
  *
  * Guarantee: a parser accepts only canonical JSON of a known schema (schemas/worker-*.json), and
  * returns a reason for anything else.
@@ -93,7 +94,10 @@ export const refusedResult = (
   };
 };
 
-/** The result for a malformed assignment. Null if the line is no assignment or names no lease. */
+/**
+ * Builds the failure result for a malformed assignment. Null if the line is not an assignment or
+ * does not identify a lease.
+ */
 export const answerToRefused = (line: string, reason: string): WorkerResult | null => {
   const { schema, worker, item, token } = (parseJson(line) ?? {}) as Record<string, unknown>;
   if (schema !== 'flockstep-worker-assign-v1') return null;

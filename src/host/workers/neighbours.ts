@@ -1,13 +1,13 @@
 /**
- * A registry of the resources that the masters of one user hold on one machine: worker numbers,
- * devices, processors and directories.
+ * A registry of the resources held by one user's masters on one machine: worker numbers, devices,
+ * CPUs and directories.
  *
- * Each master has a file in a shared local directory, and holds that file's lock while it lives.
- * Every change is made under a common lock, which is held for about a millisecond.
+ * Each master has a file in a shared local directory, and keeps it locked while it is alive. Every
+ * change is made under a registry-wide lock, which is held for about a millisecond.
  *
  * Guarantee: no resource is given to two masters, even while the commands of a killed master are
- * still being ended. The next master removes the directories of dead ones. Not guaranteed: anything
- * between masters that do not share /tmp, such as batch jobs with a private one.
+ * still being terminated. The next master removes the directories of dead masters. Not guaranteed:
+ * any coordination between masters that do not share /tmp, such as batch jobs with a private /tmp.
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, ftruncateSync, openSync, readdirSync, unlinkSync, writeSync } from 'node:fs';
@@ -34,7 +34,10 @@ export interface Setup {
   readonly directory: string;
   /** Why the setup failed, or ''. */
   readonly said: string;
-  /** They may hold secrets. Only this user can read the registry, and it is local. */
+  /**
+   * The setup's environment changes. They may contain secrets, but the registry is local and
+   * readable only by this user.
+   */
   readonly changes?: EnvironmentChanges;
 }
 
@@ -44,12 +47,15 @@ export interface Holding {
   readonly devices: readonly string[];
   readonly deviceFraction?: number;
   readonly processors: readonly number[];
-  /** Asks the other masters to give up their idle processors. */
+  /** Asks the other masters to release their idle CPUs. */
   readonly lacksProcessors?: boolean;
   /** A directory is removed when no master lists it any more. */
   readonly directories: readonly string[];
   readonly setup: Setup | null;
-  /** The `processMark` of the worker host, which outlives a killed master. */
+  /**
+   * The `processMark` of the worker host, the child process that runs the commands. It outlives a
+   * killed master.
+   */
   readonly host: string | null;
 }
 
@@ -78,7 +84,7 @@ const isScratch = (path: string): boolean => /^\/.*\/flockstep-scratch-[0-9a-f]{
 export const newScratch = (parent: string): string =>
   join(parent, `flockstep-scratch-${randomBytes(6).toString('hex')}`);
 
-/** A file that a crash has left incomplete lists nothing. */
+/** Reads a master's file. A file left incomplete by a crash is treated as empty. */
 const read = (path: string): Holding => {
   const holding = { ...NOTHING, ...(parseJson(textOrEmpty(path)) as Partial<Holding> | undefined) };
   if (!Array.isArray(holding.directories)) return NOTHING;
@@ -166,7 +172,8 @@ export class Neighbours {
   /** Releases all resources of this master. */
   async close(): Promise<void> {
     let left = this.own.directories;
-    // If a cleaner of /tmp has removed the registry, no other master knows these directories.
+    // This fails if a /tmp cleanup job has deleted the registry. All of this master's directories
+    // are then removed, because no other master has a record of them.
     unlessFailing(() => {
       this.change((others, { directories }) => {
         const named = new Set(others.flatMap((other) => other.directories));

@@ -1,8 +1,8 @@
 /**
- * Gives each command of a master processors of its own (`--pin`). The command starts through
- * taskset(1), which works with every starter and binds it before its first instruction.
+ * Gives each command dedicated CPUs (`--pin`). The command is run through taskset(1), which works
+ * however the command is spawned and sets the affinity before its first instruction.
  *
- * Not guaranteed: that a command stays there. A program may change its own affinity.
+ * Not guaranteed: that a command stays on those CPUs. A program may change its own affinity.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -13,15 +13,19 @@ import { textOrEmpty } from '../process/small-file.ts';
 export interface PinOptions {
   /** The path of taskset. */
   readonly program: string;
-  /** The processors that the master may use, in the order in which they are given out. */
+  /** The CPUs that the master may use, in allocation order. */
   readonly all: readonly number[];
-  /** The master takes that many, and each command gets what its item needs. */
+  /**
+   * If set, the master reserves this many CPUs as a pool, and each command borrows as many as its
+   * item needs.
+   */
   readonly pooled?: number;
 }
 
 /**
- * The online processors in the affinity of this process. Commands with one processor get different
- * cores for as long as possible. Larger ones get the hardware threads of a core together.
+ * Returns the online CPUs in this process's affinity mask, in allocation order. Single-CPU commands
+ * are spread over different cores first. Multi-CPU commands get the hardware threads of a core
+ * together.
  */
 export const allowedProcessors = (isOneEach: boolean, read = textOrEmpty): number[] => {
   const system = '/sys/devices/system/cpu';
@@ -44,9 +48,9 @@ export const tasksetHere = (path: string | undefined): string => {
 export class Pinning {
   private readonly options: PinOptions;
   private readonly perItem: number;
-  /** The processors by worker. With `pooled`, the set of worker 1 is for all. */
+  /** The CPUs of each worker. With `pooled`, the whole pool is stored under worker 1. */
   private readonly sets = new Map<number, readonly number[]>();
-  /** The pooled processors that running commands have, by lease. */
+  /** The pooled CPUs in use by running commands, by lease. */
   private readonly lent = new Map<string, readonly number[]>();
 
   constructor(options: PinOptions, perItem: number) {
@@ -54,7 +58,10 @@ export class Pinning {
     this.perItem = perItem;
   }
 
-  /** Takes sets for so many workers from what other masters have left. Returns all that it has. */
+  /**
+   * Reserves CPU sets for up to `workers` workers, avoiding CPUs held by other masters. Returns all
+   * CPUs that this master now holds.
+   */
   reserve(workers: number, ofOthers: readonly number[]): number[] {
     const { all, pooled } = this.options;
     const taken = new Set([ofOthers, ...this.sets.values()].flat());
@@ -69,7 +76,9 @@ export class Pinning {
     return this.sets.has(this.options.pooled === undefined ? worker : 1);
   }
 
-  /** Gives up each set whose workers are all idle, and can be recalled from the master. */
+  /**
+   * Releases each CPU set whose workers are all idle and can be taken out of service with `recall`.
+   */
   giveUp(
     workers: readonly number[],
     idle: ReadonlySet<number>,
@@ -81,7 +90,10 @@ export class Pinning {
     }
   }
 
-  /** An item that needs more than the pooled processors runs alone, and gets all of them. */
+  /**
+   * Returns the CPUs for one command. An item that needs more CPUs than the pool has runs alone and
+   * gets all of them.
+   */
   lend(worker: number, lease: string, cpus: number): readonly number[] {
     const { pooled } = this.options;
     if (pooled === undefined) return this.sets.get(worker) ?? [];
@@ -97,7 +109,10 @@ export class Pinning {
     this.lent.delete(lease);
   }
 
-  /** A missing program stays as it is, so that its start fails with the usual error. */
+  /**
+   * Prefixes `argv` with taskset. A missing program is not wrapped, so that starting it fails with
+   * the usual error.
+   */
   pinned(argv: readonly string[], processors: readonly number[], path?: string): readonly string[] {
     if (locateProgram(argv[0] ?? '', path).file === null) return argv;
     return [this.options.program, '-c', processors.join(','), ...argv];

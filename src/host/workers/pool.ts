@@ -1,16 +1,20 @@
 /**
- * The master's side of the worker host: sends assignments, delivers results, and shuts down within
- * a bound. Workers are numbered 1..size.
+ * The master's interface to the worker host, the child process that runs its commands ("the host"
+ * in this file). The pool sends assignments, delivers results, and shuts down in bounded time.
+ * Workers are numbered 1..size.
  *
  * Guarantees:
  * - A result is delivered before the `ready` that follows it.
- * - An assignment is sent before `assign` returns, or else expires after ASSIGNMENT_LIFE_MS. So a
- *   master that hangs in a file call, possibly for longer than its leases live, starts nothing later.
- * - If the host dies, every process group that it reported and every process with its mark is
- *   killed before `died` is called.
- * - A message that does not match its schema is quarantined and counted. Unless it was an
- *   acknowledgement, a result may be lost with it, so the pool dies rather than let an item hang.
- * - The pool dies if the host has not ended its commands KILL_ANSWER_MS_MAX after the kill grace.
+ * - An assignment is either sent before `assign` returns or expires after ASSIGNMENT_TTL_MS. A
+ *   master that hangs in a file operation may lose its leases, and must not start stale work when
+ *   it wakes up.
+ * - If the host dies, every process group that it reported and every process with its mark (a
+ *   unique ID in the environment) is killed before `died` is called.
+ * - A message that does not match its schema is quarantined (counted and discarded). Unless it was
+ *   an acknowledgement, it may have carried a result, so the pool fails rather than let an item
+ *   hang.
+ * - The pool fails if the host has not terminated its commands KILL_ANSWER_MS_MAX after the kill
+ *   grace period.
  */
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
@@ -66,9 +70,15 @@ const KILLED_MS_MAX = 1000;
 const KILL_ANSWER_MS_MAX = 10_000;
 /** The longest interval between two checks of the shutdown deadline. */
 const POLL_MS_MAX = 50;
-/** The host returns an assignment that arrives later than this. A busy turn of the master is shorter. */
+/**
+ * The host hands back an assignment that takes longer than this to arrive. Even a busy event loop
+ * iteration in the master is shorter.
+ */
 const ASSIGNMENT_LIFE_MS = 250;
-/** A permit is sent only if it extends the last one by this fraction, because frames can be frequent. */
+/**
+ * A run permit (run-permit.ts) is sent only if it extends the previous one by this fraction of its
+ * duration, because heartbeats can be very frequent.
+ */
 const PERMIT_STEP_SHARE = 1 / 20;
 const PERMIT_STEP_MS_MAX = 1_000;
 
@@ -77,10 +87,10 @@ export interface PoolOptions {
   /** This master's log. The file and its directory are created with the first record. */
   readonly logPath: string;
   readonly commands?: Partial<CommandOptions>;
-  /** Without it, commands get no worker number, devices, scratch directory or setup. */
+  /** If omitted, commands get no worker number, devices, scratch directory or setup. */
   readonly resources?: ResourceOptions;
   readonly spare?: SpareHost;
-  /** Without it, a hung write of a log or of a command's output is not noticed. */
+  /** If omitted, hung writes of logs or command output are not detected. */
   readonly guard?: HostGuard;
   /** See `WorkerPool`. */
   readonly startsOnDemand?: boolean;
@@ -155,7 +165,10 @@ export class HostedWorkerPool implements WorkerPool {
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
   private dead = false;
-  /** Null if the master does not ride out outages, and so gives no permits. */
+  /**
+   * When the last run permit expires. Null if the master does not wait out file server outages, and
+   * therefore issues no permits.
+   */
   private permittedUntilMs: number | null = null;
 
   constructor(options: PoolOptions) {
@@ -239,7 +252,8 @@ export class HostedWorkerPool implements WorkerPool {
     assigned.push(assignment);
     const message = assignMessage(worker, assignment);
     if (!this.idle.delete(worker)) message.isAhead = true;
-    // A worker that has a command can wait, so its assignments of one turn share a write.
+    // If the worker is busy, the assignment is not urgent, so it is batched with others from the
+    // same event loop iteration.
     const isBatched = assigned.length > 1;
     if (isBatched) message.expiresAtMs = monotonicMs() + ASSIGNMENT_LIFE_MS;
     this.outbox?.send(message);
@@ -298,7 +312,10 @@ export class HostedWorkerPool implements WorkerPool {
     this.outbox?.flush();
   }
 
-  /** The clock of the shutdown. It stands still during an outage, which delays the host too. */
+  /**
+   * The clock for the shutdown deadline. It pauses during a file server outage, which delays the
+   * host too.
+   */
   private now(): number {
     return performance.now() - (this.permittedUntilMs === null ? 0 : outages.totalMs);
   }
@@ -368,7 +385,7 @@ export class HostedWorkerPool implements WorkerPool {
     });
     // A process that the host left behind could hold its standard error open.
     void host.exited.then(() => host.process.stderr?.destroy());
-    // After EMFILE or ENFILE, Node has made no pipes.
+    // If spawning failed with EMFILE or ENFILE, Node has created no pipes.
     if (host.process.stdio === undefined) return;
     const pipe = host.process.stdio[3] as Socket;
     pipe.write(`${JSON.stringify(configuration)}\n`);
@@ -394,7 +411,8 @@ export class HostedWorkerPool implements WorkerPool {
     switch (message.schema) {
       case 'flockstep-worker-ready-v1':
         if (message.worker > this.size) return this.fail('worker host named an unknown worker');
-        // An assignment has crossed this message, and the worker starts it at once.
+        // Ignore a stale READY: an assignment was sent while it was in transit, so the worker is
+        // busy again.
         if (this.assigned[message.worker - 1]?.length !== 0) return;
         return this.noteReady(message.worker);
       case 'flockstep-worker-started-v1':
@@ -408,7 +426,8 @@ export class HostedWorkerPool implements WorkerPool {
       case 'flockstep-worker-outage-v1':
         return outages.report(this, message.slowCall ?? null);
       case 'flockstep-worker-notice-v1':
-        // During a shutdown, nothing else reports why the pool has failed.
+        // A hung call is normally reported through `died`. That is not called during a shutdown, so
+        // send a notice instead.
         if (message.kind !== 'call-hung' || this.shutdownState !== null)
           this.options.onNotice(message.kind, message.text);
         return message.kind === 'call-hung' ? this.fail(message.text) : undefined;

@@ -1,8 +1,10 @@
 /**
- * The worker host's permission to run commands, which the master renews with its heartbeats [P-332].
+ * A time-limited permit to run commands, which the master renews with its heartbeats [P-332]. It is
+ * held by the worker host, the child process that runs the commands.
  *
- * The host times the permit itself, because a master that waits for the file server cannot act. The gaps
- * between renewals also tell the host of an outage, which does not count towards a command's time limit.
+ * The worker host tracks the expiry itself, because a master that is blocked on the file server
+ * cannot act. A long gap between renewals also indicates a file server outage, which does not count
+ * towards a command's time limit.
  */
 import { open } from 'node:fs/promises';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -24,7 +26,7 @@ export class RunPermit {
     this.onChange = onChange;
   }
 
-  /** Whether the time since the last renewal belongs to an outage. */
+  /** Whether the time since the last renewal counts as an outage. */
   get isOutage(): boolean {
     const { latest } = this;
     if (latest === null) return false;

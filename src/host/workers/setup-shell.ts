@@ -13,9 +13,12 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 /** Null removes a variable. */
 export type EnvironmentChanges = Readonly<Record<string, string | null>>;
 
-/** Comes last in a file that is complete. */
+/** A sentinel written last, to show that the file is complete. */
 const END = '__flockstep_end=1';
-/** These describe the setup's own shell. FLOCKSTEP_HOST marks its processes. */
+/**
+ * Variables that are specific to the setup's own shell and are not passed to commands.
+ * FLOCKSTEP_HOST identifies that shell's processes.
+ */
 const NOT_PASSED: ReadonlySet<string> = new Set([
   '_',
   'PWD',
@@ -38,10 +41,15 @@ const SAVE_BEFORE_END =
   'case $BASH_SUBSHELL$BASH_COMMAND in 0*exec*|0*exit*) __flockstep_save after "$_";; esac';
 
 /**
- * `exec` runs no EXIT trap, and the setup may replace that trap, so bash saves before each command
- * that may end it. `echo` treats backslashes as /bin/sh does, for setups that were written for that.
- * It also lists each `export` and `unset`: one that changes nothing here may do so for another master.
- * `module`, `conda` and `mamba` are functions that only an interactive shell has for certain.
+ * Extra initialization when the shell is bash:
+ *
+ * - Save the environment before any `exec` or `exit`, because `exec` skips the EXIT trap and the
+ *   setup may replace that trap.
+ * - Record each `export` and `unset`. Even if it changes nothing here, it may matter to another
+ *   master with a different environment.
+ * - Make `echo` treat backslashes as /bin/sh does, for setups written for /bin/sh.
+ * - Define `module`, `conda` and `mamba`, which are shell functions that non-interactive shells may
+ *   lack.
  */
 const OF_BASH = String.raw`set -T
 __flockstep_list() { printf '%s\0' "$1" >>"$__flockstep_files/named" || :; }
@@ -93,7 +101,7 @@ const readTexts = (file: string): string[] =>
 
 const SHELL_WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\$\([^)]*\)|\\.|\S)+/gs;
 
-/** The variables that the commands which start like this name literally. */
+/** Returns the literal variable names in the arguments of the commands that match `start`. */
 const namesIn = (commands: readonly string[], start: RegExp): string[] =>
   commands
     .filter((command) => start.test(command))

@@ -1,9 +1,11 @@
 /**
- * Keeps the starts of a job's commands on this machine apart (`--delay`). The masters share a file
- * in the registry of neighbours.ts, which has the latest start of each job.
+ * Enforces `--delay`, the minimum time between starts of a job's commands on this machine. A master
+ * must take a turn before it starts a command. The latest turn of each job is recorded in a file in
+ * the local registry (neighbours.ts).
  *
- * Guarantee: the delay counts from when a command is known to have started, unless its start takes
- * longer than START_MS_MAX. Not guaranteed: anything between masters that do not share /tmp.
+ * Guarantee: the delay is measured from when the previous command is known to have started, unless
+ * starting it takes longer than START_MS_MAX. Not guaranteed: any coordination between masters that
+ * do not share /tmp.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,11 +17,11 @@ import { withGuard } from './neighbours.ts';
 
 /** A master that is killed during a start holds up the others for this long. */
 const START_MS_MAX = 30_000;
-/** How often a master asks whether a command that is starting has started. */
+/** The polling interval while the previous command is still starting. */
 const STARTING_POLL_MS = 10;
 
 interface Turn {
-  /** By the monotonic clock, which begins again after a reboot. */
+  /** A monotonic clock reading. That clock resets on reboot. */
   readonly sinceMs: number;
   readonly forMs: number;
   readonly isStarting: boolean;
@@ -78,7 +80,10 @@ export class HostTurns implements StartTurns {
     this.locked((_, write) => write(false));
   }
 
-  /** A run that was stopped because its delay was too long must not hold up the next one. */
+  /**
+   * The time left in a turn, using this run's delay rather than the stored one, so that restarting
+   * with a shorter --delay takes effect immediately.
+   */
   private leftOf(turn: Turn | undefined): number {
     return leftMs(turn && { ...turn, forMs: this.lengthMs(turn.isStarting) });
   }
@@ -87,7 +92,10 @@ export class HostTurns implements StartTurns {
     return this.delayMs + (isStarting ? START_MS_MAX : 0);
   }
 
-  /** Opens the registry each time, because a cleaner of /tmp may have removed it. */
+  /**
+   * Runs `part` under the registry lock. Reopens the registry each time, because a /tmp cleanup job
+   * may have deleted it.
+   */
   private locked<T>(part: (turn: Turn | undefined, write: (isStarting: boolean) => void) => T): T {
     const directory = openRegistry(this.parents);
     const file = join(directory, 'turns');

@@ -1,6 +1,7 @@
 /**
- * A working directory for the target in which relative paths lead where they do in the user's, and
- * new files stay out of the user's. It has a link for each entry there, and so have its parents.
+ * Builds a private working directory for an exploration's target. It mirrors the user's working
+ * directory and each of its ancestors, with one symbolic link per entry. Relative paths therefore
+ * resolve as usual, but files that the target creates do not clutter the user's directories.
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, lstatSync, mkdirSync, opendirSync, readdirSync } from 'node:fs';
@@ -20,11 +21,16 @@ import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** Each worker makes the links, at about 20 µs each. */
+/**
+ * The largest directory that is mirrored. Every worker creates its own links, at about 20 µs each.
+ */
 const ENTRIES_MAX = 10_000;
 const LEVEL = '.flockstep-target';
 
-/** The names as Latin-1, which keeps their bytes. Null if they are too many or cannot be listed. */
+/**
+ * Lists the names as Latin-1, which preserves their bytes. Null if there are too many or the
+ * directory cannot be read.
+ */
 const namesIn = (directory: string): string[] | null => {
   const names: string[] = [];
   try {
@@ -56,7 +62,7 @@ const linkEntries = (source: string, names: readonly string[], directory: string
     } catch (error) {
       if (errnoOf(error) !== 'EEXIST') throw storeError('create a link in', directory, error);
     }
-  // Any change of the entries replaces this time.
+  // Zero the mtime, so that a nonzero mtime later shows that the target has changed the entries.
   utimesSync(directory, 0, 0);
 };
 
@@ -66,16 +72,22 @@ const withParents = (path: string): string[] =>
 const copyOf = (path: string, scratch: string): string =>
   scratch + `/${LEVEL}`.repeat(withParents(path).length);
 
-/** Holds the path of the user's directory, and is older than any file that the target has made. */
+/**
+ * The path of the stamp file. It contains the path of the user's directory, and is older than any
+ * file that the target creates.
+ */
 const stampOf = (scratch: string): string => `${scratch}/${LEVEL}-made`;
 
-/** Remembered, because a large directory would otherwise be listed for each batch. */
+/**
+ * Directories that could not be mirrored. Cached to avoid listing a large directory again for each
+ * batch.
+ */
 const unlinkable = new Set<string>();
 
 /**
- * Returns such a directory below `scratch`, and makes it unless it exists. If the user's directory
- * or a parent cannot be linked, the target runs in the user's directory itself. Call
- * `returnMovedFiles` before `scratch` is removed.
+ * Returns the mirror of `source` under `scratch`, creating it if necessary. If `source` or an
+ * ancestor cannot be mirrored, the target runs in the user's directory itself. Call
+ * `returnMovedFiles` before removing `scratch`.
  */
 export const targetDirectory = (scratch: string, source = workingDirectory()): string => {
   const directory = copyOf(source, scratch);
@@ -92,7 +104,7 @@ export const targetDirectory = (scratch: string, source = workingDirectory()): s
   return directory;
 };
 
-/** The user's directories in whose copies the target has added, removed or renamed an entry. */
+/** The user's directories in whose mirrors the target has added, removed or renamed an entry. */
 const changedLevels = (scratch: string, source: string): string[] =>
   withParents(source).filter(
     (path) => (statSync(copyOf(path, scratch), { throwIfNoEntry: false })?.mtimeMs ?? 0) !== 0,
@@ -101,9 +113,12 @@ const changedLevels = (scratch: string, source: string): string[] =>
 const entriesOf = (directory: string | Buffer): string[] =>
   readdirSync(directory, 'latin1').filter((name) => name !== LEVEL);
 
-/** A move keeps the time of birth, or between file systems that of the last change. */
+/**
+ * Whether the tree at `top` contains anything older than `thanMs`, which means that it was moved
+ * there. A move preserves the birth time or, across file systems, the modification time.
+ */
 const holdsOlder = (top: Buffer, thanMs: number): boolean => {
-  // A target may have made a tree that is too deep for recursion.
+  // Iterate, because the target may have created a tree that is too deep for recursion.
   const paths = [top];
   for (let path = paths.pop(); path !== undefined; path = paths.pop()) {
     const found = lstatSync(path);
@@ -131,7 +146,10 @@ const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
   return to;
 };
 
-/** Where a file stays that the user's directory cannot take: beside the directory that is removed. */
+/**
+ * The fallback location for a file that cannot be moved to the user's directory. It is next to the
+ * scratch directory, so it survives the cleanup.
+ */
 const refugeOf = (scratch: string, name: string): Buffer =>
   below(
     dirname(scratch.replace(/(?<=\/flockstep-scratch-\w+)\/.*/s, '')),
@@ -147,14 +165,14 @@ const giveBack = (scratch: string, level: string, name: string): void => {
     ignoreFailure(error);
     to = moveWithoutReplacing(entry, refugeOf(scratch, name));
   }
-  // A later run of the target may look for the file where it has put it.
+  // Leave a link behind, because a later run of the target may expect the file here.
   symlinkSync(to, entry);
 };
 
 /**
- * Through a link, the target can move a file of the user's into its own directory. This puts each
- * such file where the target would have put it in the user's directory. It skips an entry that
- * the target has made unreadable, or has removed meanwhile.
+ * Rescues user files that the target has moved into the mirror, which it can do through the links.
+ * Each file is moved to the corresponding place in the user's real directory. Entries that are
+ * unreadable or have since been removed are skipped.
  */
 export const returnMovedFiles = (scratch: string, source = workingDirectory()): void => {
   unlessFailing(() => {
@@ -172,10 +190,14 @@ export const returnMovedFiles = (scratch: string, source = workingDirectory()): 
 /** The deepest scratch directory of a target is workspace-N/crashes/target-N. */
 const SCRATCH_DEPTH_MAX = 3;
 
-/** The same for all targets below the directory of a process that was killed. */
+/**
+ * Calls `returnMovedFiles` for every mirror under `root`, the scratch directory of a killed
+ * process.
+ */
 export const returnAllMovedFiles = (root: string, depth = 0): void => {
   const source = unlessFailing(() => textOfBytes(readFileSync(stampOf(root))));
-  // The stamp is empty if the process was killed while it wrote it, before any target had run.
+  // The stamp file is empty if the process was killed while writing it, in which case no target has
+  // run.
   if (source?.startsWith('/') === true) returnMovedFiles(root, source);
   if (depth === SCRATCH_DEPTH_MAX) return;
   unlessFailing(() => {

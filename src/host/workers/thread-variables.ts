@@ -1,12 +1,12 @@
-/** The variables that tell a command's libraries how many processors it has. */
+/** The environment variables that set how many CPUs a command's libraries use. */
 import type { Environment } from '../../base/records/environment.ts';
 import table from '../../python/flockstep/mpi/_rank/thread_variables.json' with { type: 'json' };
 
 const OPENMP = 'OMP_NUM_THREADS';
 
 /**
- * Each variable, with the others that its library reads for the same purpose. If the user has set
- * one of those, setting the variable would override that choice.
+ * Maps each thread count variable to the alternatives that its library also reads. A variable is
+ * left alone if the user has set an alternative, because it would override the user's choice.
  */
 const COUNTS: Readonly<Record<string, readonly string[]>> = table;
 
@@ -14,12 +14,15 @@ const COUNTS: Readonly<Record<string, readonly string[]>> = table;
 const NUMEXPR_THREADS_MAX = 64;
 
 /**
- * For Open MPI 4 and 5. By default each `mpirun` binds its ranks to the first cores of the host,
- * even to those outside its own affinity.
+ * The variables that turn off binding in Open MPI 4 and 5. By default, each `mpirun` binds its
+ * ranks to the host's first cores, even if they are outside its own affinity mask.
  */
 const BINDINGS = ['OMPI_MCA_hwloc_base_binding_policy', 'PRTE_MCA_hwloc_default_binding_policy'];
 
-/** The key is a variable that shows a batch system. The values count the processors of its job. */
+/**
+ * Maps a variable that identifies a batch system to the variables that hold its batch job's CPU
+ * count.
+ */
 const BATCH_COUNTS: Readonly<Record<string, readonly string[]>> = {
   SLURM_JOB_ID: ['SLURM_CPUS_PER_TASK', 'SLURM_CPUS_ON_NODE'],
   PBS_JOBID: ['NCPUS', 'PBS_NUM_PPN'],
@@ -29,8 +32,9 @@ const BATCH_COUNTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Whether the batch system has set a thread variable, for its whole job. PBS gives OMP_NUM_THREADS the
- * value of NCPUS. HTCondor gives many the same value, among them CUBACORES (STARTER_NUM_THREADS_ENV_VARS).
+ * Whether a thread variable was set by the batch system for the whole batch job, rather than by the
+ * user. PBS sets OMP_NUM_THREADS to NCPUS. HTCondor sets many variables, including CUBACORES, to
+ * the same value (STARTER_NUM_THREADS_ENV_VARS).
  */
 const isOfBatchJob = (name: string, environment: Environment, cpus: number): boolean => {
   const value = environment[name];
@@ -40,22 +44,26 @@ const isOfBatchJob = (name: string, environment: Environment, cpus: number): boo
 };
 
 /**
- * Lowers the batch system's counts of processors to `cpus`. No count is added or raised, because an
- * `srun -n 4` in the command would then take that many processors for each of its tasks.
+ * Lowers the batch system's CPU counts to `cpus`. Counts are never added or raised, because an
+ * `srun -n 4` in the command would then request that many CPUs for each of its tasks.
  */
 const loweredCounts = (cpus: number, environment: Environment): Record<string, string> => {
   const names = Object.entries(BATCH_COUNTS)
     .flatMap(([system, counts]) => (system in environment ? counts : []))
     .filter((name) => Number(environment[name]) > cpus);
   const lowered = Object.fromEntries(names.map((name) => [name, `${cpus}`]));
-  // Since 23.11, srun fails if this variable has another count (slurm_opt.c).
+  // Since Slurm 23.11, srun fails if this variable disagrees with SLURM_CPUS_PER_TASK
+  // (slurm_opt.c).
   const resources = environment['SLURM_TRES_PER_TASK'];
   if (resources !== undefined && 'SLURM_CPUS_PER_TASK' in lowered)
     lowered['SLURM_TRES_PER_TASK'] = resources.replace(/(?<=(?:^|,)cpu[=:])\d+/, `${cpus}`);
   return lowered;
 };
 
-/** `common` is the environment of all commands, and `own` what this one gets in addition. */
+/**
+ * `common` is the environment shared by all commands, and `own` holds this command's additional
+ * variables.
+ */
 export const threadVariables = (
   cpus: number,
   common: Environment,

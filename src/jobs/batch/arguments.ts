@@ -1,4 +1,7 @@
-/** The arguments of a submission's masters, for the commands that steer the job while it is queued. */
+/**
+ * Stores the masters' command line arguments, so that commands such as `add` can read them while
+ * the job is still queued.
+ */
 import { readFileSync } from 'node:fs';
 import { withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
@@ -19,8 +22,9 @@ const readText = (path: string): string =>
   withStoreError('read', path, () => textOfBytes(readFileSync(path)));
 
 /**
- * Releases that predate `--with` stored only the script, with a line for each option and one for the
- * command. An option with control characters is left out, and such a word of the command stays escaped.
+ * Recovers the arguments from the batch script, for releases that predate `--with` and stored only
+ * the script. It has one line per option and one for the command. Options that contain control
+ * characters are omitted, and command arguments that contain them remain escaped.
  */
 export const argumentsOfReleasedScript = (script: string): string[] =>
   script

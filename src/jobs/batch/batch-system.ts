@@ -1,6 +1,9 @@
 /**
- * What `submit`, and a master in any batch job, need from a batch system. Every request that fails
- * throws E_BATCH with the cause.
+ * The interface to a batch system, used by `submit` and by any master that runs in a batch job.
+ * Every failed request throws E_BATCH with the cause.
+ *
+ * A submission is the stored state of one `flockstep submit`. Each of its batch jobs has a ticket:
+ * a numbered record that authorizes it to run (tickets.ts).
  */
 import type { Environment } from '../../base/records/environment.ts';
 import type { Resources } from '../../base/records/items/needs.ts';
@@ -11,10 +14,10 @@ export type BatchJob = Queue['jobs'][number];
 /** Why a batch job waits, and whether it will ever start. */
 export type Wait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
 
-/** The reason of a running batch job whose processes the batch system has stopped. */
+/** The `reason` value for a running batch job that the batch system has suspended. */
 export const SUSPENDED = 'suspended';
 
-/** What the user asks for each node. */
+/** The resources that the user requests for each node. */
 export interface AllocationRequest {
   readonly timeMs?: number | undefined;
   readonly partition?: string | undefined;
@@ -22,16 +25,18 @@ export interface AllocationRequest {
   readonly cpus?: number | undefined;
   readonly gpus?: number | undefined;
   /**
-   * What the largest items need. The batch job must get at least that, also if it takes a whole node.
-   * It is 0 where the items state no need, and never more than `cpus` or `gpus` if those are given.
+   * The requirements of the largest items. The batch job must get at least this much, even if it
+   * takes a whole node. A value is 0 if the items do not specify it, and never exceeds `cpus` or
+   * `gpus` if those are given.
    */
   readonly least: { readonly cpus: number; readonly memoryBytes: number; readonly gpus: number };
   /**
-   * If the items state their memory: what keeps the processors of `cpus` at work, with a share for the
-   * master. A batch job on part of a node should ask for this, unless native options name its memory.
+   * The memory needed to keep all `cpus` busy, plus an allowance for the master. Set only if the
+   * items specify their memory. A batch job that shares a node should request this, unless native
+   * options already set its memory.
    */
   readonly wantedMemoryBytes?: number;
-  /** Options in the batch system's own syntax. One text may hold several. */
+  /** Native options, in the batch system's own syntax. One string may contain several. */
   readonly more: readonly string[];
   /** The absolute path of the directory for the logs. */
   readonly logs: string;
@@ -39,24 +44,33 @@ export interface AllocationRequest {
 
 export interface AllocationPlan {
   readonly options: readonly string[];
-  /** Options that ask for less of a whole node's memory, in the order in which to try them. */
+  /**
+   * Alternative option lists that request less than a whole node's memory, in the order to try
+   * them.
+   */
   readonly fallbacks?: readonly (readonly string[])[];
   /** The name that the user wants for the batch jobs, if any. */
   readonly name: string | null;
   /** The cluster or server that the user's options or variables choose, if any. */
   readonly cluster?: string | undefined;
-  /** The batch system cannot be told the path of the log, so the script must open it. */
+  /**
+   * True if the log path cannot be passed to the batch system, so the script must open the log
+   * itself.
+   */
   readonly scriptOpensLog: boolean;
-  /** For the user: how the batch jobs differ from what the flags promise. */
+  /** A message for the user if the batch jobs will not match the flags exactly. */
   readonly notice?: string | undefined;
 }
 
-/** The batch jobs of one submission are those of its user that have its name. */
+/** Identifies a submission's batch jobs, which are matched by user and name. */
 export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
   Partial<Pick<Submission, 'schema' | 'identity'>>;
 
 export interface SubmitOptions {
-  /** The script must find this word in `ScriptSyntax.ticket`. It has letters, digits and hyphens. */
+  /**
+   * Must reach the script as the value of `ScriptSyntax.ticket`. Contains only letters, digits and
+   * hyphens.
+   */
   readonly ticket: string;
   /** Options that delay the first start, such as a begin time or a hold, are left out. */
   readonly isReplacement?: boolean;
@@ -77,24 +91,27 @@ export interface ScriptSyntax {
    * of the script needs it, because a later submission may have put its own script at the same path.
    */
   readonly identity?: string;
-  /** Whole lines that put the environment in order before the master starts. */
+  /** Shell lines that prepare the environment before the master starts. */
   readonly preamble?: string;
   /** A command that puts the running batch job back into the queue, at most `max` times. */
   requeueLine(max: number): string;
 }
 
 /**
- *   requeued   the batch job returns to the queue
- *   forbidden  the batch system, the site or the user does not allow that, so a successor is submitted
- *   a number   the batch job returns to the queue if it ends with this exit status
+ * The outcome of a requeue request:
+ *
+ * - `requeued`: the batch job returns to the queue.
+ * - `forbidden`: the batch system, site or user disallows requeueing, so a successor must be
+ *   submitted.
+ * - A number: the batch job returns to the queue if it exits with this status.
  */
 export type Requeue = 'requeued' | 'forbidden' | number;
 
 /**
- * The refusals that a repetition does not cure:
+ * Rejections that retrying alone does not fix:
  *
- *   job-limit    the user has as many batch jobs as the site allows
- *   host-denied  this host may not make the request
+ * - `job-limit`: the user already has as many batch jobs as the site allows.
+ * - `host-denied`: this host may not make the request.
  */
 export type RefusalKind = 'job-limit' | 'host-denied';
 
@@ -104,9 +121,9 @@ export interface JobClock {
   readonly elapsedMs: (variable: string) => number;
 }
 
-/** The first TERM that this process has got. */
+/** The context of the first SIGTERM that this process received. */
 export interface Term {
-  /** Whether a CONT has come in the last few seconds. */
+  /** Whether a SIGCONT arrived in the last few seconds. */
   readonly hasContinued: () => boolean;
   /** Aborts when the answer is no longer needed. */
   readonly signal: AbortSignal;
@@ -116,49 +133,73 @@ export interface Term {
 export type SystemName = Submission['system'];
 
 /**
- * What a process can learn about the batch job in which it runs, also if `submit` has not made that job.
- * Every system is asked in every run. Outside its own jobs it must answer null or false, and start no
- * program for that. A system that gives no answer is no error here.
+ * Queries about the batch job that this process runs in, whether or not `submit` created it. Every
+ * run queries every implementation, so outside its own batch jobs an implementation must return
+ * null or false without starting any program. An unresponsive batch system is not an error here.
  */
 export interface EnclosingJob<Name extends SystemName = SystemName> {
   readonly name: Name;
-  /** The value of `--batch-system` that chooses it. */
+  /** The `--batch-system` value that selects this system. */
   readonly flagValue: string;
   /** The program that gets the options of `--batch-option`. */
   readonly submitProgram: string;
-  /** Null if no time limit is known. May block, because a master needs it before it starts a command. */
+  /**
+   * Null if no time limit is known. May block, because a master needs the limit before starting any
+   * command.
+   */
   timeLeftMs(environment: Environment, clock: JobClock): number | null;
-  /** The memory of all the batch job's tasks on this host, or null if the environment does not say. */
+  /**
+   * The memory allocated to all of the batch job's tasks on this host, or null if the environment
+   * does not specify it.
+   */
   memoryBytes?(environment: Environment): number | null;
   /** Whether the system has sent this TERM to end the batch job, so that KILL follows. */
   isEnding?(environment: Environment, term: Term): Promise<boolean>;
   /** How long after such a TERM commands may still run before the master ends them. Default: 0. */
   readonly endingMs?: number;
-  /** Whether this TERM only warns of the time limit. Only a master with --shutdown-grace asks. */
+  /**
+   * Whether this TERM is only an advance warning of the time limit. Called only with
+   * --shutdown-grace.
+   */
   isEarlyWarning?(environment: Environment, term: Term): Promise<boolean>;
-  /** Whether a USR1 that has just come warns of the batch job's end. Otherwise USR1 is ignored. */
+  /**
+   * Whether the USR1 just received warns that the batch job is about to end. Otherwise USR1 is
+   * ignored.
+   */
   warnsByUsr1?(environment: Environment): boolean;
-  /** Whether a stop signal that has just come is that of the time limit. */
+  /** Whether the stop signal just received was caused by the time limit. */
   isTimeUp?(environment: Environment): boolean;
 }
 
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
-  /** What its submissions require, if the releases of format 5 before 0.2.0 do not know the system. */
+  /**
+   * The capability that this system's submissions list in `requires`. Set for systems that are
+   * unknown to the releases before 0.2.0 that use storage format 5.
+   */
   readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
   readonly excludeHostAdvice?: string;
-  /** Variables with credentials that end with a login, and are therefore not stored with a submission. */
+  /**
+   * Variables that hold credentials valid only for a login session. They are not stored with a
+   * submission.
+   */
   readonly loginVariables?: readonly string[];
-  /** Cancelling a waiting batch job does not release those that wait for it. */
+  /** Set if cancelling a waiting batch job does not release the batch jobs that depend on it. */
   readonly losesDependents?: true;
-  /** A cancelled batch job on a dead node stays until the node returns, and so do those that wait for it. */
+  /**
+   * Set if a cancelled batch job on a dead node stays in the queue, blocking its dependents, until
+   * the node returns.
+   */
   readonly keepsLostJobs?: true;
   /** Whether this host has the commands of this batch system. Never asks a server. */
   isInstalled(): boolean;
-  /** Throws E_USAGE for an option that contradicts one batch job for each node, or the items' needs. */
+  /**
+   * Throws E_USAGE for an option that conflicts with running one batch job per node, or with the
+   * items' requirements.
+   */
   plan(request: AllocationRequest): Promise<AllocationPlan>;
-  /** What a batch job with these options has. A resource that depends on its node is left out. */
+  /** The resources of a batch job with these options. Resources that vary by node are omitted. */
   roomOf?(options: readonly string[]): Partial<Resources>;
   /** The command that `submit` runs. */
   submitCommand(jobs: BatchJobs, script: string, options: SubmitOptions): string[];
@@ -167,25 +208,38 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
    * `details.isRefusal` if it is certain that nothing was queued.
    */
   submit(jobs: BatchJobs, script: string, options: SubmitOptions): Promise<string>;
-  /** Reads the system's own words in the message of a failed request. Null for any other failure. */
+  /**
+   * Classifies a failed request by the batch system's error text. Null if it matches no
+   * `RefusalKind`.
+   */
   refusalKind(message: string): RefusalKind | null;
   /** Whether the site has accepted this batch job, but will not start it with that much memory. */
   exceedsMemoryLimit?(jobs: BatchJobs, id: string): Promise<boolean>;
-  /** Whether the batch system has killed processes of this ended batch job for their memory. Never asks a server. */
+  /**
+   * Whether the batch system killed processes of this finished batch job for exceeding their memory
+   * limit. Never contacts a server.
+   */
   ranOutOfMemory?(jobs: BatchJobs, id: string): Promise<boolean>;
-  /** Batch jobs that have ended are left out. Throws if they may be hidden from this user. */
+  /**
+   * Lists the submission's unfinished batch jobs. Throws if the site may be hiding them from this
+   * user.
+   */
   queue(jobs: BatchJobs): Promise<BatchJob[]>;
   /** The user's batch jobs that have not ended, whatever their name. */
   queueOfUser(jobs: BatchJobs): Promise<{ id: string; name: string }[]>;
-  /** A batch job that has ended already is no error. */
+  /** Cancelling a batch job that has already ended is not an error. */
   cancel(jobs: BatchJobs, ids: readonly string[]): Promise<void>;
   /** The id of the enclosing batch job, as `submit` and `queue` give it. */
   ownId(jobs: BatchJobs): string | undefined;
   /**
-   * Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption.
-   * `signals` are the stop signals that this process has got, in the order of their first arrival.
+   * Whether the enclosing batch job was cancelled by a person, rather than by a limit or
+   * preemption. `signals` are the stop signals that this process has received, in order of first
+   * arrival.
    */
   isCancelled(jobs: BatchJobs, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
-  /** Puts the enclosing batch job back into the queue. One attempt: the caller repeats it. */
+  /**
+   * Puts the enclosing batch job back into the queue. Makes one attempt; the caller is responsible
+   * for retries.
+   */
   requeue(jobs: BatchJobs): Promise<Requeue>;
 }

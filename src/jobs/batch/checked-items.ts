@@ -1,10 +1,16 @@
-/** The items that `submit` has found still to run. Readers show them until a master lists the inputs. */
+/**
+ * The list of items that still had to run when `submit` checked the inputs. Commands such as
+ * `results` show this list until a master has listed the inputs itself.
+ */
 import type { OpenItem } from '../../host/inputs/preview.ts';
 import { parseJsonLines } from '../../base/strings/json.ts';
 import { checkedInput, readStoredInput, type CheckedInput } from './stored-inputs.ts';
 import type { StoredSubmission } from './submission.ts';
 
-/** Further items are only counted, because `submit` holds the list in memory on a login node. */
+/**
+ * Items beyond this size limit are counted but not listed, because `submit` holds the list in
+ * memory on a login node.
+ */
 const CHARACTERS_MAX = 64 * 2 ** 20;
 const NAME = 'the checked items';
 

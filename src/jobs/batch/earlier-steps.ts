@@ -1,7 +1,8 @@
 /**
- * What the batch jobs of a step wait for. Where they can, they wait in the queue behind those of the
- * earlier steps, if the batch system releases them however those end. Otherwise the step has no
- * batch job, and the earlier step asks for them later (later-steps.ts).
+ * Determines what the batch jobs of a pipeline step must wait for. Where possible, they are queued
+ * with a dependency on the batch jobs of the upstream steps. This requires a batch system that
+ * releases dependents however the upstream batch jobs end. Otherwise nothing is queued yet, and the
+ * upstream step submits the batch jobs later (later-steps.ts).
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { findJob } from '../reader/open.ts';
@@ -10,10 +11,13 @@ import type { Submission } from '../../base/records/record-kinds.ts';
 import type { BatchSystem } from './batch-system.ts';
 import type { TicketLog } from './tickets.ts';
 
-/** The ids of the batch jobs that must end first. Null if an earlier step goes on without any. */
+/**
+ * The ids of the batch jobs that must end first. Null if an upstream step is unfinished but has no
+ * batch job to depend on.
+ */
 export type AwaitedJobs = readonly string[] | null;
 
-/** A submission, as far as the order of steps depends on it. */
+/** The parts of a submission that are needed to order steps. */
 interface SubmittedStep {
   readonly directory: RealDirectory;
   readonly record: Submission;
@@ -39,7 +43,8 @@ const awaitedIn = async (
     const isSameQueue = (['system', 'cluster', 'user'] as const).every(
       (key) => earlier.record[key] === record[key],
     );
-    // A batch job that never starts never ends either.
+    // Do not depend on a stuck batch job: it will never start, so the dependency would never be
+    // satisfied.
     const ids = jobs.filter(({ isStuck }) => !isStuck).map(({ id }) => id);
     if (jobs.length > 0)
       return ids.length > 0 && isSameQueue && (await earlier.awaited()) !== null ? ids : null;
@@ -50,7 +55,10 @@ const awaitedIn = async (
   return liveness?.members.some(({ alive }) => alive) === true ? null : [];
 };
 
-/** Throws E_BATCH. A job that is gone is not awaited: the step's master reports it. */
+/**
+ * Collects the batch jobs to wait for. Throws E_BATCH. A missing upstream job is skipped here, and
+ * reported later by this step's master.
+ */
 export const awaitedBy = async (
   submission: SubmittedStep,
   open: (directory: RealDirectory) => Promise<SubmittedStep | null>,

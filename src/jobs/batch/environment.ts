@@ -1,7 +1,7 @@
 /**
- * The variables of the shell that has submitted a job. A batch job that another shell asks for later,
- * with `resume` or `add`, gets these, so that it finds the same programs. They may hold secrets, so only
- * their owner can read the file.
+ * Stores the environment in which a job was submitted. Batch jobs requested later from another
+ * shell, by `resume` or `add`, get this environment so that they find the same programs. It may
+ * contain secrets, so the file is readable only by its owner.
  */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,10 @@ import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { SYSTEMS } from './systems/known.ts';
 
-/** These name credentials that end with a login, so those of the present process count. */
+/**
+ * These variables refer to credentials that expire with the login session, so they are taken from
+ * the current process instead of being stored.
+ */
 const OF_LOGIN = new Set([
   'KRB5CCNAME',
   'SSH_AUTH_SOCK',

@@ -1,12 +1,13 @@
 /**
- * Work that comes after a submission has done all of its own. The end of a submission is final, so a
- * follow-up takes its place, with the same script and another name for its batch jobs.
+ * Handles work that is added after a submission (one `flockstep submit` and its batch jobs) has
+ * finished. A finished submission cannot be reopened, so a follow-up submission is created, with
+ * the same script and a new batch job name.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { redrawName } from './names.ts';
 import { StoredSubmission } from './submission.ts';
 
-/** False if it was stopped or has failed, or if a run has changed the job since. */
+/** False if the submission was stopped or failed, or if another run has changed the job since. */
 export const mayBeContinued = async (submission: StoredSubmission): Promise<boolean> => {
   const end = await submission.readEnd();
   // Root closes the submission when the work is done, and records the end a moment later.

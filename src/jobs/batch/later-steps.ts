@@ -1,6 +1,7 @@
 /**
- * Passes a change of a job on to the submitted steps that read it. Each has left a file in the job's
- * `submissions/later/`, which is only a hint: the step's own record says whether it still reads the job.
+ * Propagates a job's state changes (pause, stop, completion) to the submitted downstream steps that
+ * read it. Each such step registers a file in the job's `submissions/later/`. The file is only a
+ * hint: the step's own record determines whether it still reads the job.
  */
 import { realpathSync } from 'node:fs';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -26,7 +27,7 @@ export const announceStep = async (earlier: RealDirectory, later: RealDirectory)
 
 interface LaterStep {
   readonly submission: StoredSubmission;
-  /** What the step calls the job before it. */
+  /** The name by which the step refers to its upstream job. */
   readonly earlierName: string;
 }
 
@@ -43,14 +44,15 @@ const laterStepOf = async (directory: RealDirectory, file: string): Promise<Late
   return link === undefined ? null : { submission, earlierName: link.name };
 };
 
-/** This user's open submissions after the job. Each comes after those that it reads. */
+/** Returns this user's open submissions downstream of the job, in dependency order. */
 export const laterSteps = async (
   directory: RealDirectory,
   seen = new Set<string>(),
 ): Promise<LaterStep[]> => {
   const steps: LaterStep[] = [];
   for (const file of directory.listFresh(layout.laterSteps) ?? []) {
-    // A step that cannot be read must not keep this job or its other steps from being steered.
+    // Skip unreadable steps, so that they do not prevent pausing or stopping this job and its other
+    // steps.
     const step = await laterStepOf(directory, file).catch(onFailure(null));
     if (step === null || seen.has(step.submission.directory.root)) continue;
     seen.add(step.submission.directory.root);
@@ -59,7 +61,10 @@ export const laterSteps = async (
   return steps;
 };
 
-/** `prepare` resolves to null if the step stays as it is. Resolves to lines for the user. */
+/**
+ * Updates the batch jobs of each step, and returns messages for the user. `prepare` returns null to
+ * skip a step.
+ */
 const reconcileEach = async (
   steps: readonly LaterStep[],
   prepare: (step: LaterStep) => Promise<ReconcileOptions | null>,
@@ -87,20 +92,25 @@ const reconcileEach = async (
   return lines;
 };
 
-/** Call this after the job has ended, or has got batch jobs. */
+/**
+ * Submits the batch jobs that downstream steps still need. Call this after the job has ended or its
+ * own batch jobs have been queued.
+ */
 export const startLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach(await laterSteps(directory), async ({ submission }) => {
     if (!(await submission.isOwedNodes())) return null;
     if ((await submission.tickets.read()).last > 0) return {};
     if (!(await submission.isOvertaken())) return { atLeast: Infinity };
-    // Its command may be outdated. Left open, it would hold back the steps after it.
+    // Another run has superseded this submission, so its command may be outdated. End it, or it
+    // would block its own downstream steps.
     await submission.end(stoppedEnd('a later run replaced the submitted step'));
     return null;
   });
 
 /**
- * Call this once the job has ended and its lost batch jobs are cancelled. If one of them stays in the
- * queue, the batch jobs behind it are given up, so that `startLaterSteps` submits others.
+ * Call this once the job has ended and its batch jobs on dead nodes have been cancelled. If one of
+ * those lingers in the queue, it blocks the downstream batch jobs, so they are revoked and
+ * `startLaterSteps` submits new ones.
  */
 export const detachLaterSteps = async ({
   system,
@@ -117,11 +127,17 @@ export const detachLaterSteps = async ({
   }
 };
 
-/** Call this before the batch jobs of a paused job are cancelled, which would release those behind them. */
+/**
+ * Withdraws the waiting downstream batch jobs. Call this before cancelling a paused job's batch
+ * jobs, which would let their dependents start.
+ */
 export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach((await laterSteps(directory)).toReversed(), () => Promise.resolve({}));
 
-/** Likewise for a stop. A step that has begun ends by itself. */
+/**
+ * Ends the downstream submissions when the job is stopped. Call this before cancelling its batch
+ * jobs. Steps that have already started end by themselves.
+ */
 export const stopLaterSteps = async (directory: RealDirectory): Promise<string[]> => {
   const steps = await laterSteps(directory);
   const text = `the earlier step ${steps[0]?.earlierName} was stopped`;

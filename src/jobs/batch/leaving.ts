@@ -1,6 +1,9 @@
 /**
- * How a master that ends with work left gets another allocation: its batch job is requeued, or a
- * successor is submitted. It keeps trying while the batch system does not answer.
+ * Gets a new allocation for a master that exits with work remaining, either by requeueing its batch
+ * job or by submitting a successor. Retries while the batch system is unresponsive.
+ *
+ * A ticket is the stored record that authorizes one batch job to run (tickets.ts). A slot is one
+ * requested node: a batch job and its successors.
  */
 import { messageOf, type FlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -8,18 +11,27 @@ import type { RefusalKind } from './batch-system.ts';
 import { isBatchError, optionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
 
 export interface Leaving {
-  /** Null in a submission of version 1. */
+  /** Null in version 1 submissions, which have no tickets. */
   readonly ticket: number | null;
   readonly slot: string;
   readonly say: (text: string) => void;
 }
 
 const PAUSE_MS = { first: 1_000, most: 8_000 };
-/** Usually the end of the allocation ends the attempts. This bounds them in one without a time limit. */
+/**
+ * How long to keep retrying. This matters only without a time limit, because otherwise the
+ * allocation usually ends first.
+ */
 const TRYING_MS = 3_600_000;
-/** A refusal seldom passes, and each submission without an answer may stay in the queue unseen. */
+/**
+ * The attempt limit is low: a rejection is rarely temporary, and each unanswered submit request may
+ * leave an untracked batch job in the queue.
+ */
 const ROUNDS_MAX = 3;
-/** These take 15 s, in which the other batch jobs that were refused leave the queue. */
+/**
+ * The attempt limit when the user has too many batch jobs. The attempts span 15 s, which gives the
+ * other exiting batch jobs time to leave the queue.
+ */
 const ROUNDS_AT_LIMIT_MAX = 5;
 
 const mayRequeue = async (submission: Reconcilable, ticket: number | null): Promise<boolean> => {
@@ -30,13 +42,19 @@ const mayRequeue = async (submission: Reconcilable, ticket: number | null): Prom
   return (await tickets.record(ticket)).options === optionsDigest(options);
 };
 
-/** The slot's latest ticket, which is a later one if a submission has failed. */
+/**
+ * Returns the slot's latest ticket. It is newer than `ticket` if an earlier attempt to submit a
+ * successor failed.
+ */
 const latestOf = async ({ tickets }: Reconcilable, ticket: number): Promise<number> => {
   const { slot } = await tickets.record(ticket);
   return (await tickets.read()).open.findLast((each) => each.slot === slot)?.number ?? ticket;
 };
 
-/** False if the file system has failed on this node, because another node may do better. */
+/**
+ * Returns false on a file system error, so that a replacement is still requested: the error may be
+ * specific to this node.
+ */
 const isKnownClosed = (submission: Reconcilable): boolean =>
   unlessFailing(() => submission.isClosed) === true;
 
@@ -85,8 +103,10 @@ export class Replacement {
   }
 
   /**
-   * A successor counts against a limit on jobs while its predecessor runs. So of the masters that leave
-   * together, only the last to be refused tries again, and its successor asks for the other nodes.
+   * Returns the attempt limit for this error. A successor counts towards the site's job limit while
+   * its predecessor is still running. When several masters hit that limit together, only the last
+   * one retries; the others exit to make room, and the last one's successor requests their nodes
+   * again.
    */
   private async roundsAfter(error: FlockstepError): Promise<number> {
     const { submission } = this;
@@ -100,7 +120,10 @@ export class Replacement {
       : 0;
   }
 
-  /** A host that may not even read the queue has submitted nothing, so no refusal is stored yet. */
+  /**
+   * Records the rejection if this host was not even allowed to read the queue. `reconcile` records
+   * only rejected submit requests, and none was made.
+   */
   private async noteRefusal(error: FlockstepError): Promise<void> {
     const { submission } = this;
     if (this.leaving.ticket !== null && !this.hasSubmitted && this.kindOf(error) === 'host-denied')
@@ -116,12 +139,13 @@ export class Replacement {
     if (await mayRequeue(submission, ticket).catch(onFailure(true))) {
       const requeue = await system.requeue(record);
       if (typeof requeue === 'number') return isKnownClosed(submission) ? null : requeue;
-      // A stop has spared this batch job if it still ran then.
+      // A concurrent `stop` does not cancel running batch jobs, so cancel this one now that it is
+      // queued again.
       if (requeue === 'requeued' && isKnownClosed(submission)) await reconcile(submission);
       if (requeue === 'requeued') return null;
     }
     if (ticket === null) {
-      // Without a ticket, a repeated submission could set a second batch job to work.
+      // Do not retry: without a ticket, a duplicate batch job would also start working.
       this.rounds = ROUNDS_MAX;
       const id = await system.submit(record, script, { ticket: slot, isReplacement: true });
       say(`submitted batch job ${id}`);

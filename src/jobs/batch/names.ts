@@ -1,6 +1,7 @@
 /**
- * The names of batch jobs. A name ends in eight hexadecimal digits: four stand for the directory, so that
- * batch jobs can be found after their directory was removed, and four are random.
+ * Generates batch job names. A name ends in eight hexadecimal digits. The first four are a hash of
+ * the job's directory path, so that its batch jobs can be found even after the directory is
+ * removed. The last four are random.
  */
 import { createHash, randomBytes } from 'node:crypto';
 

@@ -14,7 +14,10 @@ const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
   gpus: (amount) => plural(amount, 'GPU'),
 };
 
-/** Why a batch job with this room cannot run an item with these needs, or null. */
+/**
+ * Explains why a batch job with the resources in `room` cannot run an item that requires `needs`.
+ * Null if it can.
+ */
 export const shortageIn = (room: Partial<Resources>, needs: Resources): string | null => {
   const lacking = RESOURCES.find((resource) => (room[resource] ?? Infinity) < needs[resource]);
   if (lacking === undefined) return null;
@@ -32,12 +35,15 @@ export type Option = readonly [string, ...string[]];
 /** The options that request the resources of one node. */
 export interface NodeRequest {
   readonly options: readonly Option[];
-  /** For a site that refuses the memory of a whole node. */
+  /** The options to use instead if the site rejects a request for a whole node's memory. */
   readonly fallback?: readonly Option[];
   readonly notice?: string | undefined;
 }
 
-/** For programs that take each value as a word of its own. */
+/**
+ * Groups arguments into options and their values, for programs that take each value as a separate
+ * argument.
+ */
 export const grouped = (words: readonly string[]): Option[] => {
   const options: [string, ...string[]][] = [];
   for (const word of words) {
@@ -49,7 +55,9 @@ export const grouped = (words: readonly string[]): Option[] => {
   return options;
 };
 
-/** `grouped`, for what the user typed for `program`, which has no long options. Throws E_USAGE. */
+/**
+ * Splits and groups the user's options for `program`, which has no long options. Throws E_USAGE.
+ */
 export const groupedFor = (program: string, texts: readonly string[]): Option[] => {
   const words = texts.flatMap(wordsIn);
   const foreign = words.find((word) => word.startsWith('--'));

@@ -1,4 +1,7 @@
-/** What a running batch job does with its ticket, from its start to its end. */
+/**
+ * Manages the ticket of the batch job that this process runs in. A ticket is the stored record that
+ * authorizes one batch job to run; once it is revoked ("void"), the batch job must exit.
+ */
 import { type Leaving, Replacement } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { Return } from './rules/queue-plan.ts';
@@ -13,13 +16,14 @@ export class OwnTicket {
     this.leaving = leaving;
   }
 
-  /** Resolves to true if the batch job may work. Otherwise it has said why not. */
+  /** Resolves to true if the batch job may run. Otherwise logs the reason and resolves to false. */
   async begin(id: string): Promise<boolean> {
     const { submission } = this;
     const { ticket, say } = this.leaving;
     if (submission.isClosed) {
       say('the job has ended or was stopped: this allocation is not needed');
-      // The batch system may not have answered when the others were to be cancelled.
+      // Cancel any remaining batch jobs, in case the batch system was unresponsive when the
+      // submission was closed.
       await reconcile(submission);
       return false;
     }
@@ -40,27 +44,38 @@ export class OwnTicket {
     return this.isVoid ? 'this batch job is no longer wanted' : null;
   }
 
-  /** Without a ticket, `resume` could not ask for the node again, so a pause does not count. */
+  /**
+   * A batch job without a ticket ignores pauses, because `resume` could not request its node again.
+   */
   async isPaused(): Promise<boolean> {
     return (
       this.leaving.ticket !== null && (await this.submission.isPaused().catch(onFailure(false)))
     );
   }
 
-  /** Whoever has made the ticket void before has also decided about its node. */
+  /**
+   * Revokes the ticket. Does nothing if it is already revoked: the revoker decided whether to
+   * replace the node.
+   */
   async giveUp(returns: Return | null): Promise<void> {
     const { ticket } = this.leaving;
     if (ticket !== null && !this.isVoid) await this.submission.tickets.makeVoid(ticket, returns);
   }
 
-  /** If the allocation ends before its replacement is arranged, root or a `resume` asks for the node. */
+  /**
+   * Marks the node as needing a replacement, so that the root master or `resume` requests one if
+   * the allocation ends before this process can.
+   */
   async markDueIfValid(): Promise<void> {
     const { ticket } = this.leaving;
     if (ticket !== null && unlessFailing(() => this.isVoid) === false)
       await this.submission.tickets.mark(ticket, 'due').catch(ignoreFailure);
   }
 
-  /** A `resume` may have counted this batch job just now, so its successor may be due at once. */
+  /**
+   * Releases the node for a pause, then checks the pause again. A concurrent `resume` may have
+   * counted this batch job as still running, in which case it must arrange its own replacement.
+   */
   async leaveForPause(): Promise<void> {
     this.leaving.say('the job is paused: this node is released until `flockstep resume`');
     await this.giveUp('due');

@@ -16,16 +16,22 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 
 const STDERR_CHARACTERS_MAX = 2_000;
 const REASON_CHARACTERS_MAX = 256;
-/** sbatch keeps trying while the queue is full, and Grid Engine waits 60 s for a silent qmaster. */
+/**
+ * Long, because sbatch keeps retrying while the queue is full, and Grid Engine waits 60 s for an
+ * unresponsive qmaster.
+ */
 export const REQUEST_TIMEOUT_MS = 120_000;
 /** A query gets less time than a request, because a user waits for the answer. */
 const QUERY_TIMEOUT_MS = 20_000;
-/** How long a master waits for the time limit of its batch job before it starts without it. */
+/**
+ * The timeout for querying the batch job's time limit. After this, the master starts without
+ * knowing the limit.
+ */
 const BLOCKING_TIMEOUT_MS = 8_000;
 
 export interface ProgramOptions {
   readonly environment: NodeJS.ProcessEnv;
-  /** The working directory. Left out: that of this process. */
+  /** The working directory. Defaults to that of this process. */
   readonly directory?: string | undefined;
   readonly timeoutMs?: number | undefined;
   /** Kills the program. */
@@ -93,8 +99,8 @@ export const runProgram = async (
 };
 
 /**
- * Returns the lines that the program prints, however it ends. It blocks, because a master must know
- * its time limit before it starts a command or reacts to a signal.
+ * Returns the program's output lines, regardless of its exit status. Synchronous, because a master
+ * must know its time limit before it starts a command or handles a signal.
  */
 export const askBlocking = (
   [program = '', ...words]: readonly string[],
@@ -104,7 +110,7 @@ export const askBlocking = (
   return spawnSync(program, words, options).stdout?.toString().split('\n') ?? [];
 };
 
-/** The same error of a submission, marked as one after which nothing is queued. */
+/** Copies a submit error and sets `isRefusal`, which means that nothing was queued. */
 export const asRefusal = (error: FlockstepError): FlockstepError => {
   ignoreFailure(error);
   const details = { ...error.details, isRefusal: true } satisfies DeclaredDetails;
@@ -116,11 +122,14 @@ interface SubmitProgram<Id> {
   readonly environmentFor: (inherited: Environment) => NodeJS.ProcessEnv;
   /** Whether it is certain that nothing was queued. */
   readonly isRefusal: (error: FlockstepError) => boolean;
-  /** Sites print notices around the id. */
+  /** Finds the batch job id in the output, which may also contain site notices. */
   readonly idIn: (lines: readonly string[]) => Id | undefined;
 }
 
-/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+/**
+ * Runs a submit command and returns the batch job id. If `stored`, the saved environment of
+ * `flockstep submit`, is given, the command runs with that environment and in its PWD.
+ */
 export const runSubmit = async <Id>(
   command: readonly string[],
   stored: Environment | undefined,
@@ -138,10 +147,10 @@ export const runSubmit = async <Id>(
   return id;
 };
 
-/** Makes a batch system's text fit for the `reason` of a batch job. */
+/** Sanitizes and truncates a batch system's text for use as a batch job's `reason`. */
 export const reasonText = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
 
-/** Only Slurm accepts a numeric user. */
+/** Looks up the user name for a uid, because only Slurm accepts numeric uids. */
 export const userNamed = async (user: number): Promise<string> =>
   (await runProgram(['id', '-nu', String(user)], { environment: exactEnvironment() }))[0] ?? '';
 

@@ -1,8 +1,9 @@
 /**
- * What the batch system says about a submission, for `status`, `top`, `why` and `wait`.
+ * Queries the batch system for a submission's batch jobs, for `status`, `top`, `why` and `wait`.
  *
- * Its controller serves the whole cluster, so readers share each answer through a file, and ask
- * nothing once the submission has ended. A reader without write access asks by itself.
+ * The batch system's controller serves the whole cluster. To limit the load, these commands share
+ * each response through a cache file, and stop querying once the submission has ended. A process
+ * without write access cannot refresh the cache, and makes its own queries.
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
@@ -22,7 +23,10 @@ type Allocations = NonNullable<Status['allocations']>;
 const SHARED_MS = 10_000;
 /** Leaves room for the remedy in an error message. */
 const CAUSE_CHARACTERS_MAX = 300;
-/** `wait` asks twice a second, and a job may have had thousands of nodes. */
+/**
+ * Limits the batch jobs checked for out-of-memory kills, because `wait` polls twice a second and a
+ * job may have used thousands of nodes.
+ */
 const LOGS_READ_MAX = 8;
 
 const sharedAnswer = (submission: StoredSubmission, ageMsMax: number): BatchJob[] | null => {
@@ -31,11 +35,15 @@ const sharedAnswer = (submission: StoredSubmission, ageMsMax: number): BatchJob[
   const file = directory.examine(path, RECORD_BYTES_MAX);
   const isRecent = file.kind === 'bytes' && Math.abs(file.ageMs ?? Infinity) < ageMsMax;
   const opened = isRecent ? readRecordOnce(directory, path, QUEUE) : null;
-  // Readers conclude from an empty queue that the job has ended, so they never reuse such an answer.
+  // Never use a cached empty queue, because callers take an empty queue to mean that the job has
+  // ended.
   return opened?.ok === true && opened.value.jobs.length > 0 ? opened.value.jobs : null;
 };
 
-/** Throws E_BATCH. With an age of 0 it always asks. */
+/**
+ * Returns the batch jobs, from the cache if it is newer than `ageMsMax`. Pass 0 to bypass the
+ * cache. Throws E_BATCH.
+ */
 export const queueOf = async (
   submission: StoredSubmission,
   ageMsMax = SHARED_MS,
@@ -49,7 +57,7 @@ export const queueOf = async (
   return jobs;
 };
 
-/** Makes the next reader ask, because the queue has just been changed. */
+/** Invalidates the cache. Call this after changing the queue. */
 export const forgetQueue = (submission: StoredSubmission): Promise<void> =>
   submission.directory.remove(submission.path('queue')).catch(ignoreFailure);
 
@@ -84,7 +92,10 @@ const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   return `the last one was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
 };
 
-/** A master that is killed for its memory records nothing, so only the batch system knows. */
+/**
+ * Asks the batch system about out-of-memory kills, because a master killed that way cannot record
+ * the cause itself.
+ */
 const outOfMemoryText = async (submission: StoredSubmission): Promise<string | null> => {
   const { system, record, tickets } = submission;
   for (const { id } of (await tickets.read()).open.slice(-LOGS_READ_MAX))
@@ -142,7 +153,10 @@ export const readAllocations = async (directory: RealDirectory): Promise<Allocat
   return submission === null || submission.isClosed ? null : allocationsOf(submission);
 };
 
-/** Why the last submission has ended before any of its masters began, or ''. */
+/**
+ * If the last submission failed before any of its masters started, returns the reason. Otherwise
+ * returns ''.
+ */
 export const readEarlyEnd = async (directory: RealDirectory): Promise<string> => {
   const submission = await StoredSubmission.open(directory);
   const end = await submission?.readEnd();

@@ -1,6 +1,7 @@
 /**
- * A submitted job whose masters have not begun to list its inputs. Its ledger is absent, or is that of
- * the run before, so readers add what `submit` has checked and what was requested since.
+ * Presents a submitted job whose masters have not started listing its inputs. Its ledger is missing
+ * or still reflects the previous run. This file overlays the items that `submit` found when it
+ * checked the inputs ("the check"), and any requests made since.
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
@@ -49,7 +50,7 @@ function* withQueued(
       retained.add(item);
       yield { ...result, ...AWAITS_RERUN, current: true };
     } else if (named.has(item)) named.set(item, { content, parameters });
-    // The submission sets aside the waiting items that it does not name.
+    // Waiting items that are not part of the submission will be set aside.
     else yield result.status === 'waiting' ? { ...result, current: false } : result;
   }
   for (const { item = '', isCancelled, name, origin = null, parameters = [] } of queued) {
@@ -74,7 +75,7 @@ export class QueuedJob {
   readonly submission: StoredSubmission;
   /** The job before this submission. Null if there is no ledger. */
   readonly job: JobReader | null;
-  /** The end of the log of requests when this object was made. */
+  /** The end of the request log when this object was created. */
   readonly end: LogEnd;
 
   private constructor(submission: StoredSubmission, job: JobReader | null, end: LogEnd) {
@@ -83,7 +84,7 @@ export class QueuedJob {
     this.end = end;
   }
 
-  /** Null if nothing was submitted, or if the ledger says all that there is to say. */
+  /** Null if nothing was submitted, or if there is nothing to overlay on the ledger. */
   static async open(directory: RealDirectory): Promise<QueuedJob | null> {
     const submission = await StoredSubmission.open(directory);
     if (submission === null) return null;
@@ -98,13 +99,16 @@ export class QueuedJob {
     return new QueuedJob(submission, job, await readLogEnd(portsOf(directory), epoch));
   }
 
-  /** A check against a job that `gc` has retired since does not hold. */
+  /**
+   * The result of the check. It is ignored if `gc` has since removed the ledger that it was based
+   * on.
+   */
   private get checked(): Pick<NonNullable<Submission['checked']>, 'counts' | 'request'> {
     const { checked } = this.submission.record;
     return checked === undefined || (checked.view > 0 && this.job === null) ? UNCHECKED : checked;
   }
 
-  /** The items that requests have added, or made wait again, since the check. */
+  /** The items that requests have added or requeued since the check. */
   private async requested(): Promise<Record<'added' | 'retried', QueuedItem[]>> {
     const ports = portsOf(this.submission.directory);
     const { request: since } = this.checked;
@@ -117,7 +121,8 @@ export class QueuedJob {
       const added = [...additions.values()].map((item) => ({ ...item, isCancelled: false }));
       return { added, retried: [] };
     }
-    // Without a master, `add` and `cancel` have applied their requests to the ledger.
+    // When no master is running, `add` and `cancel` apply their requests directly to the ledger, so
+    // read the effects from there.
     const [added, retried]: [QueuedItem[], QueuedItem[]] = [[], []];
     for (const { items, pending, failed } of (await this.job.ledger()).states)
       for (const item of [...pending, ...failed]) {
@@ -151,7 +156,10 @@ export class QueuedJob {
     return { items, added: added.length, retried: retried.length };
   }
 
-  /** The items that wait, or waited until they were cancelled. They can be read many times. */
+  /**
+   * The waiting items, including any that have been cancelled. The result can be iterated
+   * repeatedly.
+   */
   async items(): Promise<Iterable<QueuedItem>> {
     return (await this.read()).items;
   }
@@ -176,7 +184,7 @@ export class QueuedJob {
     return listingOf(await this.results(options, job), { ...options, areMarked: true });
   }
 
-  /** The rows of `listing`, unsorted. They can be read many times. */
+  /** The rows of `listing`, unsorted. The result can be iterated repeatedly. */
   async results(options: ListOptions, job = this.job): Promise<Iterable<ItemResult>> {
     const retained = listsRetained(options);
     const stored =

@@ -1,9 +1,12 @@
 /**
- * Brings the queue in line with the job: the one function that submits, replaces and cancels the batch
- * jobs of a submission. Any number of processes may call it at once.
+ * Reconciles the batch system's queue with the job's desired state. This is the only place that
+ * submits, replaces and cancels a submission's batch jobs. Any number of processes may call it
+ * concurrently. Each batch job has a ticket: a numbered record, stored before it is submitted, that
+ * authorizes it to run until the ticket is revoked (tickets.ts).
  *
- * A command changes the job first and calls it then, and it reads the job again after each submission.
- * So of two callers that cross, at least one sees what the other has done.
+ * Callers change the job's state first and then call `reconcile`, which rereads the state after
+ * each batch job that it submits. If two callers race, at least one therefore sees the other's
+ * changes.
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -28,7 +31,7 @@ import type { AwaitedJobs } from './earlier-steps.ts';
 
 export type Nodes = Pick<Wanted, 'nodes' | 'options'>;
 
-/** A submission, as far as its queue depends on it. */
+/** The parts of a submission that reconciliation needs. */
 export interface Reconcilable {
   readonly record: Pick<Submission, 'number' | 'name' | 'user' | 'options' | 'cluster'>;
   readonly system: BatchSystem;
@@ -44,22 +47,25 @@ export interface Reconcilable {
   /** Null for a submission of version 1, whose batch jobs have no tickets. */
   wanted(): Promise<Nodes | null>;
   isPaused(): Promise<boolean>;
-  /** Default: it waits for no earlier step. */
+  /** The upstream batch jobs to wait for. If omitted, there are none. */
   awaited?(): Promise<AwaitedJobs>;
-  /** Keeps the cause for readers who find no batch job. */
+  /** Stores the reason for a rejection, so that `status` can explain why there is no batch job. */
   noteRefusal?(ticket: number, text: string): Promise<void>;
 }
 
 export interface ReconcileOptions extends Demand {
-  /** The user has just typed the options, so those that delay the first start apply too. */
+  /**
+   * True if the user has just given the options on the command line. Options that delay the first
+   * start, such as a begin time, then apply too.
+   */
   readonly isTyped?: boolean;
   /** New batch jobs start after these have ended. */
   readonly after?: readonly string[];
   /** Cancels the running batch jobs too, if the submission is closed. */
   readonly endsRunning?: boolean;
-  /** The caller's own batch job, which is not cancelled then. */
+  /** The caller's own batch job, which `endsRunning` does not cancel. */
   readonly spared?: string;
-  /** Called once, before the first pause. */
+  /** Called once, before the first sleep between polls. */
   readonly onWait?: () => void;
 }
 
@@ -68,14 +74,17 @@ export interface Reconciled {
   readonly cancelled: number;
   /** The batch jobs that run and were not cancelled. */
   readonly running: readonly string[];
-  /** The valid tickets. */
+  /** The number of valid tickets. */
   readonly count: number;
-  /** Why the queue may not be in line, or null. */
+  /** The error that may have left the queue unreconciled, or null. */
   readonly trouble: FlockstepError | null;
 }
 
 const ASK_AGAIN_MS = 2_000;
-/** How many submissions one call may repeat, because they did not arrive or did not stay. */
+/**
+ * How many times one call may resubmit batch jobs that never reached the queue or disappeared from
+ * it.
+ */
 const REPEATS_MAX = 2;
 
 export const optionsDigest = (options: readonly string[]): string =>
@@ -94,15 +103,18 @@ class Reconciler implements Progress {
   private readonly cancelled = new Set<string>();
   private doubtedSince = new Map<number, number>();
   private queue: readonly BatchJob[] = [];
-  /** Null unless the last answer was empty. */
+  /**
+   * Since when the queue has been reported as empty. Null if the last response listed any batch
+   * job.
+   */
   private emptySinceMs: number | null = null;
   private count = 0;
-  /** Asked once for each look at the queue. */
+  /** Cached until the next poll of the queue. */
   private awaited: AwaitedJobs | undefined;
-  /** The error of the last submission that may have arrived. */
+  /** The error from the last submit request whose outcome is unknown. */
   private unanswered: FlockstepError | null = null;
   private lost = 0;
-  /** Set once this call submits no more. */
+  /** Once this is set, no more batch jobs are submitted. */
   private refusal: FlockstepError | null = null;
 
   constructor(submission: Reconcilable, options: ReconcileOptions) {
@@ -112,7 +124,8 @@ class Reconciler implements Progress {
 
   doubtedMs(ticket: number): number {
     const now = this.submission.clock.now();
-    // An empty answer may hide a batch job that an earlier one has shown, and that must be cancelled.
+    // Restart the wait when the queue turns empty. An empty response may be wrong, and hide a
+    // previously listed batch job that must be cancelled.
     return now - Math.max(this.doubtedSince.get(ticket) ?? now, this.emptySinceMs ?? -Infinity);
   }
 
@@ -137,7 +150,7 @@ class Reconciler implements Progress {
 
   private async bringInLine(): Promise<void> {
     const { submission } = this;
-    // Without a ticket, nothing of this submission can be in the queue.
+    // If no ticket exists yet, nothing can be queued, so submit without querying first.
     if ((await submission.tickets.read()).last === 0) await this.fill();
     let { onWait } = this.options;
     for (;;) {
@@ -181,7 +194,10 @@ class Reconciler implements Progress {
     for (const { id, state } of chosen) if (state !== 'ending') this.cancelled.add(id);
   }
 
-  /** A ticket is made void first, so that its batch job does nothing if the cancellation fails. */
+  /**
+   * Cancels unwanted batch jobs. Each ticket is revoked first, so that its batch job does no work
+   * even if the cancellation fails.
+   */
   private async prune(): Promise<void> {
     const { system, record, tickets, clock } = this.submission;
     const situation = await this.situation();
@@ -199,13 +215,17 @@ class Reconciler implements Progress {
     await this.identify(now);
   }
 
-  /** Looks for the batch job of this call's submission that got no answer. */
+  /**
+   * Searches the queue for the batch job from a submit request that this call made without getting
+   * a response.
+   */
   private async identify(now: Tickets): Promise<void> {
     const { system, record, tickets } = this.submission;
     const { ticket, id = '' } = identified(this.queue, now) ?? {};
     if (ticket === undefined || !this.own.has(ticket.number)) return;
     if (this.lost > 0) {
-      // It may as well be the submission before, which has arrived late and would do nothing.
+      // This batch job could instead be a late arrival from an earlier request, whose ticket is
+      // revoked. Cancel it and submit again.
       await system.cancel(record, [id]);
       await tickets.makeVoid(ticket.number, returnOf(ticket));
       this.lost += 1;
@@ -239,7 +259,7 @@ class Reconciler implements Progress {
     return this.own.size > before;
   }
 
-  /** Resolves to true if the batch system has named the batch job. */
+  /** Resolves to true if the batch system returned a batch job id. */
   private async submit(
     number: number,
     earlier: OpenTicket | null,
@@ -271,7 +291,9 @@ class Reconciler implements Progress {
   }
 }
 
-/** A failure of the batch system is part of the result. Throws if the job's files cannot be used. */
+/**
+ * Batch system failures are returned in `trouble`. Throws if the job's files cannot be accessed.
+ */
 export const reconcile = (
   submission: Reconcilable,
   options: ReconcileOptions = {},

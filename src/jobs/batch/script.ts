@@ -1,8 +1,9 @@
 /**
- * The batch script of a submission.
+ * Generates the batch script for `submit`.
  *
- * Guarantee: whatever bytes the user's words hold, each reaches the master unchanged, and none begins
- * a line. The script has no control character but the newline, because sbatch refuses some.
+ * Guarantee: each of the user's arguments reaches the master unchanged, whatever bytes it contains,
+ * and none appears at the start of a line. The script contains no control characters except
+ * newlines, because sbatch rejects some of them.
  */
 import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
 import { bytesOfText, hasRawBytes } from '../../base/strings/bytes.ts';
@@ -11,7 +12,7 @@ import type { BatchSystem } from './batch-system.ts';
 
 const isPlain = (byte: number): boolean => /[ -&(-[\]-~]/.test(String.fromCharCode(byte));
 
-/** A word for bash, on one line. */
+/** Quotes a word for bash, keeping it on one line. */
 const quoted = (word: string): string => {
   if (!hasRawBytes(word) && printable(word) === word) return shellWords([word]);
   const bytes = [...bytesOfText(word)].map((byte) =>
@@ -25,7 +26,10 @@ const line = (words: readonly string[]): string => words.map(quoted).join(' ');
 /** Counts the restarts of one batch job, so its successor must not inherit it. */
 export const RESTARTS_VARIABLE = 'flockstep_restarts';
 
-/** A `requeueLine` that needs no batch system: the script starts again in the time that is left. */
+/**
+ * A `requeueLine` that does not involve the batch system: the script re-executes itself within the
+ * same allocation.
+ */
 export const restartLine = (max: number): string => {
   const count = `\${${RESTARTS_VARIABLE}:-0}`;
   return `[ "${count}" -ge ${max} ] || ${RESTARTS_VARIABLE}=$((${count} + 1)) exec "$BASH" "$0" "$@"`;
@@ -33,12 +37,12 @@ export const restartLine = (max: number): string => {
 
 export interface ScriptParts {
   readonly system: BatchSystem;
-  /** The command that submits the script; it is only shown. */
+  /** The command that submits the script. Used only for a comment in the script. */
   readonly submitCommand: readonly string[];
   readonly identity: string;
   readonly replacementsMax: number;
   readonly directory: string;
-  /** Node, and the script of flockstep. */
+  /** The paths of the Node executable and flockstep's main script. */
   readonly program: readonly [string, string];
   readonly options: readonly string[];
   readonly command: readonly string[];

@@ -7,7 +7,7 @@ import type { End, StoredSubmission } from './submission.ts';
 
 export interface StoppedAllocations {
   readonly cancelled: number;
-  /** These end with their masters. */
+  /** The number of batch jobs left running. They end when their masters exit. */
   readonly running: number;
   /** Why the batch system did not cancel anything, or ''. */
   readonly trouble: string;
@@ -20,15 +20,19 @@ export const stoppedEnd = (text: string): End => ({
   text,
 });
 
-/** True if a stop has named the submission, even if that command died before it could end it. */
+/**
+ * True if the request log has a stop for this submission, even if the `stop` command died before
+ * ending it.
+ */
 export const isStopped = async (submission: StoredSubmission): Promise<boolean> => {
   const end = await readAt(submission, await listedPosition(submission.directory));
   return end.state.stoppedSubmission === submission.record.digest;
 };
 
 /**
- * Ends the submission, and cancels its waiting batch jobs. Even if the batch system cannot be reached,
- * none is replaced, and one that starts ends at once. Resolves to null if there was nothing to stop.
+ * Ends the submission and cancels its waiting batch jobs. Even if the batch system is unreachable,
+ * no batch job is replaced, and any that start later exit immediately. Resolves to null if there
+ * was nothing to stop.
  */
 export const stopAllocations = async (
   submission: StoredSubmission,

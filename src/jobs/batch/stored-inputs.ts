@@ -1,8 +1,9 @@
 /**
- * The lists and tables that `submit` has checked, as submissions/<n>/inputs/<sha256>.
+ * Stores copies of the input lists and tables that `submit` has checked, as
+ * submissions/<n>/inputs/<sha256>.
  *
- * The batch script names each copy with the number of its submission, because a later submission may
- * run the same script.
+ * The batch script's references to these copies include the submission number <n>, because a later
+ * submission may reuse the script.
  */
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ import type { Submission } from '../../base/records/record-kinds.ts';
 export const STORED_INPUT_BYTES_MAX = 2 ** 30;
 
 export interface CheckedInput {
-  /** As the command line names it. '-' is standard input. */
+  /** The file name as given on the command line. '-' is standard input. */
   readonly name: string;
   readonly sha256: string;
   readonly content: Buffer;

@@ -1,24 +1,27 @@
 /**
- * The files of a submission, below submissions/<n>/ of the coordination directory:
+ * Reads and writes a submission: the stored state of one `flockstep submit`. Its files are in
+ * submissions/<n>/ in the coordination directory:
  *
- *   submission.json  what was asked for
- *   script.sh        the batch script
- *   arguments        the flags and the command in that script
- *   inputs/          the lists and tables that were checked (stored-inputs.ts), and their items
- *   environment      the variables of the shell that has submitted it (environment.ts)
- *   step/            the jobs that it reads, if it is a step of a pipeline
- *   unlisted/        it had nothing to run, but names other items than the last run
- *   wants/           the nodes that later `submit` lines have asked for
- *   batch-jobs/      a ticket for each batch job (tickets.ts)
- *   starts/          marks of each start (rules/replacement.ts), and a record of how it ended
- *   views/           an empty directory for each view that one of its masters has founded
- *   notified.<event> a master has run --notify for this event
- *   closed/          no allocation may begin any more
- *   exports/         the work is done, and root records the end after its --export
- *   end.json         how the work ended, or that it was stopped
- *   queue.json       the last answer of the batch system (queue.ts)
+ * - submission.json: the original request.
+ * - script.sh: the batch script.
+ * - arguments: the flags and command in that script.
+ * - inputs/: copies of the input lists and tables (stored-inputs.ts), and their items.
+ * - environment: the submitting shell's variables (environment.ts).
+ * - step/: the upstream jobs, if this is a pipeline step.
+ * - unlisted/: exists if there was nothing to run, but the selected items differ from the last
+ *   run's.
+ * - wants/: node counts and options requested by later `submit` commands.
+ * - batch-jobs/: one ticket per batch job, which authorizes it to run (tickets.ts).
+ * - starts/: marker files for each allocation (rules/replacement.ts), and a record of how it ended.
+ * - views/: an empty directory for each view that the submission's masters founded.
+ * - notified.<event>: exists once a master has run --notify for the event.
+ * - closed/: exists once no more allocations may start.
+ * - exports/: exists if the work is done and the root master will write end.json after --export.
+ * - end.json: how the work ended, or that it was stopped.
+ * - queue.json: the batch system's last queue listing (queue.ts).
  *
- * Only the submission with the highest number is open: `submit` ends one before it creates the next.
+ * Only the submission with the highest number can be open: `submit` ends one before it creates the
+ * next.
  */
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname, basename } from 'node:path';
@@ -95,7 +98,10 @@ export const nextSubmissionNumber = (directory: RealDirectory): number => {
   return highestNumber(numbers, NUMBER) + 1;
 };
 
-/** Uses a fresh listing, because a lookup by name may be answered from a cache. */
+/**
+ * Whether `path` exists. Uses a fresh directory listing, because a lookup by name may be served
+ * from a stale cache.
+ */
 export const isListed = (directory: SharedDirectory, path: string): boolean =>
   directory.listFresh(dirname(path))?.includes(basename(path)) === true;
 
@@ -136,7 +142,10 @@ export class StoredSubmission implements Reconcilable {
     this.tickets = new TicketLog(directory, this.clock, this.path('tickets'), () => this.isGone);
   }
 
-  /** Null if there is none, or if the directory is a copy: the batch jobs work on the original. */
+  /**
+   * Null if there is no such submission, or if the directory is a copy, since the batch jobs belong
+   * to the original.
+   */
   static async open(
     directory: RealDirectory,
     number = lastSubmissionNumber(directory),
@@ -167,7 +176,7 @@ export class StoredSubmission implements Reconcilable {
     return outcome === 'created' ? StoredSubmission.open(directory, fields.number) : null;
   }
 
-  /** The id that its masters give to the job, if they begin one. */
+  /** The epoch that this submission's masters use if they create a new job. */
   get firstEpoch(): string {
     return this.record.epoch ?? this.record.digest;
   }
@@ -190,7 +199,10 @@ export class StoredSubmission implements Reconcilable {
     return storedEnvironment(this.hostPath('environment'));
   }
 
-  /** The directory was removed, and may hold another submission now. Nothing is written to it then. */
+  /**
+   * True if the directory was removed. It may since have been recreated for another submission, so
+   * nothing may be written to it.
+   */
   get isGone(): boolean {
     const found = readRecordOnce(this.directory, this.path('record'), SUBMISSION);
     if (found.ok) return found.value.digest !== this.record.digest;
@@ -210,12 +222,16 @@ export class StoredSubmission implements Reconcilable {
 
   get isClosed(): boolean {
     const { directory, record } = this;
-    // If two `submit` commands cross, neither may have seen the other's submission to end it.
+    // If two `submit` commands race, neither may have ended the other's submission. The higher
+    // number wins.
     const isSuperseded = (): boolean => lastSubmissionNumber(directory) > record.number;
     return isClosedAt(directory, record.number) || isSuperseded() || this.isGone;
   }
 
-  /** Synchronous, so that root can close the submission before its register says that it has left. */
+  /**
+   * Synchronous, so that the root master can close the submission before it announces its exit to
+   * the other masters.
+   */
   close(): void {
     if (!this.isGone) mkdirSync(this.hostPath('closed'), { recursive: true });
   }
@@ -263,7 +279,9 @@ export class StoredSubmission implements Reconcilable {
     return awaitedBy(this, (directory) => StoredSubmission.open(directory));
   }
 
-  /** Whether it has nodes still to ask for, which a pause or an earlier step has held back. */
+  /**
+   * Whether some nodes have yet to be requested, because a pause or an upstream step deferred them.
+   */
   async isOwedNodes(): Promise<boolean> {
     const { last, open } = await this.tickets.read();
     return last === 0 || open.some(({ isVoid, returns }) => isVoid && returns === 'due');
@@ -306,7 +324,10 @@ export class StoredSubmission implements Reconcilable {
     await this.writeEnd(`${this.path('starts')}/${markName(start, 'json')}`, end);
   }
 
-  /** The newest end of a start that did not give its node back, or null. `code` selects among them. */
+  /**
+   * Returns the most recent failure among each node's last allocation, or null. If `code` is given,
+   * only failures with that error code count.
+   */
   async lastEndOfStart(code?: string): Promise<AllocationEnd | null> {
     const names = new Set(this.marks);
     const isLastOfSlot = (name: string): boolean => {
@@ -333,7 +354,10 @@ export class StoredSubmission implements Reconcilable {
     return this.readIfListed(`${this.path('tickets')}/${last}.refused.json`);
   }
 
-  /** Whether the job's last masters were not its own, so that the job may have another command now. */
+  /**
+   * Whether masters from outside this submission have run the job more recently, in which case the
+   * command may have changed.
+   */
   async isOvertaken(): Promise<boolean> {
     const latest = await latestView(this);
     if (latest === null || latest.view <= this.record.view) return false;
@@ -347,7 +371,10 @@ export class StoredSubmission implements Reconcilable {
     return (this.directory.listFresh(this.path('views')) ?? []).map(Number);
   }
 
-  /** The time since its first master began, by the file server's clock and this host's. */
+  /**
+   * The time since the submission's first master started. Compares a file server timestamp with
+   * this host's clock.
+   */
   get elapsedMs(): number {
     const [first] = this.foundedViews.toSorted((a, b) => a - b);
     if (first === undefined) return 0;

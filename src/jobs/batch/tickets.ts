@@ -1,15 +1,17 @@
 /**
- * The tickets of a submission, in its batch-jobs/ directory. A ticket is stored before its batch job is
- * submitted, and the batch job works only while the ticket is valid.
+ * Stores a submission's tickets in its batch-jobs/ directory. A ticket authorizes one batch job: it
+ * is stored before the batch job is submitted, and the batch job does work only while the ticket is
+ * valid.
  *
- * Tickets are numbered without gaps and created once. A writer that loses a number reads the winner and
- * decides again, so two writers never fill the same place. Empty directories record what follows:
+ * Tickets are numbered consecutively, and each number can be created only once. A writer that loses
+ * the race for a number reads the winning ticket and decides again, so two writers never request
+ * the same node. Later events for ticket <k> are recorded by markers, mostly empty directories:
  *
- *   <k>.id.<id>         the id of its batch job
- *   <k>.due, <k>.idle   its node may be asked for again (rules/queue-plan.ts)
- *   <k>.void            it is no longer valid
- *   <k>.refused.json    the batch system has refused it, with this cause (submission.ts)
- *   <k>.followed        a later ticket has taken its place
+ * - <k>.id.<id>: the id of its batch job.
+ * - <k>.due, <k>.idle: its node may be requested again (rules/queue-plan.ts).
+ * - <k>.void: the ticket is revoked.
+ * - <k>.refused.json: why the batch system rejected it (submission.ts).
+ * - <k>.followed: a later ticket has replaced it.
  */
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -23,7 +25,7 @@ import type { OpenTicket, Return, Tickets } from './rules/queue-plan.ts';
 type Mark = Return | 'void' | 'followed' | `id.${string}`;
 
 const NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
-/** Longer than any batch system's module waits for the answer to a submission. */
+/** Longer than the timeout for a submit request in any supported batch system. */
 const SUBMITTING_MS = 150_000;
 
 const idIn = (marks: readonly string[]): string | null =>
@@ -36,19 +38,27 @@ export class TicketLog {
   private readonly ports: ReadPorts;
   private readonly folder: string;
   private readonly records = new Map<number, Ticket>();
-  /** What this process knows to exist, because a listing may be stale. */
+  /**
+   * Names that this process has seen or created. They are remembered because a later listing may be
+   * stale.
+   */
   private readonly known = new Set<string>();
 
   private readonly isGone: () => boolean;
 
-  /** Once `isGone` holds, the folder may be that of another submission, and nothing is written to it. */
+  /**
+   * `isGone` reports that the submission was removed. Nothing is written after that, because the
+   * path may belong to another submission.
+   */
   constructor(directory: SharedDirectory, clock: Clock, folder: string, isGone: () => boolean) {
     this.isGone = isGone;
     this.ports = { directory, clock };
     this.folder = folder;
   }
 
-  /** Waits for a ticket that this host does not see yet. Throws E_RECORD. */
+  /**
+   * Reads a ticket, waiting for it to become visible on this host if necessary. Throws E_RECORD.
+   */
   async record(number: number): Promise<Ticket> {
     const path = `${this.folder}/${number}.json`;
     const record = this.records.get(number) ?? (await readRecord(this.ports, path, TICKET));
@@ -70,7 +80,7 @@ export class TicketLog {
     return this.marks().get(number)?.includes('void') === true;
   }
 
-  /** Whether someone may be waiting for the batch system's answer to a submission. */
+  /** Whether some process may still have a submit request in flight. */
   get isSubmitting(): boolean {
     return [...this.marks()].some(([number, marks]) => {
       if (marks.includes('void') || idIn(marks) !== null) return false;
@@ -100,7 +110,7 @@ export class TicketLog {
     return { last, slots, open: unreplaced, voidIds, mayHaveStrays };
   }
 
-  /** Resolves to false if another writer has the number. */
+  /** Resolves to false if another writer has already taken the number. */
   async create(fields: Pick<Ticket, 'number' | 'slot' | 'replaces' | 'options'>): Promise<boolean> {
     if (this.isGone()) return false;
     const name = `${fields.number}.json`;
@@ -119,7 +129,7 @@ export class TicketLog {
     this.known.add(`${number}.${mark}`);
   }
 
-  /** Records that the batch job runs, so that no replacement is due for it. */
+  /** Records that the batch job is running, and clears any pending request to replace it. */
   async begin(number: number, id: string): Promise<void> {
     await this.mark(number, `id.${id}`);
     if (!this.isVoid(number)) await this.clearDue(number);

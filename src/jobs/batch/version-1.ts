@@ -1,6 +1,8 @@
 /**
- * Batch jobs for a submission of version 1, which may still be queued after an upgrade. They have no
- * tickets, so they are counted in the queue, and the argument of their script is their slot.
+ * Manages the batch jobs of version 1 submissions, which may still be queued after an upgrade.
+ * Unlike newer submissions, they store no record (ticket) per batch job, so batch jobs are counted
+ * from the queue listing. In place of a ticket, the script gets a slot: an ID for the requested
+ * node.
  */
 import { randomBytes } from 'node:crypto';
 import { queueOf } from './queue.ts';
@@ -8,7 +10,9 @@ import { reconcile, type Nodes } from './reconcile.ts';
 import { givenBack } from './rules/replacement.ts';
 import type { StoredSubmission } from './submission.ts';
 
-/** Resolves to the new ids. */
+/**
+ * Cancels stuck batch jobs and submits enough new ones to reach `nodes`. Resolves to the new ids.
+ */
 export const addMissing = async (
   submission: StoredSubmission,
   { nodes, options }: Nodes,
@@ -22,13 +26,14 @@ export const addMissing = async (
     const ticket = randomBytes(8).toString('hex');
     ids.push(await system.submit({ ...record, options }, script, { ticket }));
   }
-  // Root must not bring back the nodes that these replace.
+  // The new batch jobs replace nodes that were released as idle, so the root master must not
+  // request those again.
   for (const start of givenBack(submission.marks).slice(0, ids.length))
     await submission.mark(start, 'recalled');
   return ids;
 };
 
-/** Asks again for at most `count` nodes that were given back. Resolves to the new ids. */
+/** Requests up to `count` of the nodes that were released as idle. Resolves to the new ids. */
 export const recallGivenBack = async (
   submission: StoredSubmission,
   count: number,

@@ -1,9 +1,10 @@
 /**
- * Writes the output and files of each command into a directory, under the name of its input.
+ * Implements --export: writes each item's output and files into a directory named after its input.
+ * A manifest (manifest.ts) has one entry per item, listing the files written for it.
  *
- * Guarantee: a second run writes only what is missing, cut short or newer, and removes the files of
- * replaced results. `ExportGuard` keeps the user's files. A non-empty directory without a manifest is
- * refused.
+ * Guarantee: a repeated export writes only files that are missing, truncated or out of date, and
+ * removes the files of replaced results. `ExportGuard` protects the user's files. A non-empty
+ * directory without a manifest is rejected.
  */
 import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -46,7 +47,7 @@ const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter d
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
   `${status} ${startedAt} ${attempts}`;
 
-/** A directory comes after everything in it. */
+/** Returns an entry's paths in removal order: each directory comes after its contents. */
 const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
   ...paths,
   ...directories.toSorted().toReversed(),
@@ -55,16 +56,22 @@ const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
 type Present = Pick<ManifestEntry, 'of'> & Pick<ItemResult, 'current'>;
 
 export interface ExportSource extends ResultsDirs {
-  /** Null without the records of the job. */
+  /** Null if the job's coordination records are unavailable. */
   readonly epoch: string | null;
   readonly records: ResultRecords;
-  /** Has all ended items, including those that are not exported, and `openItemsOfExport`. */
+  /**
+   * Contains all finished items, even those not exported, and the unfinished items selected by
+   * `openItemsOfExport`.
+   */
   readonly listing: Listing;
-  /** Only current results are exported, so they need not avoid the names of earlier ones. */
+  /**
+   * True if only current results are exported. Their names then need not differ from those of
+   * non-current results.
+   */
   readonly isCurrentOnly: boolean;
   /** Removes what earlier exports of this job wrote for items that are not current. */
   readonly prunes: boolean;
-  /** Omits the summary, unless it reports a fault. */
+  /** Omits the summary, unless it reports a problem. */
   readonly isQuiet?: boolean;
 }
 
@@ -78,20 +85,23 @@ export class Export {
   private readonly names: ExportNames;
   private readonly plainNames: ReadonlyMap<string, string>;
   private readonly begin: ReturnType<typeof beginnerIn>;
-  /** Entries by their `stdout` path. Successive contents of one file share a directory. */
+  /**
+   * Manifest entries by their `stdout` path. A path can have several, because all versions of an
+   * input file export to the same directory.
+   */
   private readonly occupants: Map<string | undefined, ManifestEntry[]>;
   private readonly byItem: Map<string | undefined, ManifestEntry[]>;
   /** The entries of other jobs, by each of their files. */
   private readonly foreign = new Map<string, ManifestEntry>();
-  /** The paths of standard errors that are only in the logs, by item. */
+  /** For each item whose stderr exists only in the logs, the path to export it to. */
   private readonly silent = new Map<string, { path: string; isRepair: boolean }>();
   /** The items whose files this export has written, or has checked for the user's changes. */
   private readonly checked = new Set<string>();
-  /** The chosen items that are not current. */
+  /** The items selected for export that are not current. */
   private readonly chosenEarlier = new Set<string>();
   readonly fresh = new Map<ManifestEntry, ItemLayout['directories']>();
   readonly refused: string[] = [];
-  /** The entries of other jobs that have lost a file. */
+  /** The entries of other jobs whose files this export has overwritten. */
   private readonly overwritten = new Set<ManifestEntry>();
   readonly counts = { chosen: 0, cut: 0, missing: 0, removed: 0 };
 
@@ -130,8 +140,8 @@ export class Export {
   }
 
   /**
-   * Whether all files of the entry exist, and none is shorter than it was written. A file that has
-   * grown or kept its size counts as whole, because the user may have edited it on purpose.
+   * Whether all of the entry's files exist and none is shorter than when it was exported. Contents
+   * are not compared, because the user may have edited a file on purpose.
    */
   private isWhole({ paths, sizes, digests, directories = [] }: ManifestEntry): boolean {
     return (
@@ -142,7 +152,7 @@ export class Export {
     );
   }
 
-  /** The first two paths are the streams. */
+  /** Skips the first two paths, which are stdout and stderr. */
   private hasOutFiles({ paths }: ManifestEntry): boolean {
     return paths.slice(2).some((path) => this.tree.has(path));
   }
@@ -151,7 +161,10 @@ export class Export {
     return entry.uncheckedSinceMs ?? this.exportedAtMs;
   }
 
-  /** Whether a file that is a link to the store has been written since it was last checked. */
+  /**
+   * Whether any file that is hard-linked to the stored result may have been modified since it was
+   * last checked.
+   */
   private mayBeEdited(entry: ManifestEntry, { state }: ItemResult): boolean {
     const { paths, sizes = [] } = entry;
     const sinceMs = this.uncheckedSinceMs(entry);
@@ -168,9 +181,9 @@ export class Export {
   }
 
   /**
-   * A file that is newer than the manifest is checked for the user's edits. The manifest is about to
-   * be rewritten, so an entry whose files were not checked, or were found edited, keeps the earlier
-   * time.
+   * Only files newer than the manifest are checked for user edits, so rewriting the manifest could
+   * hide an edit. To prevent that, an entry whose files were not checked, or were found edited,
+   * keeps the old time in `uncheckedSinceMs`.
    */
   private withCheckTime(entry: ManifestEntry): ManifestEntry {
     const { uncheckedSinceMs = this.exportedAtMs, ...rest } = entry;
@@ -179,7 +192,10 @@ export class Export {
     return isClean ? rest : { ...rest, uncheckedSinceMs };
   }
 
-  /** Null if the command has left nothing. An unusable result is counted or noted. */
+  /**
+   * Returns the result's record, or null if the command produced no output. Unreadable and lost
+   * results are recorded for the summary.
+   */
   private async wholeRecordOf(result: ItemResult): Promise<Result | null | 'unusable'> {
     if (result.path === null) return null;
     const record = await this.losses.recordOf(result, this.source.records);
@@ -191,8 +207,9 @@ export class Export {
   }
 
   /**
-   * Moves the results of another input directory away from the names of the current ones. They are
-   * not replaced, because they may be of another batch, and the job may have freed their files.
+   * Renames exported results from a different input directory whose names are needed for current
+   * results. They are not overwritten, because they may belong to a separate data set, and `gc` may
+   * have freed the stored originals.
    */
   private async makeWay(): Promise<void> {
     if (this.plainNames.size === 0) return;
@@ -298,7 +315,7 @@ export class Export {
     ];
   }
 
-  /** The present result of each item in the manifest. */
+  /** The latest result of each item in the manifest. */
   private presentResults(): Map<string, Present> {
     const items = new Set(Array.from(this.written.values(), ({ item }) => item));
     const found = new Map<string, Present>();
@@ -340,8 +357,8 @@ export class Export {
   }
 
   /**
-   * The entries of this job whose items are not current. An entry written before format 5
-   * names no job, so it counts as this job's only if it is of the item's present attempt.
+   * This job's entries for items that are not current. Entries written before format 5 do not
+   * identify their job, so they count as this job's only if they match the item's latest attempt.
    */
   private unwanted(): ManifestEntry[] {
     const { epoch, prunes } = this.source;
@@ -355,8 +372,8 @@ export class Export {
   }
 
   /**
-   * Notes the edited files of an earlier result that stay beside the new one. They would pass for a
-   * part of the new result, so every later export names them too.
+   * Records user-edited files from an older result that remain next to the new result. They could
+   * be mistaken for part of it, so every later export warns about them too.
    */
   private noteLeftFiles(listed: ReadonlySet<string>): void {
     const { tree, guard, written } = this;
@@ -370,7 +387,10 @@ export class Export {
     }
   }
 
-  /** Removes old files last: that also removes empty directories, which a running write may need. */
+  /**
+   * Old files are removed only after all writes, because removal also deletes empty directories
+   * that a concurrent write may need.
+   */
   private async finish(): Promise<void> {
     const { tree, guard, written, fresh } = this;
     const logged = await writeErrorsFromLogs(this.source.dir, guard, this.silent);
@@ -389,7 +409,8 @@ export class Export {
     this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
     for (const entry of unwanted) written.delete(keyOf(entry));
     const kept = new Set([...written.values()].flatMap(everyPathOf));
-    // No later export knows these results, so an edited file must not pass for a current one.
+    // These entries are leaving the manifest, so later exports cannot warn about them. Rename any
+    // edited files so that they are not mistaken for current results.
     for (const path of unwanted.flatMap(({ paths }) => paths))
       if (!kept.has(path) && !tree.isDirectory(path)) guard.moveAsideIfUsers(path);
     const gone = [...old, ...unwanted];

@@ -1,11 +1,12 @@
 /**
  * Protects the user's files in an export directory.
  *
- * Guarantee: a file or link is replaced or removed only if it holds what the manifest lists for it,
- * or a prefix of what replaces it. Any other is kept, under a new name if it is in the way.
+ * Guarantee: a file or link is replaced or removed only if it matches its digest in the export's
+ * manifest, or is a prefix of the new content. Any other file is preserved, and renamed if it is in
+ * the way.
  *
- * Not guaranteed: a path that the manifest lists without a digest counts as unchanged. So does, on
- * FUSE, an empty or absent file whose attributes this client has cached.
+ * Exceptions: a path that the manifest lists without a digest is assumed to be unchanged. On FUSE,
+ * so is a file that this client has cached as empty or absent.
  */
 import { createHash } from 'node:crypto';
 import { readlinkSync } from 'node:fs';
@@ -25,7 +26,7 @@ const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
 
 const LINK = 'link ';
 
-/** The digest of a content that is in memory, or of its first `size` bytes. */
+/** The digest of in-memory content, or of its first `size` bytes. */
 export const digestOf = (content: Exclude<Content, { path: string }>, size?: number): string =>
   'bytes' in content
     ? digestOfBytes(content.bytes.subarray(0, size))
@@ -36,7 +37,7 @@ export class ExportGuard {
   readonly kept = new Set<string>();
   /** The new paths of the user's files that were in the way. */
   readonly moved: string[] = [];
-  /** The number of files that had been cut short. */
+  /** The number of truncated files that were repaired. */
   mended = 0;
   readonly tree: ExportTree;
   private readonly digests = new Map<string, string[]>();
@@ -99,7 +100,10 @@ export class ExportGuard {
     this.tree.makeDirectory(path);
   }
 
-  /** `isRepair`: an earlier export has written this same content, so an edit stays in place. */
+  /**
+   * `isRepair` means that an earlier export wrote the same content. An edited file is then left in
+   * place instead of being renamed.
+   */
   put(path: string, content: Content, isRepair: boolean): Promise<void> {
     // On a case-insensitive file system, the check of `a` must see the finished write of `A`.
     const key = path.normalize().toLowerCase();
@@ -119,7 +123,10 @@ export class ExportGuard {
     await this.tree.put(path, content);
   }
 
-  /** Notes as kept those of the files that the user has changed since this time of the file system. */
+  /**
+   * Adds to `kept` any of the files that the user has changed since `sinceMs`, a file system
+   * timestamp.
+   */
   noteChanged(paths: readonly string[], sinceMs: number): void {
     for (const path of paths)
       if ((this.tree.statusOf(path)?.mtimeMs ?? 0) >= sinceMs && this.belongsToUser(path))
@@ -134,7 +141,7 @@ export class ExportGuard {
     await this.tree.putDirectories(directories);
   }
 
-  /** Moves a file or link that an export has written, with any edits of the user. */
+  /** Moves an exported file or link, preserving any user edits. */
   move(path: string, target: string): void {
     if (!this.tree.has(path)) return;
     this.makeDirectory(dirname(checked(target)));

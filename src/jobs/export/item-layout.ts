@@ -1,6 +1,6 @@
 /**
- * What the directory of one item holds in an export: `stdout`, `stderr`, and its {out} as the
- * command left it. `ExportTree` writes it.
+ * Computes the contents of one item's export directory: `stdout`, `stderr`, and the files that the
+ * command left in {out}. `ExportTree` writes them.
  */
 import { join, posix } from 'node:path';
 import { readFileSync, realpathSync } from 'node:fs';
@@ -34,9 +34,15 @@ export interface ItemPaths {
   /** The job's output directory on this host. */
   readonly output: string;
   readonly folder: string;
-  /** The paths for all names in {out}, in their order. They must avoid `stdout` and `stderr`. */
+  /**
+   * Maps the names in {out} to export paths, in the same order. The paths must not collide with
+   * `stdout` or `stderr`.
+   */
   readonly pathsOf: (names: readonly string[]) => readonly string[];
-  /** The stored contents of the links by their paths, if the caller has read them. */
+  /**
+   * The targets of symbolic links, keyed by the path where each is stored, if the caller has
+   * already read them.
+   */
   readonly targets?: ReadonlyMap<string, Buffer> | undefined;
 }
 
@@ -61,8 +67,9 @@ const streamOf = (output: string, stream: Result['stdout' | 'stderr'] | undefine
 };
 
 /**
- * The name in {out} that a link leads to, or null if it leads elsewhere. Hosts mount the output
- * directory at different paths, so an absolute target is recognised by the name of the stage.
+ * The name within {out} that a link points to, or null if it points elsewhere. Hosts mount the
+ * output directory at different paths, so an absolute target is recognized by the name of the
+ * attempt's staging directory, which contains {out}.
  */
 const nameInOut = ({ epoch, item, token }: Result, link: string, target: string): string | null => {
   const path = target.startsWith('/') ? target : posix.join(posix.dirname(link), target);
@@ -75,8 +82,8 @@ const nameInOut = ({ epoch, item, token }: Result, link: string, target: string)
 };
 
 /**
- * Makes a relative target absolute if it leads out of the stages, as that of `ln -sr INPUT {out}`
- * does: an export lies elsewhere.
+ * Makes a relative target absolute if it points outside the staging area, as after
+ * `ln -sr INPUT {out}`. The link would otherwise break in the export directory.
  */
 const anchored = (output: string, record: Result, link: string, target: string): string => {
   if (target.startsWith('/')) return target;
@@ -90,7 +97,7 @@ const anchored = (output: string, record: Result, link: string, target: string):
 const readTarget = (path: string, targets: ItemPaths['targets']): string =>
   withStoreError('read', path, () => exportPathOf(targets?.get(path) ?? readFileSync(path)));
 
-/** `record` is null for a command that left nothing. */
+/** `record` is null if the command produced no output. */
 export const itemLayout = (
   record: Result | null,
   { output, folder, pathsOf, targets }: ItemPaths,
@@ -144,7 +151,10 @@ const fileOfPacked = (packed: string, output: string): ItemFile | null => {
   return status && { path, size: Number(status.size), digest: name };
 };
 
-/** Adds the pickled result of a call, if it has one. Null if this host does not see its file. */
+/**
+ * Adds the pickled return value of a Python call, if there is one. Null if its file is not visible
+ * on this host.
+ */
 export const withResultPickle = (
   layout: ItemLayout,
   record: Result | null,

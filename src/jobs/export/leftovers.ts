@@ -1,6 +1,6 @@
 /**
- * What an export directory holds beside the present results: whether it may be removed, and how it is
- * named.
+ * Handles leftovers: directories in an export that do not hold current results. Decides whether
+ * they may be removed, and words the warnings about them.
  */
 import { relative } from 'node:path';
 import type { JobReader } from '../reader/open.ts';
@@ -9,9 +9,9 @@ import { lastSelection, readRefusal } from '../../runner/ledger/selection/select
 import { shellWords } from '../../base/strings/words.ts';
 
 /**
- * Says why the last run may lack items that the user still wants, such as an input that it has
- * refused. Such items are not current, but an export must keep their results. Null if there is no such
- * reason.
+ * Returns why the last run may have omitted items that the user still wants, for example because it
+ * rejected an input. Such items are not current, but an export must keep their results. Null if
+ * there is no such reason.
  */
 export const whyItemsLack = async ({ directory, view }: JobReader): Promise<string | null> => {
   if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
@@ -20,8 +20,8 @@ export const whyItemsLack = async ({ directory, view }: JobReader): Promise<stri
 };
 
 /**
- * Whether a later run has not listed all its inputs yet. A run begins with no current item, so
- * `--current` omits those that it has not reached.
+ * Whether a resumed run has not finished listing its inputs. Items become current only as they are
+ * listed, so `--current` would omit the rest.
  */
 export const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
   const { selection, isIncomplete } = await lastSelection(directory, view.epoch);

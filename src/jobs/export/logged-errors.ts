@@ -1,4 +1,4 @@
-/** Reads and exports the standard errors that only the logs of the job hold. */
+/** Reads and exports stderr output that is stored only in the job's logs. */
 import { digestOf, type ExportGuard } from './guard.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
 import { extractLog } from '../reader/logs/log-reader.ts';
@@ -22,15 +22,15 @@ function* lastErrors(
   if (item !== null) yield [item, Buffer.concat(chunks)];
 }
 
-/** The standard error of each of these items that the logs have. */
+/** Returns the logged stderr of these items. Items that are not in the logs are omitted. */
 export const readLoggedErrors = (
   job: JobReader | null,
   items: ReadonlySet<string>,
 ): ReadonlyMap<string, Buffer> => new Map(lastErrors(job, items));
 
 /**
- * A command that succeeded without output has no record, so its standard error is only in the logs.
- * Resolves to its size and digest, by item.
+ * Exports stderr from the logs. A command that succeeds without other output has no result record,
+ * so the logs hold the only copy. Resolves to each item's stderr size and digest.
  */
 export const writeErrorsFromLogs = async (
   dir: string | null,

@@ -1,6 +1,6 @@
 /**
- * Keeps an export and `results --print` from writing a result whose stored files are missing or damaged,
- * and names those results.
+ * Detects results whose stored files are missing or damaged, so that --export and `results --print`
+ * can skip and report them.
  */
 import { join } from 'node:path';
 import { freshStatusAsync } from '../../host/fs/file-stamp.ts';
@@ -35,7 +35,10 @@ export class ExportLosses {
   private readonly tree: ExportTree | null;
   private readonly losses: Losses;
   private readonly records: ResultRecords;
-  /** Whether a result is of an item that the advised line does not run. */
+  /**
+   * Whether any lost result belongs to a failed or non-current item, which the suggested command
+   * would not rerun.
+   */
   private hasUnnamed = false;
   private hasCurrent = false;
   private opened: Promise<JobReader | null> | undefined;
@@ -58,7 +61,10 @@ export class ExportLosses {
     return items?.retainedResult(item) ?? items?.get(item);
   }
 
-  /** Notes a record that is lost. One that is 'unread' may be there on the next try. */
+  /**
+   * Reads a result's record. A 'lost' record is added to `found`; an 'unread' record may be
+   * readable on the next try.
+   */
   async recordOf(result: ItemResult, records: ResultRecords): Promise<Result | 'lost' | 'unread'> {
     const found = await records.read(result);
     const isOther =
@@ -72,7 +78,8 @@ export class ExportLosses {
   }
 
   /**
-   * The ledger holds a small record until a master has published it. Null unless its files are stored.
+   * Reads a record from the ledger, where small records are stored inline until a master publishes
+   * them. Null unless its files are stored.
    */
   private async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
     const job = status === 'done' ? await this.job() : null;
@@ -81,7 +88,10 @@ export class ExportLosses {
     return record?.startedAt === startedAt && this.records.isPublished(record) ? record : null;
   }
 
-  /** Continues "N results could not be read". Only a master completes a record. */
+  /**
+   * Returns the advice to append to "N results could not be read". Retrying helps only if a master
+   * is alive to finish publishing them.
+   */
   async adviceForUnread(action: 'export' | 'print' = 'export'): Promise<string> {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
@@ -89,7 +99,10 @@ export class ExportLosses {
       : ', try again';
   }
 
-  /** For a row whose record was not found. False if a run may be writing or replacing that record. */
+  /**
+   * Whether a record that was not found is really lost. False if a run may be writing or replacing
+   * it.
+   */
   private async hasLostRecord({ item }: ItemResult): Promise<boolean> {
     const job = await this.job();
     if (job === null) return true;
@@ -104,7 +117,10 @@ export class ExportLosses {
     this.found.push({ name: name ?? item, loss });
   }
 
-  /** Reads each file, unless it will be linked and has the stamp of its record. */
+  /**
+   * Verifies each stored file by reading it, unless it will be hard-linked and its size and
+   * modification time match the record.
+   */
   async check(record: Result): Promise<Loss | null> {
     const { output } = this.source;
     const reasons = await mapConcurrently(
@@ -132,7 +148,10 @@ export class ExportLosses {
     return isLinked ? null : faultOfFile(path);
   }
 
-  /** The lines for the user. Also sees to it that the advised run finds a damaged record. */
+  /**
+   * Returns the messages for the user. If a record was lost, also discards the content index, which
+   * would hide the loss from the suggested rerun.
+   */
   async conclude(written: 'exported' | 'printed' = 'exported'): Promise<string[]> {
     const { found } = this;
     if (found.length === 0) return [];

@@ -20,7 +20,7 @@ export interface ManifestEntry {
   readonly job?: string;
   /** Files and links, beginning with `stdout`. */
   readonly paths: readonly string[];
-  /** The size of each path; 0 for a link. */
+  /** The size of each file; 0 for a symbolic link. */
   readonly sizes?: readonly number[];
   /** The digest of each path; '' if it is not known. */
   readonly digests?: readonly string[];
@@ -28,18 +28,30 @@ export interface ManifestEntry {
   readonly withPickles?: boolean;
   /** The directories of {out}. */
   readonly directories?: readonly string[];
-  /** The files of earlier results that stay beside this one, because the user has changed them. */
+  /**
+   * Files from older results that were left in this item's directory because the user had edited
+   * them.
+   */
   readonly left?: readonly string[];
-  /** A file that was modified since this time may be the user's. Default: the time of the manifest. */
+  /**
+   * Files modified after this time must be checked for user edits. Defaults to the manifest's
+   * modification time.
+   */
   readonly uncheckedSinceMs?: number;
 }
 
 const BEGUN = 'begun ';
 
-/** Any of the paths of such an entry may be missing, or still hold an earlier result. */
+/**
+ * Whether the entry's export was started but not completed. Its files may be missing, or may still
+ * hold an older result.
+ */
 export const isBegun = ({ of }: ManifestEntry): boolean => of.startsWith(BEGUN);
 
-/** A begun entry stands beside the item's other entries, whose files are still there. */
+/**
+ * A "begun" entry gets its own key, so that it does not replace the item's other entries, whose
+ * files still exist.
+ */
 export const keyOf = (entry: ManifestEntry): string =>
   isBegun(entry) ? `${entry.item} ${entry.of} ${entry.paths[0]}` : entry.item;
 
@@ -75,8 +87,8 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
 };
 
 /**
- * Empty directories do not count, because a purge of old files leaves those of an export behind. A
- * directory that cannot be read may hold anything.
+ * Whether the tree contains any file. Empty directories are ignored, because a site's purge of old
+ * files leaves them behind. An unreadable directory is assumed to contain files.
  */
 const holdsFiles = (path: string): boolean =>
   unlessFailing(() =>
@@ -85,7 +97,10 @@ const holdsFiles = (path: string): boolean =>
     ),
   ) ?? true;
 
-/** The keys come from `keyOf`. Throws E_USAGE for a directory that is neither empty nor an export. */
+/**
+ * Returns the entries, keyed by `manifestKeyOf`. Throws E_USAGE for a directory that is neither
+ * empty nor an export.
+ */
 export const readManifest = (root: string): Map<string, ManifestEntry> => {
   let names: string[];
   try {
@@ -110,7 +125,9 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
 export const manifestBytes = (entries: Iterable<ManifestEntry>): Buffer =>
   Buffer.concat(Array.from(entries, (each) => Buffer.from(`${JSON.stringify(each)}\n`)));
 
-/** Returns a function that notes an entry as begun. Concurrent calls share one write. */
+/**
+ * Returns a function that appends a "begun" line for an entry. Concurrent calls share one write.
+ */
 export const beginnerIn = (root: string): ((entry: ManifestEntry) => Promise<void>) => {
   const path = join(root, MANIFEST);
   const waiting: ManifestEntry[] = [];

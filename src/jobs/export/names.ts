@@ -11,7 +11,7 @@ import { MANIFEST } from './manifest.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import type { Listing } from '../reader/results/listing.ts';
 
-/** The limit of most file systems, less room for the "~" suffix. */
+/** The name length limit of most file systems, minus room for the "~" suffix. */
 const COMPONENT_BYTES_MAX = 255 - 24;
 const PATH_BYTES_MAX = 2048;
 const STREAMS: ReadonlySet<string> = new Set(['stdout', 'stderr']);
@@ -29,7 +29,10 @@ const cut = (text: string): string => {
   return `${kept}~${digestOf(text)}`;
 };
 
-/** These names would collide with the manifest, or with the output of the item above. */
+/**
+ * Escapes "..", and names that would collide with the manifest or with the `stdout` or `stderr` of
+ * an item exported to the parent directory.
+ */
 const componentOf = (text: string, index: number): string =>
   text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST) ? `${text}~` : cut(text);
 
@@ -42,13 +45,16 @@ export const folderName = (name: string): string => {
 
 type Named = Pick<ItemResult, 'item' | 'name' | 'origin'>;
 
-/** Without the suffixes that tell equal names apart. */
+/** An item's possible directories, without the suffixes that disambiguate duplicate names. */
 const foldersOf = ({ item, name, origin }: Named): string[] =>
   [name ?? item, ...(origin === null ? [] : [origin])].map((text) =>
     folderName(text).replaceAll(/~[0-9a-f]{12}/g, ''),
   );
 
-/** Returns a test for the items whose directory may be that of one of `items`, or lie below it. */
+/**
+ * Returns a predicate that matches items whose directory may equal, or be nested in, the directory
+ * of one of `items`.
+ */
 export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) => {
   const folders = new Set<string>();
   for (const item of items) for (const folder of foldersOf(item)) folders.add(folder);
@@ -77,8 +83,8 @@ export class ExportNames {
   private readonly directories = new Set<string>();
 
   /**
-   * `items` must include all items that `nearnessTo` finds for the exported ones, so that a path does
-   * not depend on which items are exported.
+   * `items` must include every item that `directoryOverlapTest` matches for the exported items, so
+   * that paths do not depend on which items are exported.
    */
   constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
     const taken = new Set<string>();

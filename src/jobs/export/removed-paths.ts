@@ -1,7 +1,7 @@
 /**
- * Finds the paths of an export that another client has removed, while this one still has their status
- * in its cache. A listing and an open both reach the server. The listing comes first, because one
- * serves all files of a directory.
+ * Detects export paths that another client has removed while their attributes are still cached on
+ * this client. Listing a directory and opening a file both contact the server. The listing is tried
+ * first, because it covers every file in the directory.
  */
 import { readdir } from 'node:fs/promises';
 import { constants, readdirSync, readlinkSync, type Stats } from 'node:fs';
@@ -14,7 +14,9 @@ const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
 /** An export works on a few directories at a time. */
 const LISTINGS_MAX = 256;
 
-/** Nothing but a file or directory is opened, because that can wake the writer of a FIFO. */
+/**
+ * Only regular files and directories are opened, because opening a FIFO could unblock its writer.
+ */
 const isGoneFromServer = (path: Buffer, status: Stats): boolean => {
   try {
     if (status.isSymbolicLink()) readlinkSync(path);
@@ -28,16 +30,17 @@ const isGoneFromServer = (path: Buffer, status: Stats): boolean => {
 
 export class RemovedPaths {
   private readonly hostPath: (path: string) => Buffer;
-  /** The paths in each directory, the most recently used last. */
+  /** An LRU cache of directory listings. */
   private readonly listings = new BoundedMap<ReadonlySet<string>>(LISTINGS_MAX);
 
   constructor(hostPath: (path: string) => Buffer) {
     this.hostPath = hostPath;
   }
 
-  /** `status` is what this client says of the path. */
+  /** Whether the path has been removed. `status` is this client's possibly stale lstat result. */
   has(path: string, status: Stats): boolean {
-    // A listing also lacks a newer file, and may spell a name otherwise.
+    // Confirm with the server, because the file may be newer than the cached listing, or its name
+    // may be spelled differently there.
     return (
       !this.listingOf(dirname(path)).has(path) && isGoneFromServer(this.hostPath(path), status)
     );

@@ -1,11 +1,17 @@
-/** Finds the items that may claim the same path as an exported one, and so can change its path. */
+/**
+ * Finds the items whose export paths may collide with those of the exported items, and so affect
+ * the paths chosen for them.
+ */
 import type { ItemResult } from '../reader/results/item-result.ts';
 import type { ListOptions } from '../reader/results/job-listing.ts';
 import type { Listing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
 import { nearnessTo } from './names.ts';
 
-/** The open items that can change a path, and those that an earlier export may hold. */
+/**
+ * Selects the unfinished items that matter to an export: those whose paths may collide, and those
+ * that have run before and so may be in an earlier export.
+ */
 export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) => {
   const isNear = nearnessTo(ended);
   return function* (items) {
@@ -16,8 +22,8 @@ export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) =
 };
 
 /**
- * The items that decide the paths of `chosen`. Of two with one name, the current one gets the plain
- * one.
+ * Yields the items that affect the paths of `chosen`. Current items come first, so they get the
+ * unsuffixed path when names collide.
  */
 export function* rivalsOf(
   chosen: Iterable<ItemResult>,

@@ -105,7 +105,9 @@ export const fitsBelow = (root: string, path: string): boolean => {
   );
 };
 
-/** Resolves to null, or to a text such as "is damaged". */
+/**
+ * Verifies a stored file. Resolves to null if it is intact, or to a problem such as "is damaged".
+ */
 type FaultOf = (path: string) => Promise<string | null>;
 
 export class ExportTree {
@@ -113,7 +115,10 @@ export class ExportTree {
   /** An export may use the whole thread pool, because no master is running in its process. */
   readonly lanes: SharedLanes;
   readonly calls: FileCalls;
-  /** Known to be real directories. A rename cannot replace a directory by a link. */
+  /**
+   * Paths known to be real directories. This can be cached, because a rename cannot replace a
+   * directory with a symbolic link.
+   */
   private readonly made = new Set<string>();
   /** The directories that `prepare` has created, of which this client can have no stale names. */
   private readonly created = new Set<string>();
@@ -126,7 +131,7 @@ export class ExportTree {
   private takesLinks: boolean | undefined;
   private readonly faultOf: FaultOf | undefined;
 
-  /** `faultOf` checks a file that `put` has to copy although `links` has said otherwise. */
+  /** `verifyFile` is called if linking a file unexpectedly fails and `put` has to copy it. */
   constructor(root: string, faultOf?: FaultOf) {
     this.root = root;
     this.faultOf = faultOf;
@@ -137,7 +142,7 @@ export class ExportTree {
     this.group = (mode & 0o2000n) === 0n ? null : gid;
   }
 
-  /** Whether `put` will link this stored file, and so not read it. */
+  /** Whether `put` will hard-link this stored file instead of reading it. */
   links(source: string, status: BigIntStats, attributes?: Partial<Attributes>): boolean {
     return (
       isLinkable(status, attributes) &&
@@ -150,7 +155,10 @@ export class ExportTree {
     return this.group !== null && this.group !== gid;
   }
 
-  /** Equal devices prove nothing: a GPFS fileset, a Lustre project and a bind mount refuse links too. */
+  /**
+   * Tests whether hard links work. Comparing device numbers is not enough: links also fail across
+   * GPFS filesets, Lustre projects and bind mounts.
+   */
   private triesLink(source: string): boolean {
     const temporary = temporaryName();
     if (unlessFailing(() => linkSync(source, this.hostPath(temporary))) === null) return false;
@@ -175,7 +183,7 @@ export class ExportTree {
     return status === undefined || this.removed.has(path, status) ? undefined : status;
   }
 
-  /** Makes `statusOf` show what another client has done to the path. */
+  /** Refreshes this client's caches, so that `statusOf` sees other clients' changes to the path. */
   refresh(path: string): void {
     if (!this.created.has(dirname(path))) renewName(this.hostPath(path));
     if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
@@ -279,7 +287,7 @@ export class ExportTree {
     }
   }
 
-  /** Gives a file or link a free name beside it, and returns that path. */
+  /** Renames a file or link to an unused name in the same directory, and returns the new path. */
   moveAside(path: string): string {
     let free = yoursName(path, 1);
     for (let count = 2; this.writing.has(free) || this.statusOf(free) !== undefined; count += 1)
@@ -325,7 +333,10 @@ const makeUnlessPresent = (path: Buffer): void => {
   }
 };
 
-/** Equal contents are stored once, with the attributes of the first, which all links would share. */
+/**
+ * Only large files with the right attributes can be linked. Identical contents are stored once,
+ * with the attributes of the first copy, and a hard link would share them.
+ */
 const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
   status.size > COPIED_BYTES_MAX &&
   (attributes === undefined ||

@@ -1,4 +1,7 @@
-/** One collection: the survey, the plan and, unless it is a dry run, the removals. */
+/**
+ * Runs one garbage collection: reads the job's state, plans the removals and, unless it is a dry
+ * run, performs them.
+ */
 import { CollectionBudget } from '../../host/fs/collect.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { COLLECTION, type Collection } from '../../base/records/generated/collection.ts';
@@ -15,15 +18,15 @@ const ACTIONS_MAX = 100_000;
 export interface CollectionOptions {
   readonly isDry: boolean;
   readonly retire: boolean;
-  /** Removes the stored states of programs that others have replaced. */
+  /** Removes stored `iterate` states that a different program has since replaced. */
   readonly replaced?: boolean;
   /** Retires the job even if items are left. */
   readonly unfinished: boolean;
-  /** How long to watch for signs of life. Default: the job's member TTL. */
+  /** How long to watch for heartbeats. Default: the job's member TTL. */
   readonly memberTtlMs?: number | undefined;
   readonly filesMax?: number | undefined;
   readonly durationMsMax?: number | undefined;
-  /** Without it, results are neither measured nor removed. */
+  /** If omitted, results are neither measured nor removed. */
   readonly store?: StoreCollection;
 }
 
@@ -35,7 +38,8 @@ const fill = (plan: Plan, found: Survey, options: CollectionOptions): void => {
   planLeftovers(plan, found, fence);
   if (replaced && !retire && found.job !== null && found.live.length === 0)
     planReplacedIterations(plan, found.job.view.epoch);
-  // If a retirement was interrupted, the job is gone already, and the same command removes the rest.
+  // After an interrupted --retire the job no longer exists, but repeating the command must still
+  // remove the remaining files.
   const isBegun = found.views.length > 0 && plan.actions.length > 0;
   if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);
 };

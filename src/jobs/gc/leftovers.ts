@@ -1,10 +1,10 @@
 /**
- * Plans the removal of the files that masters and their workers leave outside stages [P-141]. Such a
- * file may go once a later view exists, because that view drops the master for good, and ends the use
- * of earlier locks.
+ * Plans the removal of the coordination files that masters and workers leave behind [P-141];
+ * stages.ts handles the files of attempts. These files can be removed once a later view exists,
+ * because it permanently drops the master and uses new lock files.
  *
- * The mail of ranks and the nonce files go only with their epoch, because a run that begins may use
- * them at once.
+ * Message files and the lock proof's nonce files are removed only with the whole job, because a
+ * starting run may use them immediately.
  */
 import { incarnationsIn } from '../reader/liveness.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
@@ -21,8 +21,8 @@ import { keyOf, listIterations, newestRecords } from '../../coordinator/group/it
 type Latest = Pick<View, 'view' | 'members'>;
 
 /**
- * The masters that have asked to join, and whose process is gone. One that is merely silent is not
- * among them, because it may yet found a view.
+ * The masters that asked to join and whose process is known to be dead. Masters that are merely
+ * silent are excluded, because they may still create a view.
  */
 const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] =>
   (directory.listFresh(layout.rosters) ?? []).flatMap((run) =>
@@ -33,8 +33,8 @@ const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] 
   );
 
 /**
- * The masters that no view can name again. The members of the latest view are left out, because the
- * next run reads their files to learn whether they are alive.
+ * The masters that can never be in a view again. Members of the latest view are excluded, because
+ * the next run reads their files to check whether they are alive.
  */
 const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): Set<string> => {
   const former = new Set(missingCandidates(ports));
@@ -44,7 +44,7 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
     const view = register.frame?.view ?? 0;
     if (view === 0 ? hasEnded(register.frame) : view < latest.view)
       former.add(register.incarnation);
-    // A view that is not visible here names this master.
+    // This master belongs to a newer view that is not yet visible on this host.
     else if (view > latest.view) former.delete(register.incarnation);
   }
   for (const { incarnation } of latest.members) former.delete(incarnation);
@@ -61,9 +61,10 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
     for (const name of directory.listFresh(folder) ?? [])
       if (isDead(name)) plan.remove(`${folder}/${name}`);
   };
-  // Only formats 1 to 4 name a payload by its digest alone.
+  // In formats 1 to 4, a payload file's name is only a digest, so it does not identify the sender.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
-  // A live member may yet read what one that has left had sent, or ask how it has ended.
+  // Keep these files while any member is alive, because it may still read a departed member's
+  // messages or exit status.
   const isOver = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
@@ -75,7 +76,8 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
     for (const id of directory.listFresh(calls) ?? [])
       if (isOver(id) && former.has(id)) plan.remove(`${calls}/${id}`);
   }
-  // The register goes last, because a later collection may judge the other files by it.
+  // A master's register (its state file) is removed last, because a later collection may need it to
+  // decide about the master's other files.
   removeIn(layout.registers, (name) => name.endsWith('.d') && former.has(stemOf(name)));
   for (const run of directory.listFresh(layout.rosters) ?? []) {
     const names = directory.listFresh(layout.roster(run)) ?? [];
@@ -91,8 +93,8 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
 };
 
 /**
- * Removes the lock files of older views. Only a master that a newer view has dropped, or that is about
- * to enter that view, still asks for them.
+ * Removes the lock files of older views. Any master that still uses them has either been dropped or
+ * is about to switch to the newer view.
  */
 const planLocks = (plan: Plan, { epoch, view }: View): void => {
   for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
@@ -102,9 +104,9 @@ const planLocks = (plan: Plan, { epoch, view }: View): void => {
 };
 
 /**
- * Removing a temporary file is harmless at any time, because a writer that misses it writes another.
- * Hidden names stay: they belong to a client of the file system, or are the probes of a `qualify` that
- * may be starting.
+ * Removing a temporary file is always safe, because its writer then creates a new one. Hidden files
+ * are skipped: they belong to a file system client, or are probe files of a `qualify` that may be
+ * starting.
  */
 const planTemporary = (plan: Plan): void => {
   for (const name of plan.ports.directory.listFresh(layout.temporary) ?? [])
@@ -112,8 +114,9 @@ const planTemporary = (plan: Plan): void => {
 };
 
 /**
- * A partial pickle can go at any time. A stalled writer then fails to give it its final name, and
- * writes another. A whole pickle may be named by a later call, so only removal.ts removes those.
+ * Removing a partially written pickle is always safe: a stalled writer then fails to give it its
+ * final name, and writes a new one. Complete pickles may be reused by later calls, so only
+ * removal.ts removes them.
  */
 const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
   const { output, removeTree } = plan.ports;
@@ -121,7 +124,10 @@ const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
     plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
 };
 
-/** Removes the computations in whose place another program has computed since. No member may be alive. */
+/**
+ * Removes the stored `iterate` states that a different program has since replaced. Call this only
+ * if no member is alive.
+ */
 export const planReplacedIterations = (plan: Plan, epoch: string): void => {
   const { directory } = plan.ports;
   const listed = listIterations(directory, epoch);
@@ -132,13 +138,14 @@ export const planReplacedIterations = (plan: Plan, epoch: string): void => {
       ? (listed.get(key) ?? {})
       : {};
     positions.add(program.position);
-    // The newest record goes last, because a later collection finds the other files by it.
+    // The newest record is removed last, because a later collection needs it to find the other
+    // files.
     for (const file of values) plan.remove(layout.iterationValue(epoch, key, file));
     for (const number of numbers.toReversed()) plan.remove(layout.iteration(epoch, key, number));
   }
 };
 
-/** `retirement` is the view that an earlier step of the plan creates, if any. */
+/** `retirement` is the empty view that an earlier step of the plan creates for --retire, if any. */
 export const planLeftovers = (plan: Plan, found: Survey, retirement: Latest | null): void => {
   planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
   if (retirement === null && found.job !== null) planLocks(plan, found.job.view);

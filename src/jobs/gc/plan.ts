@@ -1,11 +1,11 @@
-/** The ports of a collection, and the list of what it will do. */
+/** The I/O interfaces that `gc` uses, and its plan: the ordered list of steps to perform. */
 import type { CollectionBudget } from '../../host/fs/collect.ts';
 import type { JobPorts } from '../reader/open.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { Collection } from '../../base/records/generated/collection.ts';
 
 export interface CollectionPorts extends JobPorts<SharedDirectory> {
-  /** The output directory; null if its stages are to be left alone. */
+  /** The output directory, or null to leave the attempts' staging files in it untouched. */
   readonly output: Pick<SharedDirectory, 'listFresh' | 'hostPath'> | null;
   /** Removes a file or a tree by its host path, and notes successes and failures in `budget`. */
   readonly removeTree: (path: string, budget: CollectionBudget) => Promise<void>;
@@ -13,14 +13,17 @@ export interface CollectionPorts extends JobPorts<SharedDirectory> {
 
 type Action = Collection['actions'][number];
 
-/** Resolves to 'skipped' if it has left its file alone. */
+/** Resolves to 'skipped' if the step did not remove its file. */
 type Step = () => Promise<'skipped' | void>;
 
-/** Steps run in order. One that throws ends the collection, so a fence guards all that follow it. */
+/**
+ * Steps run in order, and an exception aborts the collection. A fencing step therefore protects all
+ * later steps.
+ */
 export class Plan {
   readonly ports: CollectionPorts;
   readonly budget: CollectionBudget;
-  /** The steps that the user is told of. After `perform`, only those that were done. */
+  /** The steps to report to the user. After `perform`, only those that were completed. */
   actions: Action[] = [];
   readonly #steps: { readonly step: Step; readonly action: Action | undefined }[] = [];
 
@@ -34,7 +37,7 @@ export class Plan {
     if (action !== undefined) this.actions.push(action);
   }
 
-  /** Adds the removal of a name of the coordination directory. */
+  /** Adds a step that removes a path in the coordination directory. */
   remove(shared: SharedPath, kind: Action['kind'] = 'sweep'): void {
     const path = this.ports.directory.hostPath(shared);
     this.add(() => this.ports.removeTree(path, this.budget), { kind, path });

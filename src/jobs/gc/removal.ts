@@ -1,20 +1,21 @@
 /**
  * Removes results, for `gc --replaced` and `gc --files` [P-280].
  *
- * The name of a content is used again by any run that makes the same bytes, and `gc` may stall between
- * its decision and its call. So it unlinks no such name. It renames the file into a directory of its
- * own, the bin, and unlinks it there:
+ * Stored files are named by their content, so a new run that produces the same bytes reuses the
+ * name. Because `gc` may stall between deciding to remove a file and removing it, it never unlinks
+ * such a name directly. It first renames the file into a private directory, the bin, which a new
+ * run deletes in order to fence off a stalled `gc`:
  *
- *   step                                          what it fences
- *   1 check that every master that the ledger     no master that wakes publishes a result
- *     still accepts has ended
- *   2 remove the previous bin, and make this one  an earlier `gc` removes nothing more
- *   3 name the bin in the log of requests,        the root of each later view reads the name, and
- *     directly after the entry that was read      removes the bin before anything is published
- *   4 list what is freed, durably
- *   5 rename each file into the bin, unlink it    without the bin, the server refuses the rename
+ * 1. Check that every master that the ledger still accepts has exited, so that none can wake up and
+ *    publish a result.
+ * 2. Remove the previous bin, which stops any earlier `gc`, and create a new one.
+ * 3. Record the bin in the request log, directly after the last entry that was read. The root
+ *    master of each later view removes the bin before anything is published.
+ * 4. Durably record which results are being freed.
+ * 5. Rename each file into the bin and unlink it. If the bin is gone, the rename fails.
  *
- * No bin is made twice. A kill leaves listed results that still have files, which the next `gc` frees.
+ * Bin names are never reused. If `gc` is killed, some results recorded as freed still have files,
+ * which the next `gc` removes.
  */
 import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -57,7 +58,7 @@ const overtaken = (): FlockstepError =>
     'a run or another gc started in the meantime, so no more results are removed: try again afterwards',
   );
 
-/** Step 1. Resolves to the end of the log, as of which the survey holds. */
+/** Step 1. Resolves to the end of the request log, up to which the survey of the job is valid. */
 export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEnd> => {
   const { directory } = ports;
   checkNoneLive(directory.root, found);
@@ -70,7 +71,8 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     throw inUse("a stored request is waiting for the next run: rerun the job's command first");
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
-  // The log of requests fences the unwritten shards of a deferred ledger [P-321].
+  // In a lazily created ledger, an unwritten shard records no view, so the request log determines
+  // which masters it accepts [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
   const ofUnwritten = log?.ledgerSince ?? log?.view ?? 0;
   const oldest = Math.min(latest, ...states.map(({ view }) => view || ofUnwritten));
@@ -88,7 +90,10 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   return end;
 };
 
-/** Keeps `--files` from freeing the inputs of a later step that is submitted or runs on this host. */
+/**
+ * Prevents `--files` from freeing the inputs of a downstream step that is submitted, or is running
+ * on this host.
+ */
 export const checkUnread = async (directory: RealDirectory): Promise<void> => {
   const submitted = (await laterSteps(directory)).map(
     ({ submission }) => submission.directory.root,
@@ -102,13 +107,13 @@ export const checkUnread = async (directory: RealDirectory): Promise<void> => {
 
 export class Removal {
   readonly freed = noUsage();
-  /** The part of `freed` that was empty folders. */
+  /** The part of `freed` that came from empty directories. */
   readonly foldersFreed = noUsage();
   private readonly ports: StorePorts;
   private readonly budget: CollectionBudget;
   private readonly name: string;
   private readonly bin: string;
-  /** The folders that have lost a file. */
+  /** The directories from which files were removed. */
   private readonly folders = new Set<string>();
 
   constructor(ports: StorePorts, budget: CollectionBudget) {
@@ -121,7 +126,8 @@ export class Removal {
   /** Steps 2 to 5. Subtracts what it removes from each part's usage. */
   async perform(parts: readonly Removable[], end: LogEnd): Promise<void> {
     const { output, clock } = this.ports;
-    // No run uses these names again. They go first, because the fence needs room on the disk.
+    // These names are never reused, so they need no bin. They are removed first, because creating
+    // the bin and log entry needs disk space.
     const needsNoFence = (path: string): boolean =>
       path.startsWith(outputLayout.history) || path.endsWith('.out');
     for (const part of parts)
@@ -161,7 +167,10 @@ export class Removal {
     if (record.position !== end.position + 1) throw overtaken();
   }
 
-  /** The list passes through the bin too, so that a stalled `gc` cannot replace a later one. */
+  /**
+   * Step 4. The list is written in the bin and then renamed, so that a stalled `gc` cannot
+   * overwrite a newer list.
+   */
   private async record(lines: readonly string[]): Promise<void> {
     const { output } = this.ports;
     const before = readFreedLines(output);
@@ -184,7 +193,7 @@ export class Removal {
     if (this.ports.output.listFresh(this.bin) === null) throw overtaken();
   }
 
-  /** Resolves to false after a failure, which it notes. */
+  /** On failure, records the error in the budget and resolves to false. */
   private async move(path: string, target: string): Promise<boolean> {
     const { output } = this.ports;
     try {
@@ -207,7 +216,10 @@ export class Removal {
     this.folders.add(dirname(entry.path));
   }
 
-  /** A master makes each folder once, so an empty one needs the fence too. */
+  /**
+   * Empty directories also go through the bin, because a master creates each directory once and
+   * then assumes that it exists.
+   */
   private async removeEmptyFolders(): Promise<void> {
     const { output } = this.ports;
     const binned = `${this.bin}/${IN_BIN.folder}`;

@@ -25,7 +25,10 @@ export const shardWith = (states: readonly ShardState[], item: string): ShardSta
 export const stateIn = (states: readonly ShardState[], item: string): ItemState | undefined =>
   shardWith(states, item)?.items.get(item);
 
-/** A script whose code was changed back uses the last result of that version, which therefore stays. */
+/**
+ * Returns the Python executor calls that have a newer result. If a script was reverted to an
+ * earlier version of its code, it reuses that version's last result, so that result is preserved.
+ */
 const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => {
   const reused = new Set(job.directory.listFresh(layout.reusedVersions(job.view.epoch)));
   const latest = new Map<string, number>();
@@ -43,8 +46,8 @@ const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => 
 };
 
 /**
- * Each superseded item with its successor, if that is done. Until then the older result is the only
- * one.
+ * Pairs each superseded item with its successor, if the successor is done. Until then, the older
+ * result is the only one and must be preserved.
  */
 const successorsIn = (listing: Listing): [item: string, successor: string][] => {
   const older = new Map<string | null, string[]>();
@@ -58,8 +61,8 @@ const successorsIn = (listing: Listing): [item: string, successor: string][] => 
 };
 
 /**
- * Returns a lookup of the jobs that a selection has read. Items of one name from other jobs are other
- * batches.
+ * Returns a lookup of the upstream jobs that a selection has read. Items with the same name but
+ * different upstream jobs are separate data, and do not replace each other.
  */
 const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Promise<string>) => {
   const known = new Map<number, string>();
@@ -73,8 +76,8 @@ const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Prom
 };
 
 /**
- * An item that the last run has merely not named is not replaced. Without a ledger, none is known to
- * be.
+ * An item that was merely omitted from the last run does not count as replaced. Without a ledger,
+ * the result is empty.
  */
 export const replacedItems = async (
   job: JobReader | null,
@@ -85,14 +88,16 @@ export const replacedItems = async (
   if (states.every(({ earlier }) => earlier === 0)) return new Set();
   const selectionOf = (item: string): number => stateIn(states, item)?.selection ?? 0;
   const replaced = olderCalls(job, states);
-  // The inputs that the last run has not reached may have their earlier content again.
+  // Skip this if the last run did not list all inputs, because an unlisted input may have reverted
+  // to its earlier content.
   if (!(await lastSelection(job.directory, job.view.epoch)).isIncomplete) {
     const dirs = { output: output.root, dir: job.directory.root };
     const listing = await readListing({ ...dirs, lastLines: false, storedRowsMin: Infinity }, job);
     const sourcesOf = sourcesIn(job);
     for (const [item, successor] of successorsIn(listing)) {
       const [older, newer] = [selectionOf(item), selectionOf(successor)];
-      // A result from before a move of its directory is not superseded, and yet is no successor.
+      // Require the successor to be at least as new. A result from before its input directory was
+      // moved is not marked as superseded, so it could look like a successor.
       if (older <= newer && (await sourcesOf(older)) === (await sourcesOf(newer)))
         replaced.push(item);
     }

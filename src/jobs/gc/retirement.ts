@@ -1,16 +1,15 @@
 /**
- * Plans the retirement of a job [P-142, P-143]:
+ * Plans `gc --retire`, which permanently removes a job's coordination state [P-142, P-143]:
  *
- *   step                                        what it fences
- *   1 add an entry to the log of requests,      no further item is added,
- *     and revoke all leases                     and a stalled master commits no further result
- *   2 create the next view, without members     a run that began meanwhile has taken this number,
- *                                               and one that begins later founds a new job
- *   3 rename the epoch into `retired/`          no transaction can be linked any more
- *   4 remove what is in `retired/`
+ * 1. Add an entry to the request log and revoke all leases. No more items can be added, and a
+ *    stalled master cannot commit a result.
+ * 2. Create the next view, with no members. This fails if a concurrent run has taken the view
+ *    number. A run that starts later creates a new job.
+ * 3. Rename the epoch's directory into `retired/`. No more ledger transactions can be written.
+ * 4. Remove the contents of `retired/`.
  *
- * Views are never removed, so a stalled master or `gc` finds its next number taken for ever. Any
- * later collection continues after step 2.
+ * Views are never removed, so a stalled master or `gc` always finds its next view number taken.
+ * Once step 2 is done, any later `gc` completes an interrupted retirement.
  */
 import { closedSubmissions } from '../batch/submission.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
@@ -33,7 +32,10 @@ import type { Plan } from './plan.ts';
 import { revoke } from './stages.ts';
 import { type Survey, hasWaitingRequest } from './survey.ts';
 
-/** Includes items that are set aside, because a later run may name them again. */
+/**
+ * Counts the unfinished items, including those set aside, because a later run may select them
+ * again.
+ */
 export const openItems = (states: readonly ShardState[]): number => {
   const { pending, leased, committing } = countsOf(states);
   const setAside = states.flatMap(({ setAside: keys, items }) =>
@@ -62,7 +64,7 @@ const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
 export const noJobToRetire = (directory: SharedDirectory): FlockstepError =>
   new FlockstepError('E_DIRECTORY', `${rootOf(directory)} holds no job to retire`);
 
-/** Throws the reason why the job may not be retired. */
+/** Throws if the job may not be retired. */
 const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boolean): void => {
   const root = rootOf(directory);
   const states = found.ledger?.states ?? [];
@@ -121,16 +123,19 @@ export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBod
 
 /** Whether an epoch that the latest view does not use can never be used again. */
 const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
-  // Up to format 4, `gc` moved the views into the epoch, as its first step.
+  // Up to format 4, retirement started by moving the views into the epoch's directory, so this is
+  // an interrupted retirement.
   if (names.includes(layout.views)) return true;
-  // The founder that made this ledger has lost its view, if this process takes the next number.
+  // A ledger here was created by a master trying to start a new job. Once this process takes the
+  // next view number, that master has lost the race.
   if (isFenced) return isRetired || names.includes('ledger');
   return isRetired && names.includes('job.json');
 };
 
 /**
- * The epochs to move, and those that have no ledger afterwards. Other epochs stay: a founder makes
- * its epoch before its view, and so does a request to a queued job.
+ * Returns the epochs to move (`over`), and all epochs that will have no ledger afterwards
+ * (`retired`). Other epochs are preserved even if no view refers to them, because a starting
+ * master, or a request to a queued job, creates the epoch before its first view.
  */
 const judgeEpochs = (
   directory: SharedDirectory,
@@ -144,7 +149,7 @@ const judgeEpochs = (
   for (const epoch of found.epochs) {
     if (epoch === current) continue;
     const names = directory.listFresh(layout.state(epoch)) ?? [];
-    // While its place in `retired/` is taken, the epoch is left to the next collection.
+    // If its name already exists in `retired/`, the epoch is left for the next collection.
     if (isOver(names, retired.has(epoch), fence !== null) && !taken.has(epoch)) over.push(epoch);
     else if (names.includes('job.json')) retired.delete(epoch);
   }

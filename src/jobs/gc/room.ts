@@ -1,17 +1,17 @@
 /**
- * Makes room for the few files with which `gc` fences its removals, when the disk or the quota is
- * full.
+ * Frees some space when the disk or quota is full, because `gc` must write a few small files before
+ * it can safely remove anything else.
  */
 import { CollectionBudget } from '../../host/fs/collect.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { CollectionPorts } from './plan.ts';
 
-/** Readers do without these, and masters write them anew. */
+/** Derived files, which are optional for readers and which masters regenerate. */
 const DERIVED = /^(?:derived|overview\.[0-9]+\.json)$/;
-/** No run needs these, and the user has asked to remove them with the job. */
+/** Files that no run needs, and that --retire would remove anyway. */
 const RETIRED = /^(?:logs|evidence|command-line\.json)$/;
 
-/** Call this only while no master lives. */
+/** Call this only while no master is alive. */
 export const makeRoom = async (
   { directory, clock, removeTree }: CollectionPorts,
   epoch: string,

@@ -1,15 +1,17 @@
 /**
- * Plans the removal of stages [P-140]. A stage goes only if its token can never commit. The ledger
- * may be stale, but each state in it is one that the log went through, and tokens only grow:
+ * Plans the removal of stages [P-140]. A stage holds the private files of one attempt, such as
+ * {out}, and is removed only if the attempt's lease token can never commit. The ledger that `gc`
+ * read may be stale, but it is a real past state and tokens only increase, so these rules are safe:
  *
- *   the ledger shows                      the stage
- *   no such item, or a lower token        stays: its grant is not visible yet
- *   this token, committing                stays: it may hold a part of a decided result
- *   this token, leased                    goes once this process has revoked the lease
- *   this token otherwise, or a higher     goes
+ * - Unknown item, or a lower token in the ledger: keep the stage, because its lease is not visible
+ *   yet.
+ * - Same token, committing: keep it, because it may hold part of a committed result.
+ * - Same token, leased: remove it after revoking the lease.
+ * - Same token in any other state, or a higher token: remove it.
  *
- * The stages of other jobs stay, unless this directory has retired them. A marked folder of stages,
- * as one release makes them, goes after the last stage in it.
+ * Stages of other jobs are kept, unless those jobs were retired from this coordination directory.
+ * One release groups stages in per-master directories with a marker; such a directory is removed
+ * after its last stage.
  */
 import { basename, dirname } from 'node:path';
 import { revokeLeases } from '../../runner/ledger/leases.ts';
@@ -57,9 +59,9 @@ export const revoke = async (
 };
 
 /**
- * For a full disk, on which no lease can be revoked. Resolves to the items that need no revocation:
- * their holder has ended or its process is gone from this host, and the ledger still shows them as
- * leased afterwards.
+ * The fallback for a full disk, where leases cannot be revoked. Resolves to the items that need no
+ * revocation: their holder has exited or died on this host, and a fresh read of the ledger still
+ * shows them as leased.
  */
 const ofEndedHolders = async (
   found: Survey,
@@ -104,9 +106,9 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
 };
 
 /**
- * Removes a master's folder of stages once it holds no stage. A master that was only silent may still
- * make another {out} there. The folder's mark is removed first: that master then misses the mark and
- * runs the attempt again, instead of losing files unnoticed [P-76].
+ * Removes a master's directory of stages once it contains none. A master that was only stalled may
+ * still create another {out} there, so the directory's marker is removed first. That master then
+ * sees that the marker is missing and reruns the attempt, instead of silently losing files [P-76].
  */
 const planFolder = (plan: Plan, folder: string): void => {
   const { output, removeTree } = plan.ports;
@@ -135,11 +137,11 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
   const judge = (staged: string): StageDecision => {
-    // A process may still print these files after its master has ended, and no record says when it is
-    // done. So they stay until the job is retired.
+    // A process may still be printing these files after its master has exited, and nothing records
+    // when it finishes, so they are kept until the job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
-    // These are copies for `--with`. If their master was only silent, it notices that they are gone
-    // and fails the attempts that used them.
+    // These are copies made for `--with`. If their master was only stalled, it detects their
+    // removal and fails the attempts that used them.
     if (dirname(staged) === SHARED_DIRECTORY) return isOfThisDirectory(staged) ? 'goes' : 'stays';
     const name = parseStageName(basename(staged));
     if (name === null) return 'stays';

@@ -1,6 +1,6 @@
 /**
- * The part of a collection that concerns results: it measures them, and frees those that an option
- * names.
+ * The part of `gc` that handles stored results: it measures them, and frees those selected by
+ * --replaced or --files.
  */
 import { basename, dirname } from 'node:path';
 import type { CollectionBudget } from '../../host/fs/collect.ts';
@@ -42,8 +42,8 @@ interface StoreOptions {
 }
 
 /**
- * The records of a run that is older than this are visible on every client. The margin is so wide that
- * no skew of this host's clock makes a run of the last seconds look that old.
+ * Records older than this are assumed to be visible on every client. The margin is wide, so that
+ * clock skew cannot make a run that has just ended look this old.
  */
 const SURELY_VISIBLE_MS = 3_600_000;
 
@@ -81,7 +81,10 @@ export class StoreCollection {
     return job === null || ledger === null ? null : new JobReader(this.ports, job.view);
   }
 
-  /** An exploration is measured as a whole, because its coverage log names files too. */
+  /**
+   * None of an exploration's files are reported as removable, because its coverage log also refers
+   * to them.
+   */
   private async measure(found: Survey): Promise<void> {
     const store = await StoreSurvey.of(this.jobOf(found), this.ports.output);
     this.store = store;
@@ -92,7 +95,10 @@ export class StoreCollection {
     }
   }
 
-  /** Also measures. Throws if results may not be removed now. */
+  /**
+   * Measures the results and frees the selected ones. Throws if results cannot safely be removed
+   * now.
+   */
   private async free(found: Survey, budget: CollectionBudget): Promise<void> {
     const { ports, options } = this;
     if (found.job?.explores() === true)
@@ -130,7 +136,10 @@ export class StoreCollection {
     addUsage(store.kept, removal.foldersFreed, -1);
   }
 
-  /** The masters have ended, but this client may not list their last records yet. */
+  /**
+   * Waits until the last run's records are visible. Its masters have exited, but this client's
+   * directory listings may still be stale.
+   */
   private async awaitVisible({ job }: Survey): Promise<void> {
     const { directory, output, clock, log } = this.ports;
     if (directory.keepsOwnTime() && output.keepsOwnTime()) return;
@@ -147,8 +156,9 @@ export class StoreCollection {
   }
 
   /**
-   * Refuses an output directory that a job with another coordination directory uses too. The runs of
-   * that job would not see the fence of removal.ts.
+   * Rejects an output directory that is shared with a job that has a different coordination
+   * directory. That job's runs would not see the request log entry that makes removal safe
+   * (removal.ts).
    */
   private checkAlone({ views, staged }: Survey, store: StoreSurvey): void {
     const { directory, output } = this.ports;
@@ -161,7 +171,8 @@ export class StoreCollection {
       throw inUse(
         `another job may be running in ${output.root}: if it is over, remove ${output.hostPath(STAGE_DIRECTORY)}`,
       );
-    // The link file is absent if the last run had its records inside the output directory.
+    // The file that links the output directory to its coordination directory is absent if the last
+    // run kept its records inside the output directory.
     const isLinked =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
@@ -170,7 +181,10 @@ export class StoreCollection {
       );
   }
 
-  /** A killed `gc` leaves its bin. Removing a bin is harmless at any time. */
+  /**
+   * Removes the bins (temporary removal directories, see removal.ts) left by killed `gc` processes.
+   * This is always safe.
+   */
   private async removeOldBins(): Promise<void> {
     const { output, clock } = this.ports;
     for (const name of listNames(output.root) ?? [])
@@ -187,7 +201,8 @@ export class StoreCollection {
       dir: directory.root,
       lastLines: false,
       storedRowsMin: Infinity,
-      // Without the ledger, no reader could show the result for an earlier content as outdated.
+      // Exclude results for older versions of an input, because they could not be shown as outdated
+      // once the ledger is gone.
       retained: false,
     };
     const bytes = retiredBytes(job.view.epoch, (await readListing(options, job)).rows());
@@ -197,7 +212,7 @@ export class StoreCollection {
     );
   }
 
-  /** What the job takes now, if it was measured, and what was freed. */
+  /** The job's current disk usage, if it was measured, and the amount freed. */
   async figures(): Promise<Pick<Collection, 'space' | 'freed'>> {
     const { store, ports } = this;
     if (store === undefined) return {};

@@ -1,7 +1,8 @@
 /**
- * Sorts everything in the store by what may free it. The records come first, because they decide about
- * the contents: one that several results share goes only if all of them allow it. A name that is not
- * understood stays, and so does whatever the ledger does not show to be replaced.
+ * Classifies the stored results by which `gc` option, if any, may remove them. Result records are
+ * read first, because they determine which content files are needed: a file shared by several
+ * results is removable only if all of them allow it. Unrecognized names are preserved, and results
+ * count as replaced only if the ledger shows that they are.
  */
 import { lstatSync, type Stats } from 'node:fs';
 import { basename } from 'node:path';
@@ -31,14 +32,17 @@ import { ReadAhead } from '../store/read-ahead.ts';
 
 export type RemovableFile = Usage & { readonly path: string };
 
-/** What one option of `gc` removes. */
+/** The files that one `gc` option removes. */
 export class Removable {
   readonly usage = noUsage();
-  /** The bytes of files that have another name, as in an export, and so stay on the disk. */
+  /**
+   * The size of files that have another hard link, for example in an export, so that removing them
+   * frees no space.
+   */
   linkedBytes = 0;
   /** Records precede contents, so that an interrupted removal leaves no record without its files. */
   readonly entries: RemovableFile[] = [];
-  /** For the list of freed.ts. */
+  /** The lines to add to the list of freed results (jobs/store/freed.ts). */
   readonly lines: string[] = [];
 
   add(path: string, usage: Usage, isLinked = false): void {
@@ -53,7 +57,7 @@ const UNLISTED_NAME = /^([0-9a-f]{64})-[0-9a-f]{12}-([0-9]+)\.out$/;
 const CONTENT_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.damaged)?$/;
 
 export class StoreSurvey {
-  /** What neither option removes. */
+  /** The usage of everything that neither --files nor --replaced removes. */
   readonly kept = noUsage();
   readonly files = new Removable();
   readonly replaced = new Removable();
@@ -111,7 +115,7 @@ export class StoreSurvey {
     return survey;
   }
 
-  /** The entries of a folder of the store and of its two-digit folders. */
+  /** Yields the entries of a store directory, descending into its two-hex-digit subdirectories. */
   private async *entriesOf(top: string): AsyncGenerator<[string, Stats]> {
     const isRecord = (path: string): boolean => RECORD_NAME.test(basename(path));
     const folders: string[] = [];
@@ -124,7 +128,8 @@ export class StoreSurvey {
           if (status === undefined) continue;
           noteItem('measuring the results', ++this.names);
           const isFolder = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
-          // Records behind a link are not read, and the check of `unreadable` then protects their files.
+          // Symbolic links are not followed. Records behind one count as `unreadable`, which
+          // protects their files.
           if (isFolder && status.isDirectory()) {
             addUsage(this.kept, usageOf(status));
             folders.push(path);
@@ -166,7 +171,10 @@ export class StoreSurvey {
     else this.replaced.add(path, usageOf(status));
   }
 
-  /** A failed attempt with too many files keeps its whole {out}. */
+  /**
+   * Classifies a directory. A failed attempt with too many files to list is stored as its whole
+   * {out} directory.
+   */
   private async sortDirectory(path: string): Promise<void> {
     const usage = await usageOfTree(this.output.hostPath(path));
     const { epoch } = this;
@@ -182,7 +190,7 @@ export class StoreSurvey {
     return epoch === this.epoch && token >= (stateIn(this.states, item)?.grants ?? 0);
   }
 
-  /** Only a success replaces a success. */
+  /** A successful result can be replaced only by another successful result. */
   private isReplaced(record: Result, isInHistory: boolean): boolean {
     if (record.reason !== undefined) return this.hasSuccessor(record);
     if (this.isLatest(record)) return false;
@@ -202,10 +210,11 @@ export class StoreSurvey {
     const isDone =
       this.epoch === undefined ||
       (this.isLatest(record) && stateIn(this.states, item)?.phase === 'done');
-    // The files of a Python call are its value, without which it would not be done.
+    // A Python call's files hold its return value, so they are never freed while it counts as done.
     const isFreeable = isDone && reason === undefined && callOf(record) === null;
     const contents = contentsOf(record, this.output.root);
-    // A later step identifies its input by the targets of its links.
+    // The stored targets of symbolic links are preserved, because downstream steps need them to
+    // identify their inputs.
     for (const { path, link } of contents)
       this.named[isFreeable && link !== true ? 'files' : 'kept'].add(basename(path));
     for (const name of this.pickles.newIn(record)) this.named.kept.add(name);
@@ -244,7 +253,8 @@ export class StoreSurvey {
   private mayBeInput(name: string): boolean {
     if (this.epoch === undefined)
       return !this.named.files.has(name) && !this.named.replaced.has(name);
-    // The key of an adopted item is the SHA-256 of its content. Shorter names are those of pickles.
+    // An item created from a stored file is keyed by the file's SHA-256. Shorter names belong to
+    // pickles.
     return name.length === 64 && shardWith(this.states, name)?.items.mayBeAdopted(name) === true;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Reads everything on which a collection decides. The order matters: names are listed before the
- * views and the ledger that judge them.
+ * Reads all the state that `gc` bases its decisions on. The order matters: files are listed before
+ * reading the views and the ledger that determine whether they can be removed.
  */
 import { basename } from 'node:path';
 import { incarnationsIn, isAlive, watchForLife } from '../reader/liveness.ts';
@@ -21,13 +21,13 @@ import type { CollectionPorts } from './plan.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 export interface Survey {
-  /** The registers that were watched. */
+  /** The masters' registers (the state files that carry their heartbeats) that were watched. */
   readonly registers: readonly PeerRegister[];
-  /** Incarnations whose register changed, or appeared, during the survey. */
+  /** The IDs of the masters whose registers changed or appeared during the survey. */
   readonly live: readonly string[];
   /**
-   * Masters' folders and the paths two levels below the directory of stages, relative to the output
-   * directory.
+   * Paths in the staging area for attempts, relative to the output directory: the per-master
+   * directories, and all entries two levels deep.
    */
   readonly staged: readonly string[];
   /**
@@ -76,8 +76,8 @@ const ttlOfJob = async (ports: CollectionPorts): Promise<number> => {
 };
 
 /**
- * Waits up to one TTL, by default the job's; less if every register changes or says that its master
- * has ended.
+ * Watches for heartbeats for up to one member TTL, by default the job's. Stops waiting early once
+ * every register has changed or shows that its master has exited.
  */
 export const survey = async (
   ports: CollectionPorts,
@@ -97,7 +97,8 @@ export const survey = async (
   const job = latest === undefined || isRetirement(latest) ? null : new JobReader(ports, latest);
   const requests = (await job?.requests()) ?? null;
   const ledger = job?.hasLedger() === true ? await job.ledger() : null;
-  // Reading a large ledger takes long, and a run may have begun or woken meanwhile.
+  // Poll again: reading a large ledger is slow, and a master may have started or woken up in the
+  // meantime.
   for (const register of registers) pollQuietly(register);
   const live = [
     ...registers.filter(isAlive).map(({ incarnation }) => incarnation),

@@ -1,4 +1,4 @@
-/** Measures what files take of a quota. */
+/** Measures disk usage as quotas count it: in allocated bytes and inodes. */
 import { readdir } from 'node:fs/promises';
 import type { Stats, BigIntStats } from 'node:fs';
 import { isGone } from '../../host/fs/read.ts';
@@ -25,7 +25,9 @@ export const usageOf = ({ blocks }: Stats | BigIntStats): Usage => ({
   inodes: 1,
 });
 
-/** Follows no link. Omits what a command has made unreadable, or nested beyond the longest path. */
+/**
+ * Does not follow symbolic links. Skips entries that are unreadable or whose paths are too long.
+ */
 export const usageOfTree = async (
   root: string,
   isOmitted?: (belowRoot: string) => boolean,

@@ -1,4 +1,7 @@
-/** Whether a job may still bring results, and whether its ledger shows those of its latest inputs. */
+/**
+ * Determines whether a job may still produce results, and whether its ledger reflects its latest
+ * inputs.
+ */
 import { allocationsOf } from '../batch/queue.ts';
 import { StoredSubmission } from '../batch/submission.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -10,18 +13,23 @@ import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 export interface Activity {
-  /** `stuck`: its batch jobs never start. `missing`: the directory holds no job. */
+  /** `stuck`: its batch jobs can never start. `missing`: the directory holds no job. */
   readonly kind: 'running' | 'queued' | 'paused' | 'stuck' | 'ended' | 'missing';
-  /** False while the ledger has the selection of the run before. */
+  /** False while the ledger still has the previous run's selection. */
   readonly isCurrent: boolean;
-  /** Changes with each view, request on items and submission. */
+  /**
+   * An opaque version that changes with each new view, submission, or request that affects items.
+   */
   readonly position: string;
   readonly job: JobReader | null;
   readonly state: JobState | null;
   readonly submission: StoredSubmission | null;
 }
 
-/** Most ends show in the job's files, so the batch system is seldom asked. */
+/**
+ * How long to cache the queue listing. This can be long, because the end of a job is usually
+ * visible in its own files.
+ */
 const QUEUE_AGE_MS = 30_000;
 
 export const goesOn = ({ kind }: Pick<Activity, 'kind'>): boolean =>
@@ -50,11 +58,17 @@ const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind
   return 'ended';
 };
 
-/** A master that stalls before it lists its inputs leaves the ledger as the run before has left it. */
+/**
+ * Whether some master has not recorded its exit. If it stalled before listing its inputs, the
+ * ledger still reflects the previous run.
+ */
 export const hasUnendedMaster = (state: JobState | null): boolean =>
   state?.masters.some((master) => master.lifecycle !== null && !hasEnded(master)) === true;
 
-/** The states of jobs at rest, by coordination directory. Each may take the whole ledger to read. */
+/**
+ * Caches the states of inactive jobs by coordination directory, because computing one may require
+ * reading the whole ledger.
+ */
 const resting = new Map<string, { readonly position: string; readonly state: JobState }>();
 
 const stateAt = async (job: JobReader, position: string): Promise<JobState> => {
@@ -75,7 +89,8 @@ export const readActivity = async (directory: RealDirectory): Promise<Activity> 
   const isCurrent = submission === null || !(await isAhead(submission, job));
   const found = { job, state, submission, position, isCurrent };
   if (state?.phase === 'running') {
-    // Root begins the selection before it writes its first overview.
+    // The root master starts the new selection before it first reports any activity, so reported
+    // activity implies that the selection is current.
     const isOpen = state.masters.some(({ activity }) => activity !== null);
     const kind = state.isPaused === true ? 'paused' : 'running';
     return { ...found, kind, isCurrent: isCurrent && isOpen };

@@ -1,4 +1,4 @@
-/** Decides which results of a step are outdated because of the steps before it. */
+/** Decides which results of a step are outdated because of changes in its upstream steps. */
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
 import type { Named } from './earlier-results.ts';
@@ -15,7 +15,10 @@ export interface ReplacedResults {
   readonly whyOtherItems: string | undefined;
 }
 
-/** A step's item has the name of the earlier item, followed by any values of its own (product.ts). */
+/**
+ * Matches items by name. A step's item is named after its upstream item, followed by any values
+ * that the step adds (product.ts).
+ */
 const byName =
   ({ items }: ReplacedResults, { multiplies }: StepRecord): WhyAffected =>
   ({ name }) => {
@@ -40,7 +43,7 @@ const forAll = ({ items, whyOtherItems }: ReplacedResults): WhyAffected => {
   return () => first?.reason ?? whyOtherItems;
 };
 
-/** Null if the step's results are not affected through this link. */
+/** Null if the upstream job in `link` does not affect the step's results. */
 export const whyAffected = (
   replaced: ReplacedResults,
   record: StepRecord,

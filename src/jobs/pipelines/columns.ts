@@ -1,6 +1,6 @@
 /**
- * Checks the columns and names of a step before it begins a selection, which would set its results
- * aside.
+ * Validates a step's columns and item names before it starts a new selection, so that a usage error
+ * does not set its existing results aside.
  */
 import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
@@ -16,8 +16,8 @@ import { itemSourcesOf, presentStep, type EarlierJob, type Step } from './step.t
 type Known = Pick<Row, 'name' | 'origin' | 'parameters'>;
 
 /**
- * None while the job runs, or waits for the items of another, because its new run may have other
- * columns.
+ * Returns up to `count` items of an upstream job. Returns none while that job is running or waiting
+ * for its own upstream jobs, because its new run may have different columns.
  */
 const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
   const activity = await readActivity(directory);
@@ -37,7 +37,10 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
   return known;
 };
 
-/** `rows` are those of the step's own values, and `used` are the names in its line. Throws E_USAGE. */
+/**
+ * `rows` are the rows of the step's own input values, and `used` are the placeholder names in its
+ * command line. Throws E_USAGE.
+ */
 export const checkColumns = async (
   step: Step,
   rows: readonly FoundInput[] | null,

@@ -1,10 +1,11 @@
 /**
- * Lets a step keep a done item whose earlier item has got other values only in columns that the
- * step's command does not use.
+ * Avoids rerunning a step's item when its upstream item has changed only in columns that the step's
+ * command does not use.
  *
- * An item's content covers all its values, so the corrected item has a new one. The done item is the
- * same in all else if its values, with the present outputs, give its content again. The scan then
- * names the done item, and stores the present values for the readers of the job.
+ * An item's content digest covers all of its values, so any changed value yields a new item. If a
+ * done item's old values, combined with the current upstream outputs, reproduce its digest, then
+ * only the values have changed. In that case the done item is selected instead of the new one, and
+ * the new values are stored for readers of the job.
  */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
@@ -30,7 +31,7 @@ interface DoneItem {
   readonly parameters: Parameters;
 }
 
-/** The item of a step has no file. */
+/** A step's items have no input file. */
 const NO_FILE = { bytes: 0, modifiedNs: '0' };
 
 const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> => {
@@ -47,7 +48,7 @@ const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> 
 export class Corrections {
   private readonly context: ScanContext;
   private readonly sources: CorrectionSources;
-  /** By key: the done items, with their present values. */
+  /** The reused done items, with their new values, by key. */
   private readonly kept = new Map<string, StepItem>();
   private readonly columns = new Set<string>();
   private done: ReadonlyMap<string, DoneItem> | undefined;
@@ -58,7 +59,7 @@ export class Corrections {
     this.sources = sources;
   }
 
-  /** Whether a done item takes the place of this one. `conclude` then gives that item. */
+  /** Whether a done item is reused in place of `item`. If so, `conclude` returns it later. */
   async take(item: StepItem): Promise<boolean> {
     const { job, persist } = this.context;
     if (item.idWith === undefined) return false;
@@ -86,8 +87,8 @@ export class Corrections {
   }
 
   /**
-   * Resolves to the kept items. Their values are stored before they enter the selection, so that a
-   * step that follows this one never gets the earlier values.
+   * Resolves to the reused items. Their new values are stored before the items are selected, so
+   * that a downstream step never sees the old values.
    */
   async conclude(): Promise<StepItem[]> {
     const { storage, job, persist, warn } = this.context;

@@ -1,9 +1,10 @@
 /**
- * Keeps a command from using a standard output that --max-output has cut. Only the command knows
- * whether it needs that file, and a pipe or a wildcard would hide a missing one. So `stdout` is a link
- * to a placeholder, and the attempt fails if the placeholder's access time shows a read.
+ * Prevents a step's command from using an upstream stdout that --max-output truncated ("cut").
+ * flockstep cannot know in advance whether the command needs that file, and simply omitting it
+ * could go unnoticed in a shell pipeline or wildcard. Instead, `stdout` is a link to a placeholder
+ * file, and the attempt fails if the placeholder's access time shows that it was read.
  *
- * Placeholders lie on this host, because shared file systems record reads late or never.
+ * Placeholders are on local storage, because shared file systems update access times late or never.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,10 +15,16 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 export const REMEDY_FOR_CUT =
   'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';
 
-/** `wc -c` reads a file only if its size is a multiple of the page size. */
+/**
+ * Padded, because `wc -c` takes the size from stat without reading, unless it is a multiple of the
+ * page size.
+ */
 const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_536);
 
-/** `mv` and `cp -r` pass the link on to {out}, where it stands for a cut stream in the next step too. */
+/**
+ * Recognizes a link to a placeholder. `mv` or `cp -r` may put the link into {out}, where the next
+ * step must also treat it as truncated output.
+ */
 export const isPlaceholder = (target: string): boolean =>
   /\/flockstep-cut-\w+\/stdout$/.test(target);
 
@@ -32,12 +39,18 @@ const remove = (directory: string): void => {
 
 const removeAll = (): void => directories.forEach(remove);
 
-/** Even with relatime, a read updates an access time that is older than the file (mount(8)). */
+/**
+ * Even with relatime, a read updates an access time that is older than the modification time
+ * (mount(8)).
+ */
 const markUnread = (path: string): void => utimesSync(path, 0, new Date());
 
 const placeholderIn = (directory: string): string => join(directory, 'stdout');
 
-/** Returns the directory of a new placeholder, or null unless `parent` takes one and records reads. */
+/**
+ * Creates a placeholder and returns its directory. Null if `parent` is not writable or does not
+ * track access times.
+ */
 const makePlaceholder = (parent: string): string | null => {
   let directory: string | null = null;
   try {
@@ -52,14 +65,14 @@ const makePlaceholder = (parent: string): string | null => {
     markUnread(path);
     if (recordsReads) return directory;
   } catch (error) {
-    // The caller tries another place, or refuses the item.
+    // The caller tries another directory, or fails the item.
     ignoreFailure(error);
   }
   if (directory !== null) remove(directory);
   return null;
 };
 
-/** The cut streams of one attempt. They share a placeholder. */
+/** The truncated streams of one attempt. They share a placeholder. */
 export class CutStreams {
   private directory: string | null = null;
   private first = '';
@@ -71,7 +84,7 @@ export class CutStreams {
     return `${this.first} is cut${others} (${REMEDY_FOR_CUT})`;
   }
 
-  /** Returns the target for the link, or null if this host cannot notice a read. */
+  /** Returns the target for the link, or null if this host cannot detect reads. */
   add(label: string): string | null {
     this.first ||= label;
     this.count += 1;
@@ -79,7 +92,7 @@ export class CutStreams {
     return this.directory === null ? null : placeholderIn(this.directory);
   }
 
-  /** Returns the cause of a failure unless the placeholder has certainly not been read. */
+  /** Returns a failure reason if the placeholder may have been read, otherwise null. */
   findRead(): string | null {
     if (this.directory !== null)
       this.wasRead = cachedStatus(placeholderIn(this.directory))?.atimeNs !== 0n;

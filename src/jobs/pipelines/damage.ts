@@ -1,11 +1,12 @@
 /**
- * Notices that a large stored file of an earlier job no longer has its content, before and after a
- * command gets it as a link. The file is read only if its size, times or mode have changed.
+ * Detects modification of an upstream job's large stored file, before and after a command receives
+ * it as a hard link. The content is verified only if the file's size, timestamps or mode have
+ * changed.
  *
- * Making or removing a link also sets the file's status change time. So if nothing but that time has
- * changed, the file is not read while other attempts link it, and otherwise it is read only once. A
- * write is therefore missed only if the command restores the size, the modification time and the mode;
- * `verify --contents` finds such a write.
+ * Creating or removing a link also updates the ctime. If only the ctime has changed, the file is
+ * not read when other attempts' links explain the change, and is otherwise read only once. A write
+ * is therefore missed only if the command restores the size, modification time and mode;
+ * `verify --contents` finds such writes.
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';
@@ -23,7 +24,7 @@ interface StoredFile {
 
 const FILES_REMEMBERED = 4096;
 
-/** What the attempts of one master know of a file that they share. */
+/** The verification state of one file, shared by all of a master's attempts. */
 class FileHistory {
   /** Counts the links that these attempts have made. */
   links = 0;
@@ -35,7 +36,10 @@ class FileHistory {
     this.path = path;
   }
 
-  /** Like `faultOfFile`, but reads an intact file once for each size and modification time. */
+  /**
+   * Verifies the file's content. A successful check is cached until the size or modification time
+   * changes.
+   */
   faultOf(status: BigIntStats | null): Promise<string | null> {
     if (status === null) return faultOfFile(this.path);
     if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
@@ -85,7 +89,7 @@ export class DamageCheck {
     this.histories = histories;
   }
 
-  /** Resolves like `faultOfFile`. */
+  /** Resolves to null if the file is intact, otherwise to a description of the problem. */
   async beforeLink({ path, size, attributes }: StoredFile): Promise<string | null> {
     const status = await freshStatusAsync(path);
     const isAsStored = status !== null && hasStamp(status, { bytes: size, ...attributes });
@@ -98,12 +102,15 @@ export class DamageCheck {
     return fault;
   }
 
-  /** Many attempts may copy one large file, so it is read only once for each size and time. */
+  /**
+   * Many attempts may copy the same large file, so it is verified only once per size and
+   * modification time.
+   */
   async beforeLargeCopy(path: string): Promise<string | null> {
     return this.histories.of(path).faultOf(await freshStatusAsync(path));
   }
 
-  /** Call this after each link, which sets the file's status change time. */
+  /** Call this after creating each link, because linking updates the file's ctime. */
   async afterLink(path: string, label: string): Promise<void> {
     const history = this.histories.of(path);
     const links = (history.links += 1);

@@ -1,6 +1,7 @@
 /**
- * Finds the paths of an earlier step's `--makes` that are missing or edited when an item of this step
- * is about to run. They lie outside the earlier job, so its stored files do not show that.
+ * Checks whether an upstream step's `--makes` paths are missing or edited, just before an item of
+ * this step runs. These paths are outside the upstream job's output directory, so checking its
+ * stored results does not cover them.
  */
 import { isAbsolute, relative, resolve } from 'node:path';
 import { Batcher } from '../../base/async/queues.ts';
@@ -18,7 +19,7 @@ import { mayStillAppear } from './earlier-files.ts';
 import { jobsOf, type EarlierJob, type Step } from './step.ts';
 import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
 
-/** For each declaration, the places at which its path may be. */
+/** Returns the candidate paths ("places") for each `--makes` declaration. */
 type PlacesOf = (result: AttemptResult, item: string) => string[][];
 
 interface Declared extends Required<
@@ -44,7 +45,10 @@ export class DeclaredOutputs {
   private readonly byItem = new Map<string, Declared>();
   /** The places that `overlapping` has not yet put into its index. */
   private readonly unindexed: string[] = [];
-  /** Each place by its absolute name, and one place for each directory above. */
+  /**
+   * `at` indexes the places by absolute path. `above` maps each ancestor directory to one of the
+   * places under it.
+   */
   private readonly index = { at: new Map<string, string>(), above: new Map<string, string>() };
 
   private constructor(job: EarlierJob, workingDirectory: string, placesOf: PlacesOf) {
@@ -65,8 +69,9 @@ export class DeclaredOutputs {
     if (declared === undefined || declaredBy === null) return null;
     return new DeclaredOutputs(job, workingDirectory, (result, item) => {
       const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));
-      // The attempt may have run before the declaration, or from another directory. One that was ended
-      // at a limit need not have made its paths.
+      // Also expand the current declarations, because the attempt may predate them or have run in
+      // another directory. Skip this for an attempt that was terminated at a limit, which need not
+      // have created its paths.
       const isExpanded = declared.items !== undefined && result.cause === undefined;
       const expanded = isExpanded ? declaredBy(result, item) : [];
       const all = [...recorded, ...expanded.filter(({ kind }) => kind === 'own')];
@@ -76,7 +81,10 @@ export class DeclaredOutputs {
     });
   }
 
-  /** The item's first missing path, or else its edited paths, as seen from this step's directory. */
+  /**
+   * Returns the item's first missing path or, if none is missing, its edited paths relative to this
+   * step's working directory.
+   */
   async examine(item: string): Promise<MissingOutput | string[]> {
     if (!this.byItem.has(item)) await this.polls.add('');
     const declared = this.byItem.get(item);
@@ -103,7 +111,10 @@ export class DeclaredOutputs {
     return intact;
   }
 
-  /** A declared path of a done item at or below this absolute path, or with `looksAbove` also above it. */
+  /**
+   * Finds a done item's declared path that equals or is inside this absolute path. With
+   * `includesAncestors`, a declared path that contains it also matches.
+   */
   async overlapping(path: string, looksAbove: boolean): Promise<string | null> {
     await this.polls.add('');
     const { at, above } = this.index;
@@ -142,14 +153,14 @@ export class DeclaredOutputs {
   }
 }
 
-/** Opens each job once, so that attempts which start together share one reading of it. */
+/** Opens each job only once, so that concurrent attempts share one reader. */
 export const declaredOutputsOpener = (): ((job: EarlierJob) => Promise<DeclaredOutputs | null>) => {
   const opened = new Map<EarlierJob, Promise<DeclaredOutputs | null>>();
   return (job) => {
     const opening =
       opened.get(job) ??
       DeclaredOutputs.open(job).catch((error: unknown) => {
-        // The caller tries again after an outage.
+        // Do not cache the failure, because the caller retries after an outage.
         opened.delete(job);
         throw error;
       });
@@ -158,7 +169,7 @@ export const declaredOutputsOpener = (): ((job: EarlierJob) => Promise<DeclaredO
   };
 };
 
-/** Keeps `--clean` away from the paths that the earlier steps of a job have declared. */
+/** Prevents `--clean` from removing paths that upstream steps have declared with `--makes`. */
 export const earlierResultFinder = (step: Step): Protected['earlierResultAt'] => {
   const declaredIn = declaredOutputsOpener();
   return async (path, looksAbove) => {

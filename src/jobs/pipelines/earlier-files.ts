@@ -1,6 +1,6 @@
 /**
- * Finds the stored files of an earlier result, or says why an item cannot have them and how to remake
- * them.
+ * Reads the stored files of an upstream result or, if they are unavailable, explains why and how to
+ * regenerate them.
  */
 import { basename, join } from 'node:path';
 import { cachedStatusAsync } from '../../host/fs/file-stamp.ts';
@@ -25,7 +25,10 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { fileLanes } from '../../host/fs/lanes.ts';
 
-/** A file of a result that ended so long ago is visible on every host, unless it is gone. */
+/**
+ * After this long, a result's files are assumed to be visible on every host, so a missing file is
+ * really gone.
+ */
 const SETTLED_MS = 600_000;
 
 export const withRemakeAdvice = async (
@@ -42,8 +45,8 @@ export const mayStillAppear = (
 ): boolean => Date.now() < startedAt + durationMs + SETTLED_MS && !job.directory.keepsOwnTime();
 
 /**
- * Says why a file of the record is not visible. With `mayWait`, returns null if the result is so
- * recent that the file may still appear on this host.
+ * Explains why one of the record's files is not visible. With `mayWait`, returns null if the result
+ * is so recent that the file may still appear on this host.
  */
 export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
   const loss = new Losses(job.output).ofRecord(record);
@@ -52,9 +55,9 @@ export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss 
 };
 
 /**
- * Notes in the earlier job that a step needs those of the attempts whose files `gc` has freed. They
- * then count as lost, so that `--rerun changed` remakes them. Resolves to false if the note cannot be
- * written.
+ * Marks any of these attempts whose files `gc` has freed as needed by a downstream step. They then
+ * count as lost in the upstream job, so that `--rerun changed` regenerates them. Resolves to false
+ * if this cannot be recorded.
  */
 export const askForFreed = async (
   job: EarlierJob,
@@ -66,7 +69,7 @@ export const askForFreed = async (
   return epoch === undefined || keys.length === 0 || noteNeeded(job.directory, epoch, keys);
 };
 
-/** Null unless the stored file is intact and of at most `maxBytes`. `faultOfFile` then tells why. */
+/** Reads a stored file. Null if it is unreadable, damaged or larger than `maxBytes`. */
 export const readStored = async (path: string, maxBytes: number): Promise<Buffer | null> => {
   const bytes = await readWholeFile(path, maxBytes, await callsForInput(path)).catch(
     onFailure(null),
@@ -75,7 +78,10 @@ export const readStored = async (path: string, maxBytes: number): Promise<Buffer
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 };
 
-/** The targets of links are part of what identifies a result. Null if one of them is not intact. */
+/**
+ * Reads the stored targets of a result's symbolic links, which are part of its identity. Null if
+ * any is missing or damaged.
+ */
 export const readLinkTargets = async (
   record: Result,
   output: string,
@@ -92,8 +98,8 @@ export const readLinkTargets = async (
 };
 
 /**
- * Whether all stored files of the record exist. `records.isPublished` gives the same answer but
- * blocks, so it is asked only if a file seems to be absent.
+ * Whether all of the record's stored files exist. `records.isPublished` checks the same but blocks,
+ * so it is called only to confirm that a file is missing.
  */
 export const hasItsFiles = async (
   records: ResultRecords,

@@ -1,4 +1,7 @@
-/** The ended items of one earlier job. A poll reads what is new, and each result once. */
+/**
+ * Tracks the finished items of one upstream job. Polls are incremental, so each result is read only
+ * once.
+ */
 import { MISSING_MS } from '../batch/rules/queue-plan.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { overlapping } from '../../host/inputs/files/overlapping-reads.ts';
@@ -39,29 +42,29 @@ export interface Named {
 export interface Row extends Named {
   readonly epoch: string;
   readonly item: string;
-  /** 0 if the command has left nothing, so that there is no record. */
+  /** 0 if the command produced no output and therefore has no result record. */
   readonly token: number;
-  /** Tells items of one name apart. */
+  /** Distinguishes items that have the same name. */
   readonly origin: string;
   readonly watchedNs: string;
   readonly isFailed: boolean;
-  /** The paths of `--makes`, which are output as much as the stored files are. */
+  /** The `--makes` paths, which count as output just like the stored files. */
   readonly made: readonly MadePath[] | undefined;
   isCurrent: boolean;
-  /** The digest of its output; null until the whole result was seen. */
+  /** The digest of the item's output. Null until the whole result is visible. */
   output: string | null;
 }
 
 export interface Conclusion {
   readonly read: StepEnd['read'][number];
   readonly problems: readonly Problem[];
-  /** The items that have no result because of a failure, here or in a step before. */
+  /** The items that have no result because of a failure in this job or further upstream. */
   readonly missing: readonly Named[];
 }
 
 /**
- * Stands for an input that the earlier job has refused. Its columns are unknown, so it may belong to
- * any group.
+ * A stand-in for an input that the upstream job rejected. Its columns are unknown, so it may belong
+ * to any --group-by group.
  */
 const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
 
@@ -73,7 +76,8 @@ export const rowOf = (ended: EndedItem): Row => {
     item,
     token: state.record === '' ? 0 : token,
     name: name ?? item,
-    // Files that commands have left have no position, and may share a name.
+    // Items created from commands' output files have no item number and may share a name, so their
+    // key is used instead.
     origin: origin ?? (name === null || numberIn(parameters) === Infinity ? item : name),
     parameters,
     watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
@@ -88,9 +92,9 @@ export class EarlierResults {
   readonly job: EarlierJob;
   /** As of the last poll. */
   activity: Activity | null = null;
-  /** True once nothing more will come. */
+  /** True once the job will produce no more results. */
   hasEnded = false;
-  /** The keys that have got a result. The caller removes them. */
+  /** The keys that have new results. The caller clears this set. */
   readonly news = new Set<string>();
   private readonly keyedBy: 'name' | 'origin';
   private readonly warn: (text: string) => void;
@@ -101,7 +105,7 @@ export class EarlierResults {
   private readonly byKey = new Map<string, Row[]>();
   private readonly unread = new Set<Row>();
   private corrected: CorrectedValues = new Map();
-  /** The position of the job when `corrected` was read. */
+  /** The ledger position at which `corrected` was read. */
   private correctedAt = '';
   private isCurrent = false;
   private hasWarnedOfCut = false;
@@ -120,7 +124,9 @@ export class EarlierResults {
     return this.byKey.keys();
   }
 
-  /** The current items with this key. Of a watched file, only the last content counts. */
+  /**
+   * The current items with this key. For a file under --watch, only the latest version is returned.
+   */
   rowsOf(key: string): Row[] {
     const latest = new Map<string, Row>();
     for (const row of this.isCurrent ? (this.byKey.get(key) ?? []) : []) {
@@ -146,7 +152,10 @@ export class EarlierResults {
     }
   }
 
-  /** The job is looked at before and after its ledger, because a run may end or begin in between. */
+  /**
+   * Checks the job's activity both before and after reading its ledger, because a run may start or
+   * end in between.
+   */
   private async pollJob(signal?: AbortSignal): Promise<void> {
     const { name, directory } = this.job;
     const activity = await readActivity(directory);
@@ -157,8 +166,8 @@ export class EarlierResults {
     const wasCurrent = this.isCurrent;
     this.isCurrent =
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
-    // While this job's selection was not current, its results were not paired with those that other
-    // jobs have brought. So all of them count as new now.
+    // While this job's selection was not current, its results were not paired with those of other
+    // upstream jobs, so treat them all as new.
     if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
     if (this.isCurrent) await this.readOutputs(goesOn(activity), signal);
     const after = goesOn(activity) ? activity : await readActivity(directory);
@@ -171,7 +180,10 @@ export class EarlierResults {
     if (this.hasEnded && after.kind === 'missing') throw goneError(name, 'holds no job');
   }
 
-  /** A job stores the values before it selects their items, so this follows the reading of its ledger. */
+  /**
+   * Reads the updated column values (corrections.ts). Call this after reading the ledger, because a
+   * job stores the values before it selects their items.
+   */
   private async readCorrected(epoch: string): Promise<void> {
     const position = JSON.stringify(this.follower.position);
     if (position === this.correctedAt) return;
@@ -185,7 +197,8 @@ export class EarlierResults {
   }
 
   private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {
-    // An empty queue proves nothing at first, and a `run` or `submit` may just be beginning.
+    // Wait before trusting a missing job or an empty batch queue, because a `run` or `submit` may
+    // be just starting.
     if ((kind === 'missing' || submission?.isClosed === false) && idleMs < MISSING_MS) return false;
     const isOver = (): boolean => job === null || this.members.isOver(job.view);
     if (state?.phase !== 'done') return isOver();
@@ -240,16 +253,17 @@ export class EarlierResults {
   }
 
   /**
-   * The digest of the item's output, or null if its result is not wholly visible yet. It is computed
-   * from the digests in the record, so a finished item of this step stays finished when `gc` frees the
-   * files that it has read.
+   * The digest of the item's output, or null if its result is not fully visible yet. It is computed
+   * from the digests in the record, so this step's finished items stay finished when `gc` frees the
+   * upstream files.
    */
   private async outputOf(row: Row, isRunning: boolean): Promise<string | null> {
     const { name, output } = this.job;
     if (row.token === 0) return outputDigest(null, output);
     const isDone = this.isDone(row);
     const [published] = await this.records.readFinished([row]);
-    // A running job is about to publish the record, so a search of its other places would not pay.
+    // A running job is about to publish the record, so searching other locations for it is not
+    // worthwhile.
     const record = published ?? (isRunning && !isDone ? null : this.records.ofAttempt(row));
     if (record === null || !(isDone || (await hasItsFiles(this.records, record, output))))
       return null;
@@ -296,7 +310,10 @@ export class EarlierResults {
     throw new FlockstepError('E_RECORD', `${name} lost its list of missing items: run it again`);
   }
 
-  /** A job may have collected several batches, of which only the last is current. */
+  /**
+   * Warns about done items outside the last selection. A job may have been run on several sets of
+   * inputs, and only the last set is current.
+   */
   private warnOfLeftOut(): void {
     const rows = [...this.rows.values()];
     const current = new Set(rows.filter((row) => row.isCurrent).map(({ origin }) => origin));
@@ -310,9 +327,9 @@ export class EarlierResults {
   }
 
   /**
-   * A search for losses skips the records that the job's index of contents covers, so it would miss a
-   * damaged one. This discards the index if it may, and otherwise advises `verify --contents`, which
-   * does.
+   * Returns advice for recreating lost results. A rerun does not read records that are in the job's
+   * content index, so it would miss a damaged one. The index is therefore discarded if possible;
+   * otherwise the advice includes `verify --contents`, which discards it.
    */
   private async adviceForLost(mayWrite: boolean): Promise<string> {
     const { name, directory } = this.job;

@@ -1,4 +1,4 @@
-/** Compares the results of an earlier step, and the files of `--with`, with what is there now. */
+/** Checks whether an upstream step's results, and its `--with` files, are still up to date. */
 import { realpathSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
 import { withText } from '../../base/records/shared-names.ts';
@@ -21,13 +21,16 @@ export type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 export const isOutdatedText = (name: string, reason: string): string =>
   printable(`${name === THIS_STEP ? name : `the earlier step ${name}`} is outdated: ${reason}`);
 
-/** Null while the job goes on, because that run may bring it up to date. */
+/** Null while the job is active, because the current run may bring it up to date. */
 export const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
   const activity = await readActivity(directory);
   return !goesOn(activity) && activity.job?.hasLedger() === true ? activity.job : null;
 };
 
-/** A path that is gone does not count, because the items could only fail without it. */
+/**
+ * Describes the changes to `--with` paths. A missing path is not reported as a change, because
+ * rerunning the items without it could only fail.
+ */
 export const changedShared = async (directory: RealDirectory): Promise<string[]> => {
   const view = (await endedJobIn(directory))?.view;
   if (view === undefined) return [];
@@ -47,14 +50,17 @@ export const changedShared = async (directory: RealDirectory): Promise<string[]>
   return reasons;
 };
 
-/** The directory from which the user has named the job, and so most likely has run it too. */
+/** Guesses where the job was run: the directory that the user's path to the job is relative to. */
 const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
   const ending = `/${normalize(name).replace(/\/$/, '')}`;
   const { output } = locateJob(directory.root);
   return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
 };
 
-/** Functions are not compared, because a script may define one name differently for each step. */
+/**
+ * Shell functions are not compared, because a script may define the same function differently for
+ * each step.
+ */
 export const earlierFacts = (
   earlier: NamedJob,
   job: JobReader,

@@ -19,13 +19,16 @@ export interface ScanContext {
   readonly storage: StepStorage | null;
   readonly job: EnteredJob | null;
   readonly log: Log;
-  /** Prints each text once, also with --quiet. */
+  /** Prints each distinct warning once, even with --quiet. */
   readonly warn: (text: string) => void;
   readonly share: ScanShare;
   readonly persist: NonNullable<ScanShare['persist']>;
 }
 
-/** Yields after each poll, while the `news` of the jobs are those of that poll. */
+/**
+ * Yields after each poll. Each job's `news` then holds that poll's new results, and is cleared when
+ * the generator resumes.
+ */
 export async function* follow(
   earlier: readonly EarlierResults[],
   { storage, log, persist, share: { signal } }: ScanContext,

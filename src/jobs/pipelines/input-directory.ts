@@ -1,6 +1,7 @@
 /**
- * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
- * with the stage. Nothing is synced, because each attempt makes its own.
+ * Builds the input directory that `{}` refers to in a pipeline step, from the upstream results. It
+ * is created in the attempt's private staging directory and removed with it. Nothing is synced,
+ * because every attempt builds its own copy.
  */
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -56,12 +57,18 @@ class LostInput extends Refusal {
   }
 }
 
-/** Unlike `findDamage`, `findCutRead` leaves the directory fit for further commands. */
+/**
+ * `findCutRead` checks whether a command has read truncated output. Unlike `findDamage`, it leaves
+ * the directory usable by further commands.
+ */
 type Made =
   | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
   | { readonly refusal: string };
 
-/** Another host has seen the file, so this one will soon, unless it was removed. */
+/**
+ * Polls for a file that another host has already seen, and which should therefore become visible
+ * here soon. Throws on timeout.
+ */
 export const awaitVisible = async <T>(
   what: string,
   look: (isLast: boolean) => Promise<T | null> | T | null,
@@ -75,8 +82,8 @@ export const awaitVisible = async <T>(
 };
 
 /**
- * Tries the usual places without blocking. The last search does block; it finds a record that has
- * moved, or whose absence this client has cached.
+ * Tries the usual locations asynchronously. The final search is synchronous, and also finds a
+ * record that has moved or that this client has cached as absent.
  */
 const findRecord = async (
   records: ResultRecords,
@@ -101,7 +108,10 @@ export class InputDirectories {
   private readonly declaredIn = declaredOutputsOpener();
   private readonly histories = new FileHistories();
   private readonly warn: (text: string) => void;
-  /** How many more earlier items are checked for a command that modifies their declared paths. */
+  /**
+   * How many more upstream items to check for in-place modification of their --makes paths. Only
+   * the first few are sampled.
+   */
   private watchesLeft = WATCHED_ITEMS;
   private hasWarned = false;
 
@@ -112,7 +122,10 @@ export class InputDirectories {
     this.labels = labelsOf(step);
   }
 
-  /** Leaves the directory incomplete once `isOver` holds. Throws E_EARLIER_GONE. */
+  /**
+   * Stops early, leaving the directory incomplete, once `isOver` returns true. Throws
+   * E_EARLIER_GONE.
+   */
   async make(path: string, from: References, isOver: () => boolean): Promise<Made> {
     await removeGradually(path);
     const target: Destination = {
@@ -159,7 +172,10 @@ export class InputDirectories {
     };
   }
 
-  /** Asks for every freed result of the item at once, so that one rerun of each job remakes them all. */
+  /**
+   * Builds the failure message. Also marks all of the item's upstream results that `gc` has freed
+   * as needed, so that one rerun of each upstream job regenerates them all.
+   */
   private async explain(refusal: Refusal, from: References): Promise<string> {
     if (!(refusal instanceof LostInput)) return refusal.message;
     const members = [...(await this.membersOf(from))];
@@ -220,7 +236,10 @@ export class InputDirectories {
     });
   }
 
-  /** Resolves to a check, for after the command, that warns if it has modified the earlier result. */
+  /**
+   * Resolves to a check to run after the command, which warns if the command has modified the
+   * upstream item's --makes paths.
+   */
   private async watchDeclared(job: EarlierJob, item = ''): Promise<() => Promise<void>> {
     this.watchesLeft -= 1;
     const declared = await this.declaredIn(job);

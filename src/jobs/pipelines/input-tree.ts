@@ -1,4 +1,7 @@
-/** Writes the files of a new input directory. Its calls block only on a local disk. */
+/**
+ * Writes the files of a step's input directory. File operations are synchronous on a local disk,
+ * and asynchronous otherwise.
+ */
 import { constants } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeAllWith } from '../../host/fs/durable.ts';
@@ -64,7 +67,10 @@ export class InputTree {
     await closeAfter(descriptor, () => writeAllWith(calls, descriptor, bytes), calls.close);
   }
 
-  /** As in an export. Call this when their files are in place. */
+  /**
+   * Creates the directories and sets their attributes, as an export does. Call this after writing
+   * their files.
+   */
   async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
     if (directories.size === 0) return;
     await forEachConcurrently(directories.keys(), this.lanes, (path) => this.makeDirectory(path));

@@ -1,4 +1,6 @@
-/** Makes the items of a step from earlier results: one for each name, or one for each group. */
+/**
+ * Builds a step's items from upstream results: one per item name or, when gathering, one per group.
+ */
 import { createHash, hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { ExportNames } from '../export/names.ts';
@@ -13,12 +15,12 @@ import type { Named, Row } from './earlier-results.ts';
 import { storeList, type StepStorage } from './lists.ts';
 import type { Step } from './step.ts';
 
-/** The results of one name, one from each earlier job. */
+/** The results that share a name, one from each upstream job. */
 export type Match = readonly [Row, ...Row[]];
 
 export type References = NonNullable<FoundInput['from']>;
 
-/** A line of a group's list. */
+/** One entry in the stored list of a group's members. */
 export interface Member {
   readonly folder: string;
   readonly from: References;
@@ -33,7 +35,10 @@ export interface Group<M = Match> extends Named {
 export type StepItem = FoundInput &
   Named & {
     readonly origin: string;
-    /** The content that the item would have with these values. Absent if it inherits no columns. */
+    /**
+     * Computes the content digest that the item would have with these values. Absent if it inherits
+     * no columns.
+     */
     readonly idWith?: (values: Parameters) => string;
   };
 
@@ -53,7 +58,7 @@ export const labelsOf = ({ from }: Pick<Step, 'from'>): string[] => {
   return from.map((_, at) => names.folderOf(`${at + 1}`));
 };
 
-/** If the jobs disagree on a parameter, the first one counts. */
+/** Merges the columns. If the jobs disagree on a value, the first job wins. */
 export const parametersOf = (match: NamedMatch): Parameters => {
   if (match.length === 1) return match[0].parameters;
   const all = match.flatMap(({ parameters }) => parameters);
@@ -65,8 +70,8 @@ export const referencesOf = (match: Match): References =>
   match.map(({ epoch, item, token }) => (token === 0 ? { epoch, item } : { epoch, item, token }));
 
 /**
- * The digest that identifies an item. It covers all that the command gets, except `{#}`. The order of
- * a table's columns does not count.
+ * The digest that identifies an item. It covers everything that the command receives, except `{#}`,
+ * and does not depend on column order.
  */
 const contentOf = ({ name, parameters }: Named, origin: string, outputs: unknown): string => {
   const values = valuesOf(parameters).map((each) => JSON.stringify([each.name, each.value]));
@@ -81,7 +86,7 @@ const outputsOf = (match: Match, labels: readonly string[]): string =>
 
 export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem => {
   const [{ name, origin }] = match;
-  // The file of an earlier item is only a column here.
+  // Drop `origin`: in this step, the upstream item's input file is just a column value.
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
   const outputs = outputsOf(match, labels);
   const idWith = (values: Parameters): string =>
@@ -104,8 +109,8 @@ export const groupValueOf = ({ name, parameters }: Named, column: string): strin
 };
 
 /**
- * In the order of their names. Without a column, there is one group, even if it is empty.
- * Each value in `lacking` has a group too.
+ * Groups the matches by `column`, sorted by value. Without a column, there is exactly one group,
+ * even if it is empty. Each value in `lacking` also gets a group.
  */
 export const groupsOf = <M extends NamedMatch>(
   matches: M[],
@@ -139,7 +144,8 @@ export const itemOfGroup = async (
   storage: StepStorage | null,
 ): Promise<StepItem> => {
   const keyOf = ([{ origin }]: Match): string => hash('sha256', origin);
-  // Sorted, so that neither the folders nor the digest depend on when the items have ended.
+  // Sorted, so that neither the directory names nor the digest depend on the order in which the
+  // items finished.
   const sorted = matches.toSorted(([a], [b]) => (a.origin < b.origin ? -1 : 1));
   const folders = new ExportNames(
     sorted.map((match) => ({ item: keyOf(match), name: flatName(match[0].name) })),

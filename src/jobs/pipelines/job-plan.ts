@@ -1,4 +1,7 @@
-/** The plan (runner/plan) of a job and of the steps before it, for a reader outside the job. */
+/**
+ * Computes the plan of a job and its upstream steps without joining the job. A plan (runner/plan)
+ * gives each item's state, such as up to date, outdated or lost, and the reasons for it.
+ */
 import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { printable } from '../../base/strings/words.ts';
@@ -29,7 +32,7 @@ import { THIS_STEP, unreadLinks, unreadText } from './problems.ts';
 import { itemSourcesOf } from './step.ts';
 
 export interface JobPlan extends ComparedJob {
-  /** What the user calls the job. */
+  /** The job's name in messages. */
   readonly name: string;
   /** The plans of the earlier steps that are not running. */
   readonly earlier: readonly JobPlan[];
@@ -37,11 +40,17 @@ export interface JobPlan extends ComparedJob {
   readonly unreadable: readonly string[];
   /** Why the next runs may add or remove items. */
   readonly whyOtherItems: string | undefined;
-  /** The results outside the selection that the next run adds to it as they are. */
+  /**
+   * Results outside the current selection that the next run will select again without rerunning
+   * them.
+   */
   readonly returning: readonly string[];
   /** The values that items will inherit from the latest runs of the earlier steps. */
   readonly values: ReadonlyMap<string, Parameters>;
-  /** The step has not read those runs, but already has a result for everything that they changed. */
+  /**
+   * True if the step has not read the latest upstream runs, but already has a result for everything
+   * that they changed.
+   */
   readonly hasAllResults: boolean;
 }
 
@@ -131,7 +140,7 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
     const found = planItem(item, state, facts);
     const isCurrent =
       found.state !== 'outdated' && found.state !== 'edited' && found.state !== 'lost';
-    // An input that has returned to an earlier version needs no command, but has another result.
+    // An input that has reverted to an older version needs no rerun, but its result still changes.
     const reasons = isCurrent ? (facts.inputs.get(item)?.reasons ?? []) : found.reasons;
     if (reasons.length === 0) return;
     const inherited = reasons.find(({ kind }) => kind === 'earlier-step')?.text;
@@ -144,7 +153,10 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
 /** Reads each job of a pipeline once. */
 export class PlanReader {
   private readonly options: PlanOptions;
-  /** Null while the job is being read, so that a cycle of links ends. */
+  /**
+   * An entry is null while its job is being read, which prevents infinite recursion if jobs form a
+   * cycle.
+   */
   private readonly plans = new Map<string, JobPlan | null>();
 
   constructor(options: PlanOptions = {}) {
@@ -177,7 +189,8 @@ export class PlanReader {
     const [earlier, unreadable]: [JobPlan[], string[]] = [[], []];
     let whyOtherItems = own.lists.map((list) => isOutdatedText(name, `${list} has changed`))[0];
     let unread = NOTHING_UNREAD;
-    // The results of a step can be read whatever has become of the jobs before it.
+    // Catch errors, because a step's results must stay readable even if its upstream jobs are
+    // damaged or gone.
     try {
       const record = mayBeStep(directory) ? await readStep(directory) : null;
       for (const text of record === null ? [] : await changedShared(directory))
@@ -202,7 +215,7 @@ export class PlanReader {
   }
 }
 
-/** Rethrows a programming error. */
+/** Formats the warning for an unreadable upstream step. Rethrows programming errors. */
 export const unreadableText = (error: unknown): string => {
   if (!isExpectedFailure(error)) throw error;
   return printable(`an earlier step may be outdated, but cannot be read: ${error.message}`);

@@ -1,12 +1,13 @@
 /**
- * Gives a command a large file of an earlier job without copying it, and so that writing to it cannot
- * change that job. The first of these ways that works here is taken:
+ * Gives a command a large upstream file without copying it, while protecting the original from
+ * writes. The first method that works is used:
  *
- *   a clone   on a file system that shares blocks between files
- *   a link    after the stored file has lost its write permission
+ * - A clone (reflink), on file systems that can share blocks between files.
+ * - A link, after removing the stored file's write permission.
  *
- * A command can undo the second with chmod; damage.ts notices what it then writes. Permissions do not
- * stop root, so root gets no link, and the caller copies the file.
+ * A command can restore the permission with chmod; damage.ts detects any writes that follow.
+ * Permissions do not restrict the root user, so for root no link is made and the caller copies the
+ * file.
  */
 import { constants } from 'node:fs';
 import { access, chmod, copyFile, link, symlink } from 'node:fs/promises';

@@ -1,4 +1,7 @@
-/** Lists that are too long for a record: lines of JSON among the job's inputs, named by their digest. */
+/**
+ * Stores lists that are too long to fit in a step's record. Each is a JSON Lines file in the job's
+ * inputs directory, named by its digest.
+ */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readWholeFile, refreshNamesAsync } from '../../host/fs/read.ts';
@@ -27,7 +30,7 @@ export const storeList = async (
   await storage.directory.makeDirectory(dirname(path));
   const create = () => storage.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
   const found = await create();
-  // A damaged list would fail its items in every later run.
+  // Replace a damaged copy, which would otherwise make its items fail in every later run.
   if (found.outcome === 'exists' && !bytes.equals(found.bytes)) {
     await storage.directory.remove(path);
     await create();

@@ -1,17 +1,20 @@
-/** What a later step sees of one result. Standard error and times are no part of its identity. */
+/**
+ * Defines the files that a downstream step receives for one result, and the digest that identifies
+ * them. The digest excludes stderr and timestamps.
+ */
 import { createHash, hash } from 'node:crypto';
 import { ExportNames } from '../export/names.ts';
 import { itemLayout, type ItemLayout } from '../export/item-layout.ts';
 import type { Result } from '../../base/records/result.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 
-/** The stored contents of a result's links, by their paths. */
+/** The targets of a result's symbolic links, keyed by the path where each is stored. */
 export type LinkTargets = ReadonlyMap<string, Buffer>;
 
 const FOLDER = 'item';
 const NAMES = new ExportNames([{ item: FOLDER, name: FOLDER }]);
 
-/** The layout of an export below `folder`, without `stderr`. */
+/** The same layout as in an export, under `directory`, but without `stderr`. */
 export const layoutOf = (
   record: Result | null,
   output: string,
@@ -36,7 +39,8 @@ export const outputDigest = (
   const lines = [...files].map(([path, file]) => {
     if ('bytes' in file) return [path, record?.stdout.bytes ? record.stdout.sha256 : ''];
     if ('path' in file) return [path, file.path.slice(-64), (file.attributes?.mode ?? 0) & 0o100];
-    // What lies behind a link out of the result is unknown, so each attempt counts as other output.
+    // The content behind a link that points outside the result is unknown, so each attempt's output
+    // is treated as different.
     return [
       path,
       'link',
@@ -50,8 +54,8 @@ export const outputDigest = (
 };
 
 /**
- * Extends the digest of an output by the paths of `--makes`. A large file is not read whole, so one
- * that the command has written again counts as another output.
+ * Extends an output digest to cover the `--makes` paths. Large files are not hashed in full, so
+ * rewriting one counts as a change even if its content is the same.
  */
 export const withMade = (digest: string | null, made?: readonly MadePath[]): string | null =>
   digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));

@@ -11,10 +11,16 @@ import { ancestorsOf, goneError } from './step.ts';
 
 type From = NonNullable<Status['from']>;
 
-/** A plan reads the whole ledger and examines every item's files, which a quick reader does up to these limits. */
+/**
+ * Size limits for commands that must respond quickly. Finding outdated results requires reading the
+ * whole ledger and checking every item's files.
+ */
 export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
 
-/** A run of an earlier step that leaves this one nothing to compute does not make it incomplete. */
+/**
+ * Returns the reasons why the step is incomplete. A new upstream run does not count if this step
+ * already has all the results that it calls for.
+ */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
   const problems = await problemsBefore(directory);
   const activity = isUnfinished(problems) ? await readActivity(directory) : null;
@@ -26,7 +32,7 @@ export const problemsOfResults = async (directory: RealDirectory): Promise<Probl
   return plan.hasAllResults ? [] : problems;
 };
 
-/** Null if the job is no step. */
+/** Null if the job has no upstream steps. */
 export const readEarlierSteps = async (directory: RealDirectory): Promise<From | null> => {
   const steps: From['steps'] = [];
   const gone: From['problems'] = [];
@@ -38,7 +44,8 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
   }
   if (steps.length === 0) return null;
   const awaits = steps.some(({ state }) => goesOn({ kind: state }));
-  // An open submission will read the earlier steps anew.
+  // If the step is submitted, it will read the upstream steps again, so report only the missing
+  // ones.
   const isSubmitted = (await StoredSubmission.open(directory))?.isClosed === false;
   return {
     steps,

@@ -1,4 +1,7 @@
-/** What the readers print about the plan of a job. These messages change no exit status. */
+/**
+ * Builds the messages that read-only commands print about outdated, lost and edited results, from
+ * the job's plan (the computed state of each item). These messages never affect the exit status.
+ */
 import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
 import { doubtsIn, doubtsTexts } from '../../runner/changes/rules/doubts.ts';
@@ -13,14 +16,20 @@ import type { NamedJob } from './earlier-states.ts';
 import { PlanReader, planIn, unreadableText, type JobPlan } from './job-plan.ts';
 
 export interface PlanMessage {
-  /** A doubt concerns a path whose changes may have gone unnoticed. It makes no result outdated. */
+  /**
+   * `doubt` warns about a path whose changes might go undetected. It does not make any result
+   * outdated.
+   */
   readonly kind: 'outdated' | 'lost' | 'edited' | 'doubt' | 'not compared';
   readonly text: string;
-  /** One line for each, such as "to keep it: flockstep run …". */
+  /** One line per remedy, such as "to keep it: flockstep run …". */
   readonly remedies: readonly string[];
 }
 
-/** A run compares the input files of an earlier step up to this many items. Each costs a request. */
+/**
+ * A run checks an upstream step's input files only if the step has at most this many items, because
+ * each costs a file server request.
+ */
 const COMPARED_BY_RUN_MAX = 1000;
 
 const IN_ORDER = 'then run the later steps again in order, with --rerun changed';
@@ -80,7 +89,10 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
   ];
 };
 
-/** A later step does not need the stored files of an earlier one, but `--touch` does. */
+/**
+ * Adds the upstream job's lost results to its plan. They are not otherwise read for a downstream
+ * step, but `--touch` needs the stored files, so they affect the advice.
+ */
 const withStoredLosses = async (plan: JobPlan): Promise<JobPlan> => {
   const { job, facts } = plan;
   return {
@@ -111,7 +123,7 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   ];
 };
 
-/** Each plan once, after those of its earlier steps. */
+/** Returns the plans in dependency order, without duplicates. */
 const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
   ...new Set(plans.flatMap((plan) => [...inStepOrder(plan.earlier), plan])),
 ];

@@ -1,6 +1,7 @@
 /**
- * Why a step is incomplete although its own items have ended. A step stores what it has found in the
- * earlier jobs, and that counts only for as long as their items have not changed.
+ * Finds the reasons why a step is incomplete even though all of its own items have finished. A step
+ * records the problems that it found in its upstream jobs, and that record is valid only until
+ * their items change.
  */
 import { hash } from 'node:crypto';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -34,7 +35,7 @@ export const problem = (kind: Problem['kind'], text: string): Problem => ({
   text: boundedText(printable(text)),
 });
 
-/** `count` is the number of all items, of which `names` may have only some. */
+/** `count` is the total number of items; `names` may list only some of them. */
 export const namesText = (names: readonly string[], count = names.length): string => {
   const shown = names.toSorted(compareNames).slice(0, NAMES_SHOWN);
   const more = count > shown.length ? ` and ${count - shown.length} more` : '';
@@ -54,8 +55,8 @@ export const distinct = (problems: readonly Problem[]): Problem[] =>
     .slice(0, PROBLEMS_MAX);
 
 /**
- * The words that follow the job's name in a message. Null unless the job has refused one of its latest
- * inputs.
+ * Returns the text that follows the job's name in a message about a rejected input. Null if the job
+ * rejected none of its latest inputs.
  */
 export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | null> => {
   const first =
@@ -65,7 +66,10 @@ export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | 
   return `has refused an input${example}; correct or remove each refused input, and repeat its command line`;
 };
 
-/** Stays the same over a run that changes no item. It does not depend on the order of the items. */
+/**
+ * A digest of the outcomes of the job's items (stored as `endings`). It does not depend on their
+ * order, and is not affected by a run that changes no item.
+ */
 export const endingsDigest = async (
   activity: Activity,
   states: readonly ShardState[],
@@ -99,13 +103,16 @@ const hasChanged = async (
   return (await endingsDigest(activity, states)) !== read?.endings;
 };
 
-/** What messages call the step that the user has asked about. */
+/** How messages refer to the step that the user asked about. */
 export const THIS_STEP = 'this step';
 
 export const unreadText = (name: string, link: Link): string =>
   `${name} has not read the latest run of ${link.name}`;
 
-/** A job that was removed after it had been read is no problem: users free space that way. */
+/**
+ * Returns the upstream jobs that have changed since the step read them. Deleted jobs are ignored,
+ * because users delete them to free space.
+ */
 export const unreadLinks = async (
   directory: RealDirectory,
   { from, end }: StepRecord,
@@ -136,7 +143,7 @@ export const outdatedSteps = async (
   return [...problems, ...unread.map((link) => problem('unfinished', unreadText(name, link)))];
 };
 
-/** Empty for a job that is no step. */
+/** Empty if the job has no upstream steps. */
 export const problemsBefore = async (
   directory: RealDirectory,
   name = THIS_STEP,

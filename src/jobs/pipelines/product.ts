@@ -1,4 +1,7 @@
-/** Multiplies the results or groups of a step by the rows of its `:::` or table, and names the items. */
+/**
+ * Forms the Cartesian product of a step's upstream results (or groups) and the rows of its own
+ * `:::` or table, and names the resulting items.
+ */
 import { hash } from 'node:crypto';
 import { checkSharedNames } from '../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
@@ -49,7 +52,7 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
 
 export class Product {
   private readonly step: Step;
-  /** Null if the step has no source but the earlier jobs. */
+  /** Null if the upstream jobs are the step's only input. */
   private readonly rows: readonly FoundInput[] | null;
   private readonly names: ItemNames | null;
 
@@ -78,8 +81,8 @@ export class Product {
   }
 
   /**
-   * The items that a missing result would have become. A result without values is not multiplied: it
-   * may be missing from a step further back, and its columns are then unknown.
+   * The items that a missing result would have produced. A result without values is not expanded,
+   * because it may be missing from a step further upstream, in which case its columns are unknown.
    */
   missingOf({ name, parameters }: Named): Named[] {
     const base = { name, parameters, origin: name, id: '', bytes: 0 };
@@ -104,8 +107,8 @@ export class Product {
       id: idOf(base.id),
       ...(idWith && { idWith: (values: Parameters) => idOf(idWith(inherited(values))) }),
       name: shortened(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
-      // Items with one origin count as versions of one input. The quotes keep the combination of "a b"
-      // and "c" apart from that of "a" and "b c".
+      // Items with the same origin are treated as versions of one input, so origins must be
+      // unambiguous. Quoting distinguishes "a b" + "c" from "a" + "b c".
       origin: joined(base.origin.includes(' ') ? JSON.stringify(base.origin) : base.origin),
       parameters: [
         ...(number === Infinity ? [] : [{ name: ITEM_NUMBER, value: `${number}` }]),

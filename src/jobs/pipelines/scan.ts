@@ -1,6 +1,7 @@
 /**
- * The scan of a step: it waits for the jobs of `--with`, yields the items, and stores what it has found
- * in the earlier jobs. The items come from `--from`, or else from the job's own files or values.
+ * Lists a step's inputs: waits for the `--with` jobs, yields the items, and records the state in
+ * which it found the upstream jobs. The items come from `--from`, or else from the job's own files
+ * or values.
  */
 import { storeStep, type Problem, type StepEnd } from '../reader/step-record.ts';
 import type { ScanEntry } from '../../base/ports/inputs.ts';
@@ -14,7 +15,7 @@ import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
 import { jobsOf, recordOf } from './step.ts';
 
 interface Sources extends ItemSources {
-  /** Null if the scan was ended. */
+  /** Resolves to the versions of the `--with` inputs, or to null if the scan was aborted. */
   readonly versions: () => Promise<SharedVersions | null>;
   readonly onProblems: (problems: readonly Problem[]) => void;
   readonly own: () => AsyncIterable<ScanEntry>;
@@ -61,7 +62,8 @@ export async function* scanStep(context: ScanContext, sources: Sources): AsyncGe
   const scan = new StepScan(context, sources);
   const findings = step.from.length === 0 ? NO_FINDINGS : yield* scan.entries(isBlocked);
   if (findings === null) return;
-  // A missing item without columns blocks every group of a later step.
+  // If a `--with` input is unavailable, record one missing item without columns, which blocks every
+  // group in downstream steps.
   const missing = isBlocked ? [{ name: 'all', parameters: [] }] : findings.missing;
   if (isRoot) sources.onProblems(await conclude(context, versions, { ...findings, missing }));
   if (step.from.length === 0 && !isBlocked) yield* sources.own();

@@ -1,4 +1,7 @@
-/** Connects the scan and the input directories of a step to a master's input port. */
+/**
+ * Implements a master's input interface for a pipeline step: listing its items (scan.ts), and
+ * building their input directories.
+ */
 import { withText } from '../../base/records/shared-names.ts';
 import {
   shellSyntaxWarner,
@@ -72,13 +75,16 @@ const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };
 
 type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 
-/** What lasts as long as the process. The directories are the step's own, and need not exist yet. */
+/**
+ * State that lasts as long as the process. The directories are the step's own, and need not exist
+ * yet.
+ */
 interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
   readonly source: StepCommand;
   readonly onValues: (parameters: Parameters) => void;
-  /** The shared inputs that are prepared, by epoch and selection. */
+  /** The prepared `--with` inputs, by epoch and selection. */
   readonly prepared: Map<string, PreparedShared>;
-  /** Values are read only once. */
+  /** The step's own input values, cached because they are read only once. */
   rows?: readonly ScanEntry[];
   /** As of the last scan. */
   problems?: readonly Problem[];
@@ -152,7 +158,10 @@ class StepInJob implements EnteredStep {
       yield entry.kind === 'input' ? { ...entry, input: await this.withKey(entry.input) } : entry;
   }
 
-  /** An input may change under a master whose own scan has not come that far. */
+  /**
+   * Adds the `--with` version tag to the input's key. Reads the stored versions if necessary,
+   * because an input may change before this master's own scan has determined them.
+   */
   async withKey(input: FoundInput): Promise<FoundInput> {
     if (!this.shares) return input;
     const stored = () => storedVersions(this.storage, this.job?.selection ?? 0);
@@ -206,7 +215,7 @@ class StepInJob implements EnteredStep {
     if (host.step.multiplies !== true) return null;
     if (host.rows !== undefined) return host.rows;
     const entries = await allEntries(own({ rank: 0, size: 1, persist, ...(signal && { signal }) }));
-    // A refused row is reported once.
+    // Cache only the valid rows, so that a rejected row is reported only once.
     if (signal?.aborted !== true) host.rows = entries.filter(({ kind }) => kind === 'input');
     return entries;
   }

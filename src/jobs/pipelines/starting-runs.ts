@@ -1,6 +1,7 @@
 /**
- * A script that starts all steps at once, with `&`, may let a step read an earlier job before that
- * job's new run has stored anything. Only its mark on this host shows such a run.
+ * Waits for upstream runs that are still starting. If a script starts all steps at once with `&`, a
+ * step could read an upstream job before that job's new run has written anything. Such a run is
+ * visible only through its marker on this host (host/process/start-marks.ts).
  */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -21,7 +22,10 @@ import { realPathOf } from '../../host/fs/paths.ts';
 const LOOK_AGAIN_MS = 250;
 const SILENT_MS = 2_000;
 
-/** The real path of the coordination directory, where it is or will be by default. */
+/**
+ * The real path of the job's coordination directory, or its default location if it does not exist
+ * yet.
+ */
 const coordinationOf = (output: string): string =>
   unlessFailing(() => realpathSync(locateJob(output).dir)) ??
   realPathOf(resolve(output, '.flockstep'));
@@ -39,8 +43,8 @@ const awaitBegin = async (run: MarkedRun): Promise<void> => {
 };
 
 /**
- * Resolves once each older run of these jobs, and of the jobs before them, shows in its job or has
- * ended.
+ * Waits for the runs of these jobs and their upstream jobs that started before this process, until
+ * each is visible in its job or has exited.
  */
 export const awaitStartingRuns = async (
   jobs: readonly string[],

@@ -1,9 +1,10 @@
 /**
- * The items of `--from`. Root follows the earlier jobs until they have ended, as does a master that
- * joins. The selection counts as listed only after that, so the step cannot end before.
+ * Produces the items of `--from`. The root master, and any master that joins, polls the upstream
+ * jobs until they have ended. The input listing is complete only then, so the step cannot finish
+ * before its upstream jobs.
  *
- * An item cannot leave a selection. If an earlier result is replaced after it has become an item,
- * the step therefore ends as unfinished, and its next run selects anew.
+ * Items cannot be removed from a selection. If an upstream result is replaced after it has become
+ * an item, the step therefore ends as unfinished, and its next run makes a new selection.
  */
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import type { Problem, StepEnd } from '../reader/step-record.ts';
@@ -30,9 +31,9 @@ import { follow, type ScanContext } from './following.ts';
 import { Product } from './product.ts';
 
 export interface ItemSources extends CorrectionSources {
-  /** The entries of the step's own values; null without any. */
+  /** The rows of the step's own `:::` or table, or null if it has none. */
   readonly rows: () => Promise<readonly ScanEntry[] | null>;
-  /** Sees the parameters of each item. */
+  /** Called with the parameters of each item. */
   readonly onValues: (parameters: Parameters) => void;
 }
 
@@ -69,7 +70,10 @@ export class StepScan {
     this.earlier = step.from.map((job) => new EarlierResults(job, keyedBy, warn));
   }
 
-  /** Yields no item if the step `isBlocked`. Returns null if the scan was ended. */
+  /**
+   * Yields no items if `isBlocked` (a `--with` input is unavailable). Returns null if the scan was
+   * aborted.
+   */
   async *entries(isBlocked: boolean): AsyncGenerator<ScanEntry, Findings | null> {
     const { step, storage, job, share, persist } = this.context;
     const rows = isBlocked ? [] : await this.sources.rows();
@@ -108,7 +112,7 @@ export class StepScan {
         await yieldIfDue();
       }
     }
-    // A wrong column is refused now, and not when the earlier job has ended.
+    // Validate the --group-by column now, rather than after the upstream job has ended.
     const [first] = matches;
     if (groupBy !== undefined && first !== undefined)
       groupValueOf({ name: first[0].name, parameters: parametersOf(first) }, groupBy);
@@ -150,7 +154,10 @@ export class StepScan {
     return conclusions.map(({ read }) => read);
   }
 
-  /** Also notes the results that have no partner, unless a failure or open work explains that. */
+  /**
+   * Returns all matches. Also reports results that have no counterpart in another upstream job,
+   * unless failed or unfinished items explain that.
+   */
   private async allMatches(): Promise<Match[]> {
     const explained = new Set(this.missing.map(({ name }) => name));
     const matches: Match[] = [];
@@ -177,8 +184,9 @@ export class StepScan {
   }
 
   /**
-   * Makes the groups that lack no result, and replaces the items in `missing` by their groups. A
-   * missing item without the column may belong to any group.
+   * Returns the groups that have all their results, and replaces the items in `missing` with their
+   * groups. A missing item without the grouping column could belong to any group, so it blocks all
+   * of them.
    */
   private completeGroups(matches: Match[]): Group[] {
     const { groupBy, allowsFailed } = this.context.step;
@@ -195,7 +203,7 @@ export class StepScan {
         ? 'nothing is gathered'
         : `${plural(names.length, 'group')} (${namesText(names)}) cannot run`;
     if (names.length > 0) this.problems.push(problem('failed', `${what} without --allow-failed`));
-    // With no group at all, later steps must still learn that something is missing.
+    // Even if there are no groups, downstream steps must still see that items are missing.
     else this.missing = lacking;
     return groups.filter((group) => !isBlocked(group));
   }

@@ -19,13 +19,13 @@ import { stepOfRecord } from './step.ts';
 import { columnsMentionedIn, type UsesColumn } from './used-columns.ts';
 
 export interface Prediction extends Matching {
-  /** The present values of the items that keep their results. */
+  /** The current column values of the items whose results remain valid. */
   readonly values: ReadonlyMap<string, Parameters>;
   /** The earlier steps have all their results. */
   readonly isComplete: boolean;
 }
 
-/** A column counts as used unless the whole command line is known. */
+/** If the full command line was not stored, every column is assumed to be used. */
 const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
   const line = readStoredLine(job.directory, job.view.epoch)?.line.text;
   if (line === undefined) return () => true;
@@ -38,7 +38,7 @@ const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
       : [locateProgram(name, exactEnvironment()['PATH']).file ?? []].flat()),
   ]);
   const functions = programs.map(({ name }) => functionDefinition(name, exactEnvironment()) ?? '');
-  // Options use a column only as a placeholder.
+  // Options can refer to a column only through a placeholder.
   const [options = '', ...command] = line.split(' -- ');
   return columnsMentionedIn(
     [...(options.match(/\{[^{}]*\}/g) ?? []), ...command, ...functions],
@@ -57,7 +57,9 @@ const readOnlySelector = async (job: JobReader): Promise<Selector> =>
     },
   );
 
-/** Runs the scan of the step, which must not have values of its own. */
+/**
+ * Lists the step's inputs without writing anything. The step must not have its own `:::` or table.
+ */
 export const predictStep = async (job: JobReader, record: StepRecord): Promise<Prediction> => {
   const scan = new StepScan(
     {

@@ -46,7 +46,7 @@ export interface EarlierJob {
 /** One `--with`. */
 export interface Shared {
   readonly name: string;
-  /** The path as it was typed, and as an absolute one. */
+  /** `given` is the path as the user typed it, and `path` is its absolute form. */
   readonly given: string;
   readonly path: string;
   /** Null for a file, or a directory that holds no job. */
@@ -75,14 +75,17 @@ export const itemSourcesOf = (record: StepRecord | null): Link[] => {
   return from.slice(0, from.length - shared.filter(({ isJob }) => isJob).length);
 };
 
-/** Steps that a script starts at once, with `&`, make their directories in any order. */
+/**
+ * How long to wait for an upstream directory to appear. Steps that a script starts together with
+ * `&` create their directories in any order.
+ */
 const START_MS = 3_000;
 const LOOK_AGAIN_MS = 100;
 
 export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
   new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
 
-/** The record of an open submission, and otherwise that of the last run. */
+/** The step record of the open submission, if there is one, and otherwise that of the last run. */
 export const presentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
   if (!mayBeStep(directory)) return null;
   const submission = await StoredSubmission.open(directory);
@@ -90,15 +93,15 @@ export const presentStep = async (directory: RealDirectory): Promise<StepRecord 
 };
 
 export interface Ancestor {
-  /** The names of the steps that lead to it, ending with its own. */
+  /** The chain of step names that leads to this ancestor, ending with its own name. */
   readonly names: readonly string[];
-  /** The real path of its coordination directory, where it is or would be. */
+  /** The real path of its coordination directory, or the expected path if it is missing. */
   readonly path: string;
   /** Null if it is gone. */
   readonly directory: RealDirectory | null;
 }
 
-/** All jobs before this one, each once and the nearest first. */
+/** All direct and indirect upstream jobs, nearest first and without duplicates. */
 export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => {
   const found = new Map<string, Ancestor>([
     ['', { names: [], path: first.root, directory: first }],
@@ -133,7 +136,10 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
   }
 };
 
-/** A new job closes a cycle too, if it takes the place of a removed one. */
+/**
+ * Even a new job can create a cycle, if it reuses the path of a deleted job that others still refer
+ * to.
+ */
 const checkNoCycle = async (
   { name, directory }: EarlierJob,
   dir: string,
@@ -164,11 +170,11 @@ const holdsJob = (path: string): boolean => {
 const isWithin = (path: string, directory: string): boolean =>
   `${realPathOf(path)}/`.startsWith(join(realPathOf(directory), '/'));
 
-/** Does not open a file, which its reading will do. */
+/** Uses cached attributes instead of opening the file, which is opened later when it is read. */
 const statusOfShared = (path: string): BigIntStats | null =>
   existsNow(path) ? cachedStatus(path) : null;
 
-/** Whether the path may be that of a job which is just making its directories. */
+/** Whether the path might belong to a job that is still creating its directories. */
 const mayBecomeJob = async (path: string): Promise<boolean> => {
   const status = statusOfShared(path);
   if (status?.isDirectory() !== true) return status === null;
@@ -230,7 +236,10 @@ export const openStep = async (options: StepOptions, own: OwnDirectories): Promi
   return { ...options, from, shared };
 };
 
-/** The step without its `--with` and its own values. Throws E_EARLIER_GONE. */
+/**
+ * Rebuilds a step from its record, omitting `--with` and its own `:::` or table. Throws
+ * E_EARLIER_GONE.
+ */
 export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Step => {
   const from = itemSourcesOf(record).map((link) => {
     const earlier = followLink(directory, link);
@@ -248,7 +257,10 @@ export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Step
   };
 };
 
-/** For a run without input options. Null unless the last run in `dir` was a step. */
+/**
+ * Returns the step to resume when a run has no input options. Null unless the last run in `dir` was
+ * a step.
+ */
 export const continuedStep = async (dir: string): Promise<Step | null> => {
   if (!isCoordination(dir)) return null;
   const directory = openCoordinationForReading(realpathSync(dir));

@@ -1,6 +1,7 @@
 /**
- * Tells whether the command of a step may use a column. Each column is also a variable, so any
- * occurrence of its name counts, in the line or in a script that the line names.
+ * Determines whether a step's command might use a column. Columns are also passed as environment
+ * variables, so any occurrence of the name counts, whether in the command line or in a script that
+ * it refers to.
  */
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
@@ -18,7 +19,7 @@ export interface StepCommand extends CommandSource {
 
 export type UsesColumn = (column: string) => boolean;
 
-/** A larger program is taken for a binary. */
+/** Larger programs are assumed to be binaries. */
 const SCRIPT_BYTES_MAX = 2 ** 20;
 
 const scriptAt = async (file: string): Promise<string | null> => {
@@ -29,7 +30,7 @@ const scriptAt = async (file: string): Promise<string | null> => {
   return text === null || text.startsWith(ELF_MAGIC) ? null : text;
 };
 
-/** Searches the texts, and those of the files that are scripts. */
+/** Searches `texts`, and the contents of any `files` that are scripts. */
 export const columnsMentionedIn = async (
   texts: readonly string[],
   files: readonly string[],

@@ -1,9 +1,10 @@
 /**
- * Finds the masters that a run lacks: those that its views have dropped as lost, and those that were
- * refused when they asked to join. A master is left out once its host has joined again.
+ * Finds the masters that are missing from a run: those that were dropped as unresponsive, and those
+ * that were rejected when they tried to join. A master is no longer listed once its host has
+ * rejoined.
  *
- * File times order these events, which is good enough for display. Not guaranteed: that the list is
- * complete. Only the latest views are read, and `gc` removes what a refused master has left.
+ * Events are ordered by file timestamps, which is good enough for display. The list may be
+ * incomplete: only the latest views are read, and `gc` removes the files of rejected masters.
  */
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { openRecord } from '../../base/records/envelope.ts';
@@ -25,7 +26,7 @@ interface DatedView {
   readonly agoMs: number;
 }
 
-/** The views of the run, oldest first, back to the one that founded it. */
+/** The current run's latest views, oldest first. */
 const viewsOfRun = (directory: SharedDirectory, latest: number): DatedView[] => {
   const views: DatedView[] = [];
   for (let number = latest; number > Math.max(0, latest - VIEWS_MAX); number -= 1) {
@@ -48,7 +49,7 @@ const lostIn = (views: readonly DatedView[]): AbsentHost[] => {
     for (const { incarnation, host, pid } of views[index - 1]?.view.members ?? [])
       if (view.cause.evicted.includes(incarnation))
         lost.push({ host, pid, cause: 'lost', agoMs, said: '' });
-    // A joiner replaces one lost master of its host: its own earlier incarnation, or any other.
+    // A joiner cancels out one lost master on the same host, preferably one with the same pid.
     for (const { host, pid } of joinersOf(view)) {
       const own = lost.findIndex((each) => each.host === host && each.pid === pid);
       const replaced = own >= 0 ? own : lost.findIndex((each) => each.host === host);
@@ -58,7 +59,10 @@ const lostIn = (views: readonly DatedView[]): AbsentHost[] => {
   return lost;
 };
 
-/** Null unless this master gave up before any view named it, and not because it was asked to. */
+/**
+ * Null unless this master failed before it was admitted to any view. Being interrupted does not
+ * count as a failure.
+ */
 const refusalOf = (
   directory: SharedDirectory,
   run: string,
@@ -92,7 +96,7 @@ const refusedIn = (
     .flatMap((incarnation) => refusalOf(directory, run, incarnation) ?? [])
     .filter(isCurrent)
     .toSorted((a, b) => b.agoMs - a.agoMs);
-  // A host that was started again and again counts once, with its latest cause.
+  // A host that was rejected repeatedly is listed once, with the latest cause.
   return [...new Map(refused.map((each) => [each.host, each])).values()];
 };
 
@@ -109,6 +113,8 @@ const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
   return [...refused, ...lost].toSorted((a, b) => a.agoMs - b.agoMs).slice(0, SHOWN_MAX);
 };
 
-/** Newest first. Unreadable files yield none, because the state of the job does not rest on them. */
+/**
+ * Newest first. Returns an empty list on read errors, because this information is only for display.
+ */
 export const absentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] =>
   unlessExpectedFailure(() => find(directory, latest)) ?? [];

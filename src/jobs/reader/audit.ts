@@ -1,9 +1,9 @@
 /**
  * The offline audit of a coordination directory and, optionally, its output directory. It reads and
- * checks every record and reports each violation. It writes nothing and takes no lock. It does not
- * use `JobReader`, so that a bug in the normal reader cannot hide a fault.
+ * checks every record, and reports each violation as a finding. It writes nothing and takes no
+ * lock. It does not use `JobReader`, so that a bug in the normal reader cannot hide a problem.
  *
- * Guarantee: a fault hides only what follows it in the same log.
+ * Guarantee: a damaged record can mask only later problems in the same log.
  *
  * Not guaranteed: anything about a running job, whose records change while they are read. Published
  * files are checked for existence and size, not for content; the pickles of Python calls are read.
@@ -58,7 +58,7 @@ import { FILES_PER_BATCH, FOLDERS_PER_BATCH, ReadAhead } from '../store/read-ahe
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath' | 'prefetcher'>;
 
 interface Output extends Readable {
-  /** Without it, sizes are not checked. */
+  /** If omitted, sizes are not checked. */
   readonly sizeOf?: (path: string) => number | undefined;
 }
 
@@ -71,16 +71,22 @@ export interface AuditSources {
 export const RECORD_IS_MISSING = 'is missing, the ledger says done';
 
 export interface ResultFinding extends Finding {
-  /** The items whose results it concerns. */
+  /** The items whose results are affected. */
   readonly items?: readonly string[];
-  /** The record is not lost: any master writes it again, without running its item. */
+  /**
+   * Set if the record is only partly written. The next master rewrites it without rerunning the
+   * item.
+   */
   readonly isUnfinished?: true;
 }
 
 export interface Audit {
   readonly epoch: string;
   readonly views: number;
-  /** Number of readable evidence records; `verified` counts those that prove the lock. */
+  /**
+   * The number of readable evidence records (stored lock proofs). `verified` counts those that
+   * verified the lock.
+   */
   readonly evidence: number;
   readonly verified: number;
   /** Present if a proof has failed. */
@@ -89,11 +95,11 @@ export interface Audit {
   readonly lastProofError?: string;
   readonly transactions: number;
   readonly items: number;
-  /** Entries of the coverage log. Present if the job explores. */
+  /** The number of entries in the coverage log. Present if the job is an exploration. */
   readonly coverage?: number;
   /** Present if the job is an exploration. */
   readonly kept?: KeptFiles;
-  /** Whether the last run has named the item. Absent if the job has no ledger any more. */
+  /** Whether the item is in the last run's selection. Absent if the job no longer has a ledger. */
   readonly isSelected?: (item: string) => boolean;
   /** Null if the output directory was not checked. */
   readonly results: number | null;
@@ -175,14 +181,17 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   };
 }
 
-/** The log of requests has no gap, and each entry is whole and in its place. */
+/**
+ * Checks that the request log has no gaps, and that each entry is intact and records the right
+ * position.
+ */
 const requestFindings = (directory: Readable): Finding[] => {
   const last = highestNumber(directory.listFresh(layout.requests) ?? [], REQUEST_NAME);
   const findings: Finding[] = [];
   for (let position = last; position > 0; position--) {
     const path = layout.request(position);
     const record = openAt(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
-    // One finding stands for a gap, which a stray name could make arbitrarily long.
+    // Report a gap only once, because a stray file name could make it arbitrarily long.
     if (record === null) return [{ path, text: 'is missing' }, ...findings];
     if (typeof record === 'string') findings.unshift({ path, text: record });
     else if (record.position !== position)
@@ -227,11 +236,11 @@ const evidenceMemberFindings = (
 
 type Shards = readonly ShardState[];
 
-/** The record of an earlier result stays in its place until the rerun of its item has ended. */
+/** Whether the item's previous result may still be published, as it is until a rerun finishes. */
 const mayShowLastResult = ({ phase, retains }: ItemState): boolean =>
   retains === true || phase === 'pending' || phase === 'leased' || phase === 'committing';
 
-/** The state that a published result with this token must fit. */
+/** The ledger state that a published result with this token must match. */
 const stateFor = (states: Shards, item: string, token?: number): ItemState | undefined => {
   const items = states[shardOf(item, states.length)]?.items;
   const state = items?.get(item);
@@ -324,7 +333,8 @@ function* auditedShard(
     hostPath: (path) => directory.hostPath(path),
   };
   const named = new Set(audited.findings.map(({ path }) => path));
-  // The audit of the log begins at a snapshot, but `results` also reads what lies before it.
+  // The audit above starts at a snapshot, but `results` also reads older completion records
+  // (`endings`), so check those too.
   const older = damagedEndings(prefetched, { epoch, shard }).filter(({ path }) => !named.has(path));
   return { state: audited.state, findings: [...findings, ...older] };
 }
@@ -348,7 +358,10 @@ const restoredAt = (
   }
 };
 
-/** Returns a test of whether a content is stored, which lists each folder once. */
+/**
+ * Returns a function that checks whether a file with a given digest is stored. Each directory is
+ * listed only once.
+ */
 const existenceIn = (output: Pick<Output, 'listFresh'>): Expected['exists'] => {
   const contents = new Map<string, ReadonlySet<string>>();
   return (sha256: string): boolean => {
@@ -428,7 +441,7 @@ function* resultsOf(
     if (found !== null) visible.add(item);
     for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
   });
-  // The ledger alone holds the result of a command that has left nothing to publish.
+  // If a command produced no output, its result exists only in the ledger.
   let inLedger = 0;
   for (const { items } of states)
     for (const [item, state] of items) {
@@ -456,11 +469,14 @@ interface Expected {
   readonly output: Output;
   readonly exists: (sha256: string) => boolean;
   readonly pickles: PickleAudit;
-  /** Whether `gc` has removed its files. */
+  /** Whether `gc` has removed the attempt's files. */
   readonly isFreed: (attempt: Attempt) => boolean;
 }
 
-/** Null for the result of a retired job, which stays beside those of the next one. */
+/**
+ * Null if the result belongs to a retired job. Such results legitimately remain in the output
+ * directory.
+ */
 const resultFindings = (
   path: string,
   ahead: ReadAhead,

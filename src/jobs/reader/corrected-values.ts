@@ -1,8 +1,10 @@
 /**
- * The present values of the done items that a step has kept although a column was corrected
- * (jobs/pipelines/corrections.ts). Their endings have the values with which their commands ran.
+ * Stores updated column values for done items that a step reused because only unused columns
+ * changed (jobs/pipelines/corrections.ts). The ledger still has the values with which their
+ * commands ran.
  *
- * A file is named `<number>.<SHA-256 of its content>`, and the highest number of a selection counts.
+ * Files are named `<number>.<SHA-256 of the content>`. Within a selection, the file with the
+ * highest number is current.
  */
 import { contentDigest } from '../../base/records/content.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -32,7 +34,8 @@ const FILE_NAME = /^([1-9][0-9]{0,14})\.([0-9a-f]{64})$/;
 const lastFileOf = ({ directory, epoch }: JobStore, selection: number): StoredFile | undefined => {
   const folder = layout.correctedValues(epoch, selection);
   const folders = [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection), folder];
-  // A look at an absent name would make a client cache its absence.
+  // Descend through directory listings, because looking up a missing name would make the client
+  // cache its absence.
   let names: readonly string[] = [];
   for (const [at, each] of folders.entries()) {
     if (at > 0 && !names.some((name) => each.endsWith(`/${name}`))) return undefined;
@@ -55,11 +58,11 @@ const presentFile = async (store: JobStore): Promise<StoredFile | undefined> =>
     ? lastFileOf(store, (await lastSelection(store.directory, store.epoch)).selection)
     : undefined;
 
-/** Changes with the values. Undefined if the last selection has none. */
+/** A digest of the corrected values. Undefined if the last selection has none. */
 export const digestOfCorrected = async (store: JobStore): Promise<string | undefined> =>
   (await presentFile(store))?.digest;
 
-/** Those of the job's last selection. Throws E_RECORD. */
+/** Reads the corrected values of the job's last selection. Throws E_RECORD. */
 export const readCorrectedValues = async (store: JobStore): Promise<CorrectedValues> => {
   const file = await presentFile(store);
   if (file === undefined) return new Map();
@@ -72,7 +75,9 @@ export const readCorrectedValues = async (store: JobStore): Promise<CorrectedVal
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };
 
-/** Resolves to false if the values are those that this selection, or the one before, had already. */
+/**
+ * Resolves to false if the same values were already stored for this selection or the previous one.
+ */
 export const storeCorrectedValues = async (
   store: JobStore,
   selection: number,

@@ -4,10 +4,13 @@ import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { CANCELLED } from '../../runner/steering/cancel.ts';
 
-/** Begins the reason of an item whose file no host could open (host/inputs/files/file-inputs.ts). */
+/**
+ * The prefix of the failure reason for an item whose input no host could open
+ * (host/inputs/files/file-inputs.ts).
+ */
 const NO_INPUT = 'input ';
 
-/** False if the item has failed without a command, or because the user cancelled it. */
+/** False if the item failed before its command started, or was cancelled. */
 export const isFailureOfCommand = ({ reason }: { readonly reason: string }): boolean =>
   ![NOT_RUN, NOT_STARTED, NO_INPUT, CANCELLED].some((mark) => reason.startsWith(mark));
 

@@ -1,18 +1,20 @@
 /**
- * Keeps the state of a job current across new views, a new root, the job's end and the next run.
- * The number of requests does not depend on the size of the job:
+ * Keeps a job's state up to date across view changes, root master changes, the end of the job and
+ * the next run. It mainly reads the overview, a summary file that the root master writes
+ * periodically, so the number of file server requests does not depend on the size of the job. There
+ * are three polling modes:
  *
- *   stage       what is polled                                    requests
- *   live        root's overview, when the next one is due         1
- *   searching   the views, the overview and root's register       4 every 2 s
- *   ended       the views                                         1 every 3 s
+ * - `live`: one request for the overview, whenever the next one is due.
+ * - `searching`: four requests every 2 s, for the views, the overview and the root master's
+ *   register (its heartbeat file).
+ * - `ended`: one request every 3 s, for the views.
  *
- * An exploration adds 3 requests every 2 s until it has ended. A group adds a listing every 2 s, and a read
- * for each member whose state has changed.
+ * An exploration adds three requests every 2 s until it ends. A group adds a listing every 2 s, and
+ * a read for each member whose state has changed. Lost and rejected hosts are looked up in each new
+ * view, and twice a minute.
  *
- * Lost and refused hosts are looked up in each new view, and twice a minute.
- *
- * The full state is read again only when root has ended or has long written no overview.
+ * The full state is reread only when the root master has exited or has not written an overview for
+ * a long time.
  */
 import { campaignOf, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -86,7 +88,9 @@ export class JobFollower {
     return { ...this.latest, failures, absent, ...(campaign === undefined ? {} : { campaign }) };
   }
 
-  /** No master gives a sign of life, but one may only be suspended, as by Ctrl-Z. */
+  /**
+   * True if no master is sending heartbeats, but one may just be suspended, for example by Ctrl-Z.
+   */
   get isSuspended(): boolean {
     return this.hasSuspended && this.latest.phase !== 'running';
   }
@@ -109,7 +113,7 @@ export class JobFollower {
     });
   }
 
-  /** May be called at any rate: it makes requests only when they are due. */
+  /** Cheap to call often, because it accesses files only when a poll is due. */
   async poll(): Promise<void> {
     const now = performance.now();
     const wasEnded = this.stage === 'ended';
@@ -182,7 +186,10 @@ export class JobFollower {
     if (this.latest.phase !== 'running') this.stage = 'ended';
   }
 
-  /** Rebuilds the state from the last overview at its present age, unless a full read is newer. */
+  /**
+   * Rebuilds the state from the last overview, allowing for its current age. Does nothing if the
+   * full state was read more recently.
+   */
   private applyOverview(): void {
     if (this.overview === null || this.recheckedAtMs !== null) return;
     const { job, latest, overviewAgeMs: ageMs } = this;
@@ -202,7 +209,10 @@ export class JobFollower {
     this.latestAtMs = performance.now();
   }
 
-  /** Members publish their first state before root writes an overview, so one look shows that there are none. */
+  /**
+   * Returns the states of a group's members. They are first published before the overview, so if
+   * the first read in a view finds none, there is no need to poll again.
+   */
   private memberStates(isSameView: boolean): MemberStates | null {
     const { memberStates = null } = this.latest;
     const isDue = performance.now() - this.memberStatesAtMs >= MEMBER_STATES_MS;

@@ -1,4 +1,7 @@
-/** The latest failures of a job without a live root, from the end of its ledger backwards. */
+/**
+ * Finds a job's latest failures by searching its ledger backwards. Used when there is no live root
+ * master to report them.
+ */
 import { type FoundEnding, fetchEnded } from '../../runner/ledger/ended-items.ts';
 import type { Ending } from '../../runner/ledger/endings.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
@@ -13,11 +16,14 @@ export type Failure = Pick<
 >;
 
 const FAILURES_MAX = 10;
-/** The search begins with so many transactions, and then takes so many times more in each step. */
+/** The search first reads this many transactions, and GROWTH times as many in each further step. */
 const FIRST_TRANSACTIONS = 64;
 const GROWTH = 4;
 
-/** A cancelled item has no ending, so a search for it would read the whole log. */
+/**
+ * Counts the failures to search for. Cancelled items are excluded: they have no completion record,
+ * so searching for one would read the whole log.
+ */
 const countExpected = ({ items, selection }: ShardState): number => {
   const rows = items.packed.where(
     FLAG.failed,
@@ -63,8 +69,8 @@ const failuresIn = async (
 };
 
 /**
- * Newest last. Omits items that failed because their masters died, since no command of theirs has
- * ended.
+ * Newest last. Omits items that failed because their masters died, since no command outcome was
+ * recorded for them.
  */
 export const latestFailures = async (
   ports: ReadPorts,

@@ -1,9 +1,11 @@
 /**
- * The liveness of a job's masters for displays: from root's overview if root is alive, and otherwise
- * from a watch of each register.
+ * Determines which of a job's masters are alive, for display. If the root master is alive, this
+ * comes from its overview, a summary file that it writes periodically. Otherwise each master's
+ * register (the state file that carries its heartbeat) is watched for changes.
  *
- * Not guaranteed: that a master which is not `alive` is dead; `MemberWatch` decides that. With
- * heartbeats seconds apart, a recent overview is enough, so a killed master is alive for one interval.
+ * Not guaranteed: that a master which is not `alive` is dead; `MemberWatch` decides that. Also,
+ * when heartbeats are seconds apart a recent overview is trusted, so a killed master appears alive
+ * for one more interval.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -30,9 +32,15 @@ import { hasEnded } from '../../coordinator/members/rules/register.ts';
 const FREQUENT_BEAT_MS = 500;
 /** How long an overview may be overdue and still count as recent. */
 const OVERDUE_MS = 2_000;
-/** Root alone is watched for this long, because its overview spares reading the other registers. */
+/**
+ * How long to watch only the root master. If it is alive, its overview makes reading the other
+ * registers unnecessary.
+ */
 const ROOT_ALONE_MS = 1_000;
-/** A member is dead if root has not seen it for this many heartbeats, and for `BUSY_MS`. */
+/**
+ * A member is shown as dead if the root master has not seen it for this many heartbeats, and for at
+ * least `BUSY_MS`.
+ */
 const SILENT_BEATS = 3;
 
 export const incarnationsIn = (directory: SharedDirectory, path: string): string[] =>
@@ -45,7 +53,8 @@ export const isAlive = (register: PeerRegister): boolean =>
   register.hasMoved && !hasEnded(register.frame);
 
 /**
- * Polls until every register has changed or says that its master has ended, for at most `limitMs`.
+ * Polls until every register has changed or shows that its master has exited, for at most
+ * `limitMs`.
  */
 export const watchForLife = async (
   registers: readonly PeerRegister[],
@@ -60,9 +69,9 @@ export const watchForLife = async (
 
 export interface MemberLiveness {
   readonly alive: boolean;
-  /** From its latest frame; null without a register. */
+  /** The lifecycle state in the member's register; null if it has no register. */
   readonly lifecycle: Frame['lifecycle'] | null;
-  /** Time since its last sign of life; null if unknown. */
+  /** The time since its last heartbeat; null if unknown. */
   readonly silentMs: number | null;
   /** Its process is on this host, and a signal has stopped it. */
   readonly isStopped?: boolean;
@@ -77,14 +86,17 @@ export interface ViewLiveness {
   readonly overview: Overview | null;
   /** Age of the overview; 0 if unknown. */
   readonly ageMs: number;
-  /** Root's latest frame; null if there is an overview. */
+  /** The latest contents of the root master's register; null if there is an overview. */
   readonly root: Frame | null;
   readonly watchedMs: number;
 }
 
 type Member = View['members'][number];
 
-/** The overview has root's heartbeat interval. Each other member chooses its own, which may be longer. */
+/**
+ * `beatMs` is only the root master's heartbeat interval. Other members may use longer ones, so the
+ * threshold is generous.
+ */
 export const isRecentlySeen = ({ members, beatMs }: Overview, rank: number): boolean =>
   (members[rank]?.silentMs ?? Infinity) <= Math.max(BUSY_MS, SILENT_BEATS * beatMs);
 

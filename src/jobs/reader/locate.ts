@@ -1,7 +1,9 @@
 /**
- * Resolves the operands of a command to a job. The user may name the output directory, the
- * coordination directory, or nothing. The file system decides whether an operand is a directory or
- * an item. Every reader, in the command line and in the library, finds its job here.
+ * Resolves a command's operands to a job. The user may give the output directory, the coordination
+ * directory, or nothing. An operand is a directory if a job exists there, and otherwise an item.
+ * All commands and library functions that read a job use this file.
+ *
+ * If the two directories are separate, each has a link file that holds the path to the other.
  */
 import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -18,7 +20,7 @@ import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { purgeError, purgeSeenIn } from '../store/purge.ts';
 
-/** The last component of each path is no symbolic link. */
+/** The last component of each path is never a symbolic link. */
 export interface JobDirs {
   /** Coordination directory. */
   readonly dir: string;
@@ -26,14 +28,17 @@ export interface JobDirs {
   readonly output: string | null;
   /** The user named only the coordination directory; `output` was derived from it. */
   readonly isDirNamed: boolean;
-  /** The output directory that `dir` belongs to, if `dir` was found through a copy of that. */
+  /** Set if `output` is a copy: the original output directory, to which `dir` belongs. */
   readonly original?: string;
 }
 
 export interface NamedDirs {
   readonly dir?: string | undefined;
   readonly output?: string | undefined;
-  /** The options that came from the environment. They yield to an operand that names another job. */
+  /**
+   * The options that came from environment variables. An operand that names a different job
+   * overrides them.
+   */
   readonly inherited?: readonly ('dir' | 'output')[];
   /** Called if the directories are not quite what the user asked for. */
   readonly warn?: (text: string) => void;
@@ -53,13 +58,19 @@ export const isCoordination = (path: string): boolean => existsNow(join(path, la
 export const hasResults = (output: string): boolean =>
   [outputLayout.results, outputLayout.failures].some((folder) => existsNow(join(output, folder)));
 
-/** The path itself if it leads nowhere. Whoever opens it then reports the cause. */
+/**
+ * Returns the path unchanged if it cannot be resolved. The error is reported later, when it is
+ * opened.
+ */
 const realPathOf = (path: string): string => unlessFailing(() => realpathSync(path)) ?? path;
 
 const isLink = (path: string): boolean =>
   unlessFailing(() => lstatSync(path))?.isSymbolicLink() === true;
 
-/** The absolute path, or the target if it is a symbolic link. Links above it keep their spelling. */
+/**
+ * Makes the path absolute, and resolves it if its last component is a symbolic link. Otherwise,
+ * links in its parent directories are left unresolved.
+ */
 export const followed = (typed: string): string => {
   const path = resolve(typed);
   return isLink(path) ? realPathOf(path) : path;
@@ -68,7 +79,10 @@ export const followed = (typed: string): string => {
 const isSame = (one: string | null, other: string | null): boolean =>
   one !== null && other !== null && realPathOf(one) === realPathOf(other);
 
-/** A link file holds a path between real directories, so its `..` must not be taken from an alias. */
+/**
+ * Reads a link file. Its path is relative to the real directory, so resolve symbolic links first,
+ * or `..` would lead elsewhere.
+ */
 const linkedAt = (path: string, side: 'output' | 'coordination'): string | null =>
   linkedFrom(realPathOf(path), side);
 
@@ -79,7 +93,8 @@ const outputOf = (dir: string): string | null => {
 
 const locateFromDir = (typed: string): JobDirs => {
   const dir = followed(typed);
-  // A `.flockstep` that is a link to a moved directory still lies in its output directory.
+  // If `.flockstep` is a symbolic link to a moved directory, the output directory is the link's
+  // parent.
   return { dir, output: outputOf(dir) ?? outputOf(resolve(typed)), isDirNamed: true };
 };
 
@@ -88,12 +103,12 @@ const locateFromOutput = (output: string, dir: string): JobDirs => {
   if (dir === join(output, WITHIN_OUTPUT)) return dirs;
   const original = outputOf(dir);
   if (original === null || original === output || isSame(original, output)) return dirs;
-  // After a move, nothing at the former path leads to `dir`.
+  // Distinguish a copy from a move: only after a copy does the original path still lead to `dir`.
   return isSame(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
 };
 
 const locateAt = (typed: string): JobDirs | null => {
-  // This look comes first, so that no link to or in the directory is still cached as absent.
+  // Do this first, to invalidate any negative cache entries for the directory and the links in it.
   if (freshStatus(resolve(typed)) === null) return null;
   const path = followed(typed);
   for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
@@ -123,7 +138,10 @@ const deniedAt = (path: string): string | null => {
 const DIRECTORIES_SEARCHED = 100;
 const JOBS_NAMED = 3;
 
-/** Names some jobs in the working directory, because advised commands often lack their directory. */
+/**
+ * Lists a few jobs in the working directory as examples, because the commands that flockstep
+ * suggests often omit the directory.
+ */
 const examplesText = (): string =>
   unlessFailing(() => {
     const names = readdirSync('.', { withFileTypes: true })
@@ -173,7 +191,10 @@ const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDi
   return { ...dirs, ...own };
 };
 
-/** Drops what the environment says about a job other than the one at `typed`. */
+/**
+ * Discards --dir and --output values from the environment if they refer to a different job than
+ * `typed`.
+ */
 const beside = (typed: string, named: NamedDirs): NamedDirs => {
   const { dir, output, inherited = [] } = named;
   const dirs = inherited.length === 0 ? null : locateAt(typed);
@@ -206,9 +227,9 @@ const epochsIn = (dir: string): string[] =>
   unlessFailing(() => readdirSync(join(dir, layout.epochs))) ?? [];
 
 /**
- * The directories that a command may change. The link file of a copied directory still leads to the
- * original job, so a copied output directory is refused, and a copied coordination directory has no
- * output.
+ * Returns the directories that a command may modify. A copied directory's link file still points to
+ * the original job. To protect the original, a copied output directory is rejected, and a copied
+ * coordination directory is treated as having no output directory.
  */
 export const changeableDirs = (dirs: JobDirs): JobDirs => {
   const { dir, output, original, isDirNamed } = dirs;
@@ -221,7 +242,8 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
     );
   const owner = coordinationOf(output);
   if (!isDirNamed || isSame(owner, dir)) return dirs;
-  // Jobs that merely share an output directory have no epoch in common.
+  // A shared epoch means that `dir` is a copy. Separate jobs that share an output directory have
+  // different epochs.
   const epochs = epochsIn(owner);
   return epochsIn(dir).some((epoch) => epochs.includes(epoch)) ? { ...dirs, output: null } : dirs;
 };

@@ -1,4 +1,4 @@
-/** Reads what the programs of a group have published of themselves (coordinator/group/state-file.ts). */
+/** Reads the states that the programs in a group publish (coordinator/group/state-file.ts). */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { isMemberState, type MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -11,12 +11,15 @@ import type { JobReader } from './open.ts';
 export type MemberStates = ReadonlyMap<string, MemberState | null>;
 
 export class MemberStateReader {
-  /** The files of the last read, by path. A file never changes, so a follower reads only new ones. */
+  /**
+   * The files from the last read, by path. They are immutable, so only new ones need to be read.
+   */
   private known = new Map<string, MemberState>();
 
   /**
-   * The states of the members of the job's view, or all that its last run has left. Null if there is none:
-   * the masters run commands, or their programs have all finished.
+   * Returns the states of the current view's members or, with 'all', every state left by the last
+   * run. Null if there are none, which means that the job is not a group or that all its programs
+   * have finished.
    */
   read(job: JobReader, which: 'view' | 'all'): MemberStates | null {
     if (!job.hasMemberStates()) return null;
@@ -35,7 +38,8 @@ export class MemberStateReader {
     const before = this.known;
     this.known = new Map();
     const states = new Map<string, MemberState | null>();
-    // The newest file may be half written, and then the one before it is still there.
+    // The newest file may be partly written, in which case the previous one still exists and is
+    // used.
     for (const { id, number } of files.toSorted((a, b) => b.number - a.number)) {
       const path = layout.memberState(view.epoch, id, number);
       if ((states.get(id) ?? null) !== null) continue;

@@ -11,7 +11,10 @@ const recordOf = (directory: SharedDirectory, master: number): MpiRanks | null =
   return isMpiRanks(value) ? value : null;
 };
 
-/** Empty unless flockstep.mpi has used the directory. An earlier launch may have had more masters. */
+/**
+ * Empty unless flockstep.mpi has used the directory. The count comes from master 0, because an
+ * earlier launch with more masters may have left extra records.
+ */
 export const readRanks = (directory: SharedDirectory): MpiRanks[] => {
   const length = recordOf(directory, 0)?.masters ?? 0;
   return Array.from({ length }, (_, master) => recordOf(directory, master) ?? []).flat();

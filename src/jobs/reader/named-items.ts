@@ -1,4 +1,7 @@
-/** Reads the rows among which `findResults` chooses for some queries, and decodes few other items. */
+/**
+ * Reads the candidate rows that `findResults` needs to resolve a list of item queries, while
+ * decoding as little of the ledger as possible.
+ */
 import { basename } from 'node:path';
 import { fetchEnded } from '../../runner/ledger/ended-items.ts';
 import type { Ending } from '../../runner/ledger/endings.ts';
@@ -40,8 +43,9 @@ class Search {
   }
 
   /**
-   * Returns the queries that are the name of an item which is not done, and adds all items with those
-   * names. `hasFiles` says that some inputs of the job have an origin as their identity.
+   * Returns the queries that exactly name an item that is not done, and adds all items with those
+   * names. `hasFiles` means that the job has input files, which are identified by path and so may
+   * share a name.
    */
   async addNamed(queries: readonly string[], hasFiles: boolean): Promise<ReadonlySet<string>> {
     const wanted = new Set<unknown>(queries);
@@ -63,7 +67,7 @@ class Search {
       const { items } = shard;
       this.#addAll(shard, maybeMentioning(items, texts), test);
       await this.#addDone(shard, texts, test);
-      // Format 1 kept no endings, so that only the key of a done item may be known.
+      // Format 1 stored no completion records, so a done item may be known only by its key.
       for (const prefix of queries.filter(isIdPrefix)) {
         const start = Number.parseInt(prefix.slice(0, 4), 16);
         const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === start);
@@ -72,7 +76,10 @@ class Search {
     }
   }
 
-  /** Other contents of the same files decide which rows are current. */
+  /**
+   * Adds the other versions of the same input files, which are needed to determine which rows are
+   * current.
+   */
   async addDuplicateNames(): Promise<void> {
     const partsOf = ({ name, origin }: Searchable): string[] =>
       [name, origin].flatMap((path) => (typeof path === 'string' ? [basename(path)] : []));
@@ -89,7 +96,9 @@ class Search {
       if (state.phase !== 'withdrawn' && test(item, state)) this.#add(shard, item, state);
   }
 
-  /** Only its ending has the name of a done item. */
+  /**
+   * Searches the completion records, which are the only place where a done item's name is stored.
+   */
   async #addDone(shard: ShardState, texts: readonly string[], test: Test): Promise<void> {
     if (shard.items.done.count === 0) return;
     const query = { mentioning: texts, isWanted: ({ item, result }: Ending) => test(item, result) };
@@ -108,7 +117,10 @@ class Search {
   }
 }
 
-/** The rows identify their items, but lack most facts of attempts. A running item counts as waiting. */
+/**
+ * The rows identify their items, but omit most details of the attempts. Running items are reported
+ * as waiting.
+ */
 export const rowsForQueries = async (
   ports: LedgerPorts,
   { epoch, states }: { readonly epoch: string; readonly states: readonly ShardState[] },
@@ -116,7 +128,7 @@ export const rowsForQueries = async (
 ): Promise<ItemResult[]> => {
   const { roots } = await readSources(ports, epoch);
   const search = new Search(ports, states);
-  // A name has precedence over everything else that a query can mean.
+  // An exact name takes precedence over every other interpretation of a query.
   const names = await search.addNamed(queries, roots.length > 0);
   const others = queries.filter((query) => !names.has(query));
   if (others.length > 0) await search.addFitting(others);

@@ -1,9 +1,10 @@
 /**
- * Opens the job of a coordination directory for reading, without being one of its masters. Every
- * command that shows a job reads it through `JobReader`; only the audit has its own reader.
+ * Opens the job in a coordination directory for reading, without joining it. Every command that
+ * displays a job reads it through `JobReader`; only the audit has its own reader.
  *
- * Reading takes no lock, and writes nothing but the probe of file-clock.ts. The job may be running,
- * so the parts are not from a single moment, and each may be stale as soon as it is read.
+ * Reading takes no lock, and writes nothing except a temporary file for measuring clock skew
+ * (file-clock.ts). The job may be running, so the data is not a consistent snapshot and may be
+ * stale as soon as it is read.
  */
 import { lastEntry } from '../../runner/explore/log.ts';
 import { hostname } from 'node:os';
@@ -49,7 +50,10 @@ export interface JobLedger extends LeaseSurvey {
 
 type Member = View['members'][number];
 
-/** What a reader uses of its host. `portsOf` gives the real ones; a simulation supplies its own. */
+/**
+ * The host services that a reader uses. `portsOf` returns the real ones; a simulation supplies its
+ * own.
+ */
 export interface JobPorts<D extends SharedDirectory = RealDirectory> extends LedgerPorts {
   readonly directory: D;
   /** Whether a member's process is known to be gone. */
@@ -70,8 +74,8 @@ const isStopped = ({ host, pid }: Member): boolean =>
 const followedLedgers = new Map<string, LedgerPorts['knownStates']>();
 
 /**
- * For a process that follows one job all its life: its later readers of that job begin from these
- * states.
+ * Lets later readers of this job start from these shard states instead of rereading the ledger. For
+ * processes that follow one job for their whole lifetime.
  */
 export const shareLedger = ({ root }: RealDirectory, states: LedgerPorts['knownStates']): void =>
   void followedLedgers.set(root, states);
@@ -131,7 +135,8 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   constructor(ports: JobPorts<D>, view: View, onStep?: OnStep) {
     const { directory } = ports;
     this.directory = directory;
-    // A writer from outside, such as `leases release`, locks as the masters do.
+    // Commands that write without joining the job, such as `leases release`, must use the same lock
+    // type as the masters.
     const kindInUse = (): LockKind => newestEvidence(directory, view.epoch)?.lock ?? 'flock';
     this.ports = { ...ports, locks: locksOfKind(ports.locks, kindInUse) };
     this.#given = ports;
@@ -153,23 +158,23 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#has('coverage');
   }
 
-  /** The totals of an exploration, read anew with each call. Null for any other job. */
+  /** An exploration's totals, reread on every call. Null for any other job. */
   async coverage(): Promise<CoverageTotals | null> {
     if (!this.explores()) return null;
     return (await lastEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
   }
 
-  /** What the stored requests amount to, read anew with each call. */
+  /** The combined effect of the stored requests, reread on every call. */
   async requests(): Promise<RequestState> {
     return (await readLogEnd(this.ports, this.view.epoch)).state;
   }
 
-  /** Whether programs have been its members, in this run or an earlier one. */
+  /** Whether programs have joined the job as a group, in this run or an earlier one. */
   hasMemberStates(): boolean {
     return this.#has('members');
   }
 
-  /** The newest record of each computation of `iterate`. The one that has run last comes first. */
+  /** The newest record of each `iterate` computation, most recently run first. */
   iterations(): Iteration[] {
     return this.#has('iterations') ? newestRecords(this.directory, this.view.epoch) : [];
   }
@@ -183,7 +188,9 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#names.includes(name);
   }
 
-  /** Which members are alive. Takes several seconds if one has stopped without saying so. */
+  /**
+   * Which members are alive. Takes several seconds if a member has died without recording its exit.
+   */
   members(): Promise<ViewLiveness> {
     this.#step('watching for heartbeats', layout.registers);
     let leadMs: number | null | undefined;
@@ -194,7 +201,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return (this.#members ??= checkLiveness(ports, this.view, { isOverviewListed }));
   }
 
-  /** Decodes no packed item. */
+  /** Reads the ledger. Items stay in their compact encoding until they are accessed. */
   ledger(): Promise<JobLedger> {
     const { epoch } = this.view;
     this.#step('reading the ledger', layout.ledger(epoch));
@@ -205,12 +212,15 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#ledger !== undefined;
   }
 
-  /** Lets the first `ledger` use the states of all shards that the caller has read, and no longer changes. */
+  /**
+   * Supplies shard states that the caller has already read, for the first call of `ledger` to use.
+   * They must cover all shards, and must not be modified afterwards.
+   */
   adoptLedger(states: readonly ShardState[]): void {
     this.#adopted = states;
   }
 
-  /** The newest readable evidence of a proof of the lock. */
+  /** The newest readable record of a lock proof. */
   proof(): Evidence | null {
     this.#step('reading the evidence', layout.evidences(this.view.epoch));
     return newestEvidence(this.directory, this.view.epoch);

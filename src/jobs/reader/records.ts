@@ -18,11 +18,14 @@ import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { readOutages } from './why/logs.ts';
 import type { JobOutage } from './rules/outages.ts';
 
-/** Records have no timestamps, so this uses the file's, which is by the file system's clock. */
+/**
+ * Records have no timestamps, so this uses the file's modification time, which comes from the file
+ * system's clock.
+ */
 const writtenAt = (directory: RealDirectory, path: string): number | null =>
   unlessFailing(() => Math.round(statSync(directory.hostPath(path)).mtimeMs));
 
-/** The readable records of one epoch in a folder, in numerical order. */
+/** The readable records of one epoch in a subdirectory, in numerical order. */
 const numbered = <T extends { digest: string; epoch: string }>(
   directory: RealDirectory,
   epoch: string,
@@ -39,7 +42,9 @@ const numbered = <T extends { digest: string; epoch: string }>(
       return [{ record: opened.value, at: writtenAt(directory, path) }];
     });
 
-/** Empty if the evidence is missing or unreadable. Reporting that is the job of `verify`. */
+/**
+ * Reads the stored lock proofs. Empty if they are missing or unreadable, which `verify` reports.
+ */
 const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] =>
   (unlessExpectedFailure(() => auditEvidence(directory, epoch))?.records ?? []).map((record) => {
     const key = { view: record.view, generation: BigInt(record.generation) };
@@ -47,11 +52,11 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
     return { record, at: writtenAt(directory, path) };
   });
 
-/** True also for a job that was retired, because its views stay. */
+/** Also true for a retired job, because views are never removed. */
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
   numbered(directory, epoch, layout.views, VIEW).length > 0;
 
-/** `commands` has one entry per revision, oldest first. */
+/** `commands` has one entry per version of the job's command, oldest first. */
 export const recordsOf = (
   directory: RealDirectory,
   epoch: string,
@@ -77,6 +82,6 @@ export interface JobRecords {
   readonly evidence: readonly Dated<Evidence>[];
   readonly aborts: readonly Dated<Abort>[];
   readonly outages?: readonly JobOutage[];
-  /** Number of leases lost with a master, by view and incarnation. */
+  /** The number of leases lost when a master was dropped, by view and master ID. */
   readonly losses: ReadonlyMap<number, ReadonlyMap<string, number>>;
 }

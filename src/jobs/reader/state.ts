@@ -1,12 +1,13 @@
 /**
- * `JobState`, the one record of what a job is doing. `status`, `top`, `why` and `report` render it,
- * and `--metrics` renders its `JobProgress` part, which a running master fills from memory.
+ * Builds `JobState`, the single description of what a job is doing. `status`, `top`, `why` and
+ * `report` render it, and `--metrics` renders its `JobProgress` part, which a running master fills
+ * from memory.
  *
- * The counts come from the cheapest source that is current:
+ * The counts come from the cheapest source that is up to date:
  *
- *   root is alive                         its overview, one small file
- *   root has left with every item done    the totals in its register
- *   otherwise                             the ledger's snapshots, deltas and last transactions
+ * - If the root master is alive: its overview, a small summary file that it rewrites periodically.
+ * - If it exited with every item done: the totals in its register (its state file).
+ * - Otherwise: the ledger.
  */
 import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
 import { boundedText } from '../../base/errors/errors.ts';
@@ -47,30 +48,30 @@ export interface JobState extends JobProgress {
   readonly phase: 'running' | 'done' | 'failed' | 'resumable';
   /** The index is the rank. */
   readonly masters: readonly MasterState[];
-  /** What the masters' programs do. Present if the masters are the members of a group. */
+  /** What each member's program is doing. Present if the masters are the members of a group. */
   readonly memberStates?: MemberStates;
-  /** What `iterate` has stored last. Absent while members run. */
+  /** The last record that `iterate` stored. Absent while members are running. */
   readonly iteration?: Iteration;
   /** No member of the group is alive, and their programs had not finished. */
   readonly isInterrupted?: boolean;
   /** Newest first; none once the job is done. */
   readonly absent: readonly AbsentHost[];
   /**
-   * Not all inputs have been listed, or a stored request waits, so the job may have more items than
-   * are counted.
+   * The job may have more items than are counted, because not all inputs have been listed or a
+   * stored request has not been applied.
    */
   readonly isIncomplete: boolean;
-  /** No command starts, in this run or the next. */
+  /** While the job is paused, no commands start, even in a new run. */
   readonly isPaused?: boolean;
   /** Root's estimate of the remaining time. */
   readonly leftMs: number | null;
-  /** The latest ones, newest last. */
+  /** The most recent failures, newest last. */
   readonly failures: readonly Failure[];
   readonly proof: Evidence | null;
   readonly abort: Pick<Abort, 'view' | 'rank' | 'code' | 'text'> | null;
   /** Age of the overview that `activity`, `leftMs` and `failures` come from; 0 without one. */
   readonly ageMs: number;
-  /** How long the reader waited for signs of life. */
+  /** How long the reader waited for heartbeats. */
   readonly watchedMs: number;
 }
 
@@ -84,7 +85,7 @@ const phaseOf = ({
   return abort === null ? 'resumable' : 'failed';
 };
 
-/** The state according to the overview of a live root. Makes no request. */
+/** Builds the state from a live root master's overview. Performs no I/O. */
 export const stateFromOverview = (
   overview: Overview,
   { members, ageMs, watchedMs }: Pick<ViewLiveness, 'members' | 'ageMs' | 'watchedMs'>,
@@ -122,17 +123,17 @@ const finalTotals = (root: Frame | null): LedgerCounts | null => {
 };
 
 /**
- * An exploration without open items may wait for its fuzzers, or have kept files that are no items
- * yet. So it is done only if its masters have agreed on that.
+ * An exploration with no unfinished items may still be waiting for its fuzzers, or have kept inputs
+ * that are not items yet. It is done only if its masters agreed that it is.
  */
 const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
   root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
 
 /**
- * Reads the members before the ledger: if none is alive, the counts are then final.
+ * Checks the members before reading the ledger, so that if none is alive, the counts are final.
  *
- * `isDiagnosis` is for a job that may be in trouble. The counts then always come from the ledger,
- * failures are not read, and unreadable evidence counts as absent.
+ * Set `isDiagnosis` for a job that may be in trouble. The counts then always come from the ledger,
+ * failures are not read, and an unreadable proof record is treated as absent.
  */
 export const readState = async (
   job: JobReader,
@@ -145,7 +146,10 @@ export const readState = async (
   return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };
 };
 
-/** The masters of flockstep.mpi leave their group in order, also when their run has failed. */
+/**
+ * Checks for failed ranks, because flockstep.mpi masters leave their group cleanly even when the
+ * run has failed.
+ */
 const withFailedRanks = (job: JobReader, state: JobState): JobState => {
   if (state.phase === 'running' || state.phase === 'failed' || state.items.items > 0) return state;
   const records = readRanks(job.directory);
@@ -166,14 +170,18 @@ const withIteration = (job: JobReader, state: JobState): JobState => {
   return { ...state, iteration, ...(isLeftOpen && { phase: 'resumable' }) };
 };
 
-/** A group may have no items, or more to do than those, so the ledger cannot say that it is done. */
+/**
+ * A group may have no items, or work besides its items, so the ledger alone cannot show that it is
+ * done.
+ */
 const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const { phase, masters, items } = state;
   if (phase === 'failed') return state;
   const memberStates = new MemberStateReader().read(job, phase === 'running' ? 'view' : 'all');
   if (memberStates === null) return state;
   if (phase === 'running') return { ...state, memberStates };
-  // A loop over the items needs no good end, and the others take over the items of a lost member.
+  // A group with items counts as interrupted only if every member was killed: a program that loops
+  // over items need not finish cleanly, and survivors take over a lost member's items.
   const wasKilled = ({ incarnation, lifecycle }: MasterState): boolean =>
     memberStates.has(incarnation) && lifecycle !== 'left';
   const isInterrupted = items.items === 0 || masters.every(wasKilled);

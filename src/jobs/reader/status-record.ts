@@ -51,7 +51,10 @@ export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): Gro
 const storedAgo = (storedRound: number, at: number): { storedSecondsAgo?: number } =>
   storedRound === 0 ? {} : { storedSecondsAgo: seconds(Date.now() - at) };
 
-/** While the computation runs, its rank 0 knows more than the stored records. */
+/**
+ * While the computation runs, its progress comes from rank 0's published state, which is more
+ * recent than the stored records.
+ */
 const iterationOf = ({
   phase,
   masters,

@@ -1,4 +1,8 @@
-/** The records that say which jobs a step of a pipeline reads, and what it has found there. */
+/**
+ * Reads and writes step records, which list the jobs that a pipeline step reads. Once the step has
+ * read them completely, its record also has an `end`, with the state and any problems that it
+ * found.
+ */
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -34,7 +38,10 @@ export const readStepIn = async (
   return readRecord(ports, `${folder}/${number}.json`, PIPELINE_STEP);
 };
 
-/** A record without an end never follows another one, so a master that comes late hides no end. */
+/**
+ * A record without an `end` is stored only if it is the first, so that a late master cannot hide a
+ * record that has one.
+ */
 export const storeStep = async (
   directory: RealDirectory,
   folder: string,
@@ -65,26 +72,26 @@ export const storeFirstStep = async (
 export const mayBeStep = ({ root }: RealDirectory): boolean =>
   listNames(root)?.includes(capabilityMark('pipelines')) === true;
 
-/** The record of the job's last selection. Null if that has other inputs. */
+/** The step record of the job's last selection. Null if that selection was not a pipeline step. */
 export const readStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
   const view = mayBeStep(directory)
     ? await latestView({ directory, clock: new RealClock() })
     : null;
   if (view === null) return null;
   const { selection } = await lastSelection(directory, view.epoch);
-  // A listing clears this client's cached absence of the name below it.
+  // List the parent directory to invalidate this client's negative lookup cache.
   directory.listFresh(layout.state(view.epoch));
   if (directory.listFresh(layout.steps(view.epoch))?.includes(`${selection}`) !== true) return null;
   return readStepIn(directory, layout.step(view.epoch, selection));
 };
 
-/** Both are coordination directories that exist. */
+/** Both arguments must be existing coordination directories. */
 export const linkBetween = (own: string, other: string): Omit<Link, 'name'> => {
   const path = realpathSync(other);
   return { path, relative: relative(realpathSync(own), path) };
 };
 
-/** The relative path comes first, so that a pipeline can be copied, moved or mounted elsewhere. */
+/** Tries the relative path first, so that a pipeline can be copied, moved or mounted elsewhere. */
 export const followLink = (own: RealDirectory, link: Omit<Link, 'name'>): RealDirectory | null => {
   const dir = [resolve(realpathSync(own.root), link.relative), link.path].find(isCoordination);
   return dir === undefined ? null : openCoordinationForReading(realpathSync(dir));

@@ -13,7 +13,10 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 /** Linux allows 6 MiB of arguments, and quoting adds to them. */
 const BYTES_MAX = 64 * 2 ** 20;
 
-/** Reads a record that is written unsynced. Null if it is missing or damaged. */
+/**
+ * Reads a record that is written without fsync, and so may not survive a crash. Null if it is
+ * missing or damaged.
+ */
 export const readHint = <T extends { digest: string }>(
   directory: RealDirectory,
   path: string,
@@ -27,14 +30,15 @@ export const readHint = <T extends { digest: string }>(
 const readIn = (directory: RealDirectory, folder: string): CommandLine | null =>
   readHint(directory, layout.commandLine(folder), COMMAND_LINE);
 
-/** `submission` is the number of the last one, or 0. */
+/** `submission` is the number of the job's last `submit`, or 0 if there was none. */
 export const readStoredLine = (
   directory: RealDirectory,
   epoch: string | null,
   submission = highestNumber(directory.listFresh(layout.submissions) ?? [], /^[0-9]{1,10}$/),
 ): CommandLine | null => {
   const ofRun = epoch === null ? null : readIn(directory, layout.state(epoch));
-  // A submission that flockstep has made to continue another has no line of its own.
+  // Search backwards, because a submission that flockstep created to continue an earlier one has no
+  // command line of its own.
   for (let number = submission; number > (ofRun?.submission ?? 0); number--) {
     const submitted = readIn(directory, layout.submission(number));
     if (submitted !== null) return submitted;
@@ -43,8 +47,8 @@ export const readStoredLine = (
 };
 
 /**
- * Where the job's commands have run, or that place in a moved project. Null if it is unknown on this
- * host.
+ * The directory in which the job's commands ran, adjusted if the project was moved. Null if it is
+ * unknown or does not exist on this host.
  */
 export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | null => {
   const line = readStoredLine(directory, view.epoch)?.line;

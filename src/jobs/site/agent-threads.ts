@@ -1,6 +1,7 @@
 /**
- * The size of an agent's thread pool. A pool cannot grow, and a program may begin to run items at any
- * time. So the size follows from where the files are, and from how many members share the host.
+ * Chooses the size of an agent's thread pool. The pool cannot grow later, and a program may start
+ * running items at any time, so the size is based on whether the files are local and on how many
+ * members share the host.
  */
 import { parseArgs } from 'node:util';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -11,31 +12,37 @@ import { taskLimitText, tightestTaskLimit } from '../../host/process/task-limits
 import { threadsAmong, variablesForPool } from '../../host/process/thread-pool.ts';
 import { memberPlacementOf } from './launcher.ts';
 
-/** On a local disk only syncs wait in the pool, and a process makes at most this many at once. */
+/**
+ * On a local disk, only fsync calls use the pool, and a process issues at most this many at once.
+ */
 const THREADS_FOR_SYNCS = 16;
-/** Members that join without a size may be one for each core of the host. */
+/** If the group's size is unknown, assume this many members, because there may be one per core. */
 const MEMBERS_ASSUMED = 64;
-/** An agent with Node's default pool, and its lock process. */
+/**
+ * The number of threads needed by an agent with Node's default pool, including its lock helper
+ * process.
+ */
 const TASKS_OF_AGENT = 17;
 
 export interface AgentSite {
   /** Whether the job and its inputs are on local file systems. */
   readonly isLocal: boolean;
-  /** The members on this host, if a launcher says so. */
+  /** The number of members on this host, if the launcher provides it. */
   readonly localSize: number | null;
-  /** The members on all hosts, as far as they are known. */
+  /** The known number of members on all hosts. */
   readonly size: number;
   readonly limit: TaskLimit | null;
 }
 
-/** May be below Node's default, which then applies. */
+/** If the result is below Node's default pool size, the default is used instead. */
 export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): number => {
   const onServer = Math.max(THREADS_FOR_SYNCS, threadsAmong(localSize ?? 1));
   const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
   if (limit === null) return wanted;
-  // Members that start together do not see each other's threads yet, so they share a quarter of the limit.
+  // Members that start together cannot count each other's threads yet, so they divide a quarter of
+  // the limit among themselves.
   const share = limit.max / 4 / (localSize ?? (size > 1 ? size : MEMBERS_ASSUMED));
-  // Members that join later are unknown, so half of the limit is kept for them.
+  // Reserve half of the limit for members that may join later.
   const spare = limit.free - limit.max / 2;
   return Math.floor(Math.min(wanted, share, spare));
 };
@@ -43,7 +50,10 @@ export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): nu
 const TEXTS = { type: 'string', multiple: true } as const;
 const OPTIONS = { dir: TEXTS, output: TEXTS, input: TEXTS, size: TEXTS };
 
-/** `words` are the agent's options. The agent refuses wrong ones later, so here none is an error. */
+/**
+ * `words` are the agent's command line options. Invalid options are ignored here, because the agent
+ * rejects them later.
+ */
 export const agentPoolVariables = (
   words: readonly string[],
   limit = tightestTaskLimit(),
@@ -51,7 +61,7 @@ export const agentPoolVariables = (
   const { values } = parseArgs({ args: [...words], options: OPTIONS, strict: false });
   const given = (name: keyof typeof OPTIONS): string[] =>
     [values[name] ?? process.env[`FLOCKSTEP_${name.toUpperCase()}`] ?? []].flat().map(String);
-  // The files that a program publishes probably lie near its working directory.
+  // Include the working directory, because the files that a program publishes are probably near it.
   const places = ['.', ...given('dir'), ...given('output'), ...given('input')];
   const isLocal = unlessFailing(() => places.every((path) => staysOnLocalMounts(path))) ?? false;
   const launched = memberPlacementOf(process.env);

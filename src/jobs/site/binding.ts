@@ -1,7 +1,8 @@
 /**
- * The processors to which an MPI launcher has bound this master. Open MPI binds by default, to one core
- * if there are one or two tasks, and commands inherit that. Version 4 passes its options on in variables,
- * so its default can be told from the user's choice, and is undone. Version 5 does not, and gets a warning.
+ * Handles the CPU binding that an MPI launcher applies to this master, and which its commands
+ * inherit. Open MPI binds by default, to a single core if there are only one or two tasks. Version
+ * 4 exports its options as variables, so a default binding can be distinguished from the user's
+ * choice and undone. Version 5 does not, so flockstep only warns.
  */
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -24,14 +25,17 @@ const ofLauncher = (launched: Launched): readonly number[] => {
   return affinityOf(pid);
 };
 
-/** The processors that the masters of this host can use together, if they are bound alike. */
+/**
+ * The total number of CPUs available to this host's masters, assuming that each is bound to the
+ * same number.
+ */
 export const boundProcessors = (launched: Launched): number => {
   const own = availableParallelism();
   const masters = launched.kind === 'task' ? (launched.placement.localSize ?? 1) : 1;
   return masters === 1 ? own : Math.max(own, Math.min(own * masters, ofLauncher(launched).length));
 };
 
-/** Returns a warning if a binding stays that leaves processors unused, and otherwise ''. */
+/** Returns a warning if a binding remains that leaves CPUs unused, and otherwise ''. */
 export const undoDefaultBinding = (environment: Environment, launched: Launched): string => {
   if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return '';
   const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;

@@ -1,7 +1,10 @@
 import type { Environment } from '../../base/records/environment.ts';
 import type { ReadFile } from '../../host/process/control-group.ts';
 
-/** The processors or mebibytes of the enclosing HTCondor slot, from its ClassAd. Null outside one. */
+/**
+ * Reads the CPU count or the memory (in MiB) of the enclosing HTCondor slot from its ClassAd. Null
+ * outside HTCondor.
+ */
 export const condorSlot = (
   environment: Environment,
   attribute: 'Cpus' | 'Memory',

@@ -15,7 +15,10 @@ export interface JobEnd {
   readonly why: string;
 }
 
-/** For Torque and OAR, which have no BatchSystem: the variables of the job's id and its limit in seconds. */
+/**
+ * Torque and OAR have no BatchSystem implementation. Each pair names the variables that hold the
+ * job id and its time limit in seconds.
+ */
 const WALLTIMES: readonly (readonly [string, string])[] = [
   ['PBS_JOBID', 'PBS_WALLTIME'],
   ['OAR_JOB_ID', 'OAR_JOB_WALLTIME_SECONDS'],
@@ -25,8 +28,8 @@ const secondsIn = (text: string | undefined): number | null =>
   text !== undefined && /^[1-9][0-9]{0,10}$/.test(text) ? Number(text) : null;
 
 /**
- * Null if there is no batch job, if its end is unknown, or if the end has passed, which means that
- * the environment was inherited.
+ * Null if there is no batch job or its end time is unknown. Also null if that time has passed,
+ * which means that the variables were inherited from an old job.
  */
 export const jobEndIn = (environment: Environment, clock: JobClock): JobEnd | null => {
   for (const system of ENCLOSING_JOBS) {
@@ -43,7 +46,10 @@ export const jobEndIn = (environment: Environment, clock: JobClock): JobEnd | nu
   return null;
 };
 
-/** The job began with the oldest ancestor of this process that has the same value of `variable`. */
+/**
+ * Estimates the batch job's age from the oldest ancestor process that has the same value of
+ * `variable`.
+ */
 const elapsedMs = (variable: string): number => {
   const uptimeMs = 1000 * Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
   const ofJob = `${variable}=${process.env[variable]}`;

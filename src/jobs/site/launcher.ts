@@ -1,10 +1,10 @@
 /**
- * Reads rank and size from the environment that a launcher sets.
+ * Reads this process's rank and the number of tasks from a launcher's environment variables.
  *
- * The result is a rank below its size, or a refusal that --size overrules. The environment of a
- * batch script is not taken for a launched task. If two launchers contradict each other, the
- * refusal names both. A launcher may still be wrong: two masters with one rank are refused at the
- * rendezvous.
+ * The result is either a valid rank and size, or an error that the user can override with --size. A
+ * batch script's own environment is not mistaken for that of a launched task. If two launchers
+ * contradict each other, the error names both. A launcher may still be wrong: two masters with the
+ * same rank are rejected when they try to form a view.
  */
 import { createHash } from 'node:crypto';
 import type { Environment } from '../../base/records/environment.ts';
@@ -17,15 +17,18 @@ import { outsideRank } from '../../host/process/rank-variables.ts';
 interface Launcher {
   readonly name: string;
   readonly rank: string;
-  /** The first variable that is set counts. */
+  /** Variables for the total number of tasks. The first one that is set is used. */
   readonly size: readonly string[];
   /** The number of the first task, if it is not 0. LSF counts from 1. */
   readonly firstRank?: number;
   /** Variables that must all be set in a launched task. */
   readonly when?: readonly string[];
-  /** Variables for the number of tasks on this host. The first that is set counts. */
+  /** Variables for the number of tasks on this host. The first one that is set is used. */
   readonly local?: readonly string[];
-  /** Without `local`: the variable for the number of hosts, over which the tasks count as evenly spread. */
+  /**
+   * The variable for the number of hosts. Used if there is no `local`, assuming that the tasks are
+   * spread evenly.
+   */
   readonly hosts?: string;
   /**
    * MPI launchers use the batch system to start one daemon on each node, so a batch system's task
@@ -33,8 +36,8 @@ interface Launcher {
    */
   readonly isBatchSystem?: true;
   /**
-   * Lists of variables whose values together name this run. The first list that is completely set
-   * counts.
+   * Lists of variables whose values together identify this run. The first list whose variables are
+   * all set is used.
    */
   readonly run: readonly (readonly string[])[];
 }
@@ -105,7 +108,8 @@ export const LAUNCHERS: readonly Launcher[] = [
   {
     name: 'PMIx',
     rank: 'PMIX_RANK',
-    // PMIx gives no size in the environment; PRRTE's Open MPI 5 does, under its old name.
+    // PMIx does not put the size in the environment, but Open MPI 5 (PRRTE) does, under the same
+    // name as earlier versions.
     size: ['OMPI_COMM_WORLD_SIZE', 'PRTE_COMM_WORLD_SIZE'],
     when: ['PMIX_NAMESPACE'],
     run: [['PMIX_NAMESPACE']],
@@ -131,7 +135,10 @@ export const LAUNCHERS: readonly Launcher[] = [
   },
 ];
 
-/** Only members read it. Other programs set RANK and WORLD_SIZE too, and mean something else. */
+/**
+ * Consulted only for group members, because other software also sets RANK and WORLD_SIZE, with
+ * different meanings.
+ */
 const TORCHRUN = {
   name: 'torchrun',
   rank: 'RANK',
@@ -149,8 +156,8 @@ const JOBS: readonly { readonly run: string; readonly when?: string }[] = [
   { run: 'SLURM_ARRAY_JOB_ID' },
   { run: 'SLURM_JOB_ID' },
   { run: 'LSB_JOBID' },
-  // pbsdsh gives no reliable rank: Torque gives no size, and in PBS Pro two tasks of one host share
-  // PBS_NODENUM. The race on the directory decides the ranks there.
+  // pbsdsh provides no reliable rank: Torque gives no size, and in PBS Pro two tasks on one host
+  // share PBS_NODENUM. The masters then assign ranks through the shared directory.
   { run: 'PBS_JOBID' },
   // Grid Engine sets SGE_TASK_ID outside arrays too, to 'undefined'.
   { run: 'JOB_ID', when: 'SGE_TASK_ID' },
@@ -161,11 +168,17 @@ export interface Placement {
   readonly rank: number;
   readonly size: number;
   readonly run: string | null;
-  /** The masters that divide this host's processors. Null if unknown, or if srun has divided them. */
+  /**
+   * The number of masters that share this host's CPUs. Null if unknown, or if srun has already
+   * divided the CPUs among them.
+   */
   readonly localSize: number | null;
 }
 
-/** Words a refusal for the command whose `flag` gives the number of masters. */
+/**
+ * Formats the error message. `flag` is the option that sets the number of masters in the current
+ * command.
+ */
 type Reason = (flag: '--size' | '--masters') => string;
 
 export type Launched =
@@ -173,7 +186,10 @@ export type Launched =
   | { readonly kind: 'task'; readonly placement: Placement; readonly job: string | null }
   /** Not a task with a rank. `run` names the batch job, if there is one. */
   | { readonly kind: 'none'; readonly run: string | null }
-  /** The environment is inconsistent. The refusal applies only if the number of masters is not given. */
+  /**
+   * The environment is inconsistent. This is an error only if the user has not given the number of
+   * masters.
+   */
   | { readonly kind: 'refused'; readonly reason: Reason; readonly run: string | null };
 
 const count = (value: string | undefined): number | null =>
@@ -263,9 +279,10 @@ const describe = ({ launcher, rank, size }: Placement): string =>
   `${launcher} reports task ${rank} of ${size}`;
 
 /**
- * A shell inherits the variables of the launcher that started it: `srun` in a shell of `mpirun -n
- * 1` gives each task that launcher's rank 0 of 1. Variables that do describe this task agree with
- * each other (srun --mpi=pmi2, Flux and jsrun set several families).
+ * Detects variables inherited from an enclosing launcher. For example, `srun` inside a shell
+ * started by `mpirun -n 1` passes mpirun's "rank 0 of 1" to every task. Variables that really
+ * describe this task agree with each other (srun --mpi=pmi2, Flux and jsrun each set several
+ * families).
  */
 const contradicts = (chosen: Placement, other: Placement, isBatchSystem: boolean): boolean =>
   isBatchSystem
@@ -294,8 +311,8 @@ export const tasksOnNode = (environment: Environment): number => {
 };
 
 /**
- * Whether srun has started the task and set the variables of PMI too, as on an HPE Cray. The step of an
- * MPI launcher has only one task on each node.
+ * Whether srun itself started the task and also set the PMI variables, as on an HPE Cray. By
+ * contrast, the Slurm step created by an MPI launcher has only one task per node.
  */
 const isStartedBySrun = (chosen: Placement, other: Placement, environment: Environment): boolean =>
   other.launcher === 'Slurm' &&
@@ -328,8 +345,9 @@ export const placementOf = (inherited: Environment): Launched => {
 };
 
 /**
- * Whether the variables of torchrun have come through a master, whose commands are each a job of their
- * own. Otherwise torchrun is a part of the command: an ancestor with its mark, and without these values.
+ * Whether the torchrun variables were inherited through a flockstep master, in which case they do
+ * not describe this process, because each command is independent. False if the command itself ran
+ * torchrun: some ancestor then has the same FLOCKSTEP_HOST but not these torchrun values.
  */
 const hasTorchrunOfMaster = (environment: Environment): boolean => {
   if (environment['FLOCKSTEP_HOST'] === undefined) return false;
@@ -344,10 +362,11 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
 };
 
 /**
- * The id of torchrun may be "none", so more must tell launches apart. Each torchrun has a random
- * directory of logs, which names the launch if there is only one host. MASTER_ADDR is left out, because
- * hosts may spell it differently. So is the count of restarts: each host keeps its own, and another run
- * would be refused while the agents from before the restart are still leaving.
+ * Builds a run id for a torchrun launch. torchrun's own id may be "none", so other values are
+ * added. Each torchrun has a random log directory, which identifies the launch if there is only one
+ * host. MASTER_ADDR is omitted, because hosts may spell it differently. The restart count is
+ * omitted too: each host keeps its own, and a new run id would be rejected while the agents from
+ * before the restart are still exiting.
  */
 const runOfTorchrun = (environment: Environment, task: Placement, job: string | null): string => {
   const { TORCHELASTIC_RUN_ID: id = '', MASTER_PORT: port = '' } = environment;
@@ -358,8 +377,9 @@ const runOfTorchrun = (environment: Environment, task: Placement, job: string | 
 };
 
 /**
- * The place of a member of a group. Another launcher starts one torchrun on each host, so it does not
- * describe the processes of that torchrun, unless there is only one.
+ * The rank and size of a group member. torchrun takes precedence unless it has only one process,
+ * because an outer launcher starts one torchrun per host and does not describe the processes under
+ * it.
  */
 export const memberPlacementOf = (inherited: Environment): Launched => {
   const environment = outsideRank(inherited);
@@ -371,7 +391,10 @@ export const memberPlacementOf = (inherited: Environment): Launched => {
   return { kind: 'task', placement: { ...task, run: runOfTorchrun(environment, task, job) }, job };
 };
 
-/** False if the task's run is only the enclosing batch job or step, which may have several launches. */
+/**
+ * Whether the run id is specific to this launch. False if it identifies only the enclosing batch
+ * job or step, which may contain several launches.
+ */
 export const isLaunchNamed = (environment: Environment, task: Placement): boolean => {
   const launcher = LAUNCHERS.find(({ name }) => name === task.launcher);
   if (launcher === undefined) return task.run !== null;
@@ -379,13 +402,14 @@ export const isLaunchNamed = (environment: Environment, task: Placement): boolea
   return launcher.name !== 'LSF' && runOf(environment, ownNames) !== null;
 };
 
-/** An environment that contradicts itself counts, so that the contradiction is reported. */
+/** Also true for an inconsistent environment, so that the inconsistency gets reported. */
 export const isOneOfSeveral = (launched: Launched): boolean =>
   launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
 
 /**
- * Whether this process runs in the shell of `srun --pty`. That shell is task 0 of its step, but the other
- * tasks do not run what the user types. A later `srun` inherits the variable, but gives no terminal.
+ * Whether this process runs in an interactive `srun --pty` shell. That shell is task 0 of its step,
+ * but the other tasks do not run what the user types. Tasks of a nested `srun` inherit
+ * SLURM_PTY_PORT, but have no terminal.
  */
 export const isInSlurmShell = (environment: Environment, hasTerminal: boolean): boolean => {
   const launched = memberPlacementOf(environment);

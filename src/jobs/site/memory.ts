@@ -11,7 +11,8 @@ import { ENCLOSING_JOBS } from '../batch/systems/enclosing.ts';
 const MEGABYTE = 2 ** 20;
 
 /**
- * The memory of all the batch job's tasks on this host, or null if the environment does not say.
+ * The memory allocated to all of the batch job's tasks on this host, or null if the environment
+ * does not specify it.
  */
 export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
   const ofSlot = condorSlot(environment, 'Memory', read);

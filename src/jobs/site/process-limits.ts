@@ -1,6 +1,7 @@
 /**
- * Checks before the start that the limits on open files and processes suffice. The estimate counts
- * one process for each command, and assumes that what is free now stays free.
+ * Checks at startup that the limits on open files and processes are high enough. The estimate
+ * counts one process per command, and assumes that other programs will not use up the remaining
+ * capacity.
  */
 import { addedThreads } from '../../host/process/thread-pool.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -8,30 +9,33 @@ import { plural } from '../../base/strings/words.ts';
 import { ownLimit, userTaskLimit } from '../../host/process/task-limits.ts';
 
 export interface Needs {
-  /** Masters that are started here. */
+  /** The number of masters to start on this host. */
   readonly masters: number;
-  /** Workers of each master. */
+  /** The number of workers per master. */
   readonly workers: number;
 }
 
 export interface Limits {
   /** Infinity: no limit. */
   readonly files: number;
-  /** Processes and threads that this user may still start. */
+  /** The number of additional processes and threads that this user may start. */
   readonly processes: number;
 }
 
 /** Files that a master has open at once while it copies inputs; measured. */
 const FILES_OF_MASTER = 96;
-/** Files that the worker host has open, besides those of each worker. */
+/**
+ * Files that the worker host (the child process that starts commands) has open, excluding the
+ * per-worker files.
+ */
 const FILES_OF_HOST = 32;
 const FILES_OF_WORKER = 6;
-/** A Node process with its threads. */
+/** The number of threads in one Node process. Each counts against the process limit. */
 const THREADS = 12;
-/** The master itself, its lock process and its worker host. */
+/** The master itself and its two child processes: one makes lock calls, and one starts commands. */
 const PROCESSES_OF_MASTER = 3;
 
-/** The message for a limit that is too low, or ''. */
+/** Returns an error message if a limit is too low, and '' otherwise. */
 export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string => {
   const who =
     masters === 1
@@ -40,7 +44,7 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   const files = Math.max(FILES_OF_MASTER, FILES_OF_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
     return `only ${limits.files} files may be open at once here, and ${who} may need ${files} (ulimit -n ${files})`;
-  // A single master is this process, whose threads already run.
+  // A lone master runs in this process, whose threads have already been counted against the limit.
   const others = masters === 1 ? -THREADS : addedThreads(masters);
   const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
   if (limits.processes < processes)
@@ -51,7 +55,7 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   return '';
 };
 
-/** Throws E_LIMIT. */
+/** Throws E_LIMIT if a limit is too low. */
 export const checkResources = (needs: Needs): void => {
   const processes = userTaskLimit()?.free ?? Infinity;
   const why = whyTooLow(needs, { files: ownLimit('Max open files'), processes });

@@ -1,6 +1,7 @@
 /**
- * The number of processors of this process: the smallest of its affinity mask, the batch system's
- * allocation on this host, and the quota of its control group. Other processes may still use them.
+ * Determines how many CPUs this process may use: the minimum of its affinity mask, the batch
+ * system's allocation on this host, and its cgroup quota. The CPUs are not necessarily exclusive to
+ * this process.
  */
 import { hostname } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
@@ -19,7 +20,10 @@ interface Node {
 const count = (value: string | undefined): number | null =>
   value !== undefined && /^[1-9][0-9]{0,5}$/.test(value) ? Number(value) : null;
 
-/** Under mpirun the step variables describe mpirun's helper step, and not this task. */
+/**
+ * Whether this process is a task of a Slurm job step. Under mpirun, Slurm's step variables describe
+ * mpirun's helper step rather than this task.
+ */
 const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
   const environment = outsideRank(inherited);
   if (!isSlurmStep(environment)) return false;
@@ -29,13 +33,16 @@ const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
   return environment['SLURM_PROCID'] === `${placement.rank}` && size === `${placement.size}`;
 };
 
-/** The masters that share this host's memory and devices, this one included. */
+/** The number of masters that share this host's memory and devices, including this one. */
 export const tasksHere = (environment: Environment, launched: Launched): number => {
   const localSize = launched.kind === 'task' ? launched.placement.localSize : null;
   return localSize ?? (isTaskOfStep(environment, launched) ? tasksOnNode(environment) : 1);
 };
 
-/** A task of a step has its own share. A batch script and the tasks of mpirun have the node's. */
+/**
+ * Each task of a Slurm job step gets its own share of the CPUs. A batch script, or a task started
+ * by mpirun, gets all CPUs allocated on the node.
+ */
 const ofSlurm = (environment: Environment, launched: Launched): number | null => {
   const onNode = count(environment['SLURM_CPUS_ON_NODE']);
   if (!isTaskOfStep(environment, launched)) return onNode;
@@ -43,7 +50,10 @@ const ofSlurm = (environment: Environment, launched: Launched): number | null =>
   return perTask ?? (onNode && Math.max(1, Math.floor(onNode / tasksOnNode(environment))));
 };
 
-/** Sums the slots of this host in rows of a host name and a count. Null if no row names it. */
+/**
+ * Sums the slots of `host`, given rows of the form [host name, slot count]. Returns null if no row
+ * matches.
+ */
 const slotsOn = (host: string, rows: readonly (readonly string[])[]): number | null => {
   const short = (name: string): string | undefined => name.toLowerCase().split('.')[0];
   const own = rows.filter(([name = '']) => short(name) === short(host));
@@ -58,9 +68,9 @@ const rowsOf = (path: string | undefined, read: ReadFile): string[][] =>
         .map((line) => line.trim().split(/\s+/));
 
 /**
- * In PBS Pro and OpenPBS, NCPUS is the threads of one process (ompthreads), and the node file names
- * a host once for each process (mpiprocs); see pbs_resources(7B). Torque has no NCPUS, and names a
- * host once for each processor.
+ * In PBS Pro and OpenPBS, NCPUS is the number of threads per process (ompthreads), and the node
+ * file lists a host once per process (mpiprocs); see pbs_resources(7B). Torque does not set NCPUS,
+ * and lists a host once per CPU.
  */
 const ofPbs = (
   environment: Environment,
@@ -70,7 +80,7 @@ const ofPbs = (
   const threads = count(environment['NCPUS']);
   const processes = slotsOn(host, rowsOf(environment['PBS_NODEFILE'], read));
   if (threads === null) return processes ?? count(environment['PBS_NUM_PPN']);
-  // The masters of this host divide the result among them.
+  // Return the total for the host, because its masters divide that number among themselves.
   if (launched.kind === 'task') return threads * (launched.placement.localSize ?? 1);
   // The job script is task 1. pbsdsh starts a further task for each process.
   const isScript = Number(environment['PBS_TASKNUM'] ?? 1) === 1;
@@ -87,8 +97,10 @@ const ofLsf = (environment: Environment, host: string): number | null => {
 };
 
 /**
- * blaunch starts a task for each slot, unless it is given hosts, and no variable tells which it has done.
- * A run that expects a master for each slot of the job must have one for each slot of this host.
+ * Fills in the number of tasks on this host under LSF's blaunch. blaunch starts one task per slot
+ * unless it is given a host list, and the environment does not reveal which case applies. However,
+ * if the run expects one master per slot of the batch job, this host must have one master per local
+ * slot.
  */
 export const withTasksOfBlaunch = (
   environment: Environment,
@@ -115,7 +127,10 @@ const ofGridEngine = (environment: Environment, { host, read }: Node): number | 
   return slotsOn(host, rowsOf(environment['PE_HOSTFILE'], read)) ?? share;
 };
 
-/** The batch system's allocation on this host, or null if the environment does not say. */
+/**
+ * The number of CPUs that the batch system has allocated on this host, or null if the environment
+ * does not specify it.
+ */
 export const processorsGiven = (
   environment: Environment,
   launched: Launched,

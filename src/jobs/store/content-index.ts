@@ -1,13 +1,15 @@
 /**
- * Remembers which stored files each result names, so that a search for losses need not read the
- * records. Each process appends to a file of its own in `derived/contents-2`. A line is a checksum and
- * many entries; an entry is the key of an attempt and the beginning of each of its paths. That of a
- * result with cut output has `cut/<limit>` too.
+ * An index of the stored files that each result refers to, so that a search for lost results need
+ * not read every result record. Each process appends to its own file in `derived/contents-2`. A
+ * line holds a checksum and many entries. An entry holds the key of an attempt and a prefix of each
+ * of its paths, followed by `cut/<limit>` if its output was truncated.
  *
- * An entry stays true for ever. A missing or damaged one only costs the read of a record.
+ * Entries never become stale. If an entry is missing or damaged, the search reads the record
+ * instead.
  *
- * An empty file `whole-<digest>` says that a search has found no loss. The digest covers the done
- * attempts, the names in the store and the files of the index, so a change to any of them voids it.
+ * An empty marker file, `whole-<digest>`, records that a search found nothing lost. The digest
+ * covers the successful attempts, the names of the stored files and the names of the index files,
+ * so a change to any of these invalidates the marker.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
@@ -21,7 +23,10 @@ import { contentsOf } from './contents.ts';
 import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
-/** Fewer records take less time to read than their directories take to list. */
+/**
+ * A job with fewer results than this gets no index, because reading its records is faster than
+ * listing their directories.
+ */
 export const ENTRIES_PER_LINE = 256;
 
 const WHOLE = 'whole-';
@@ -37,11 +42,11 @@ export interface IndexFiles {
 interface Entry {
   readonly key: string;
   readonly paths: readonly string[];
-  /** As from `cutLimitOf`. */
+  /** The record's `cutLimitOf` value. */
   readonly cutLimit: number;
 }
 
-/** The digests of the done attempts and of the store's names. */
+/** One digest of the successful attempts, and one of the names of the stored files. */
 type SearchBasis = Readonly<Record<'attempts' | 'store', string>>;
 
 const markOf = (parts: readonly string[], { attempts, store }: SearchBasis): string =>
@@ -76,7 +81,7 @@ export class ContentIndex {
 
   private async append(entries: string): Promise<void> {
     const { directory, folder } = this;
-    // A job that was retired meanwhile must not reappear.
+    // Do not recreate the job's directory if `gc` has removed it in the meantime.
     if (directory.listFresh(layout.state(this.epoch)) === null) return;
     await directory.makeDirectory(folder);
     await directory.append(
@@ -86,7 +91,7 @@ export class ContentIndex {
     this.hasWritten = true;
   }
 
-  /** The files of the index as they are now. */
+  /** Lists the current index files and markers. */
   list(): IndexFiles {
     const names = this.directory.listFresh(this.folder) ?? [];
     return {
@@ -95,7 +100,10 @@ export class ContentIndex {
     };
   }
 
-  /** `used` are the files as the search has found them, so that a `discard` since then voids the mark. */
+  /**
+   * Records that a search found nothing lost. `used` lists the index files that existed when the
+   * search started, so the marker is invalid if `discard` has been called since.
+   */
   async markWhole(used: IndexFiles, basis: SearchBasis): Promise<void> {
     const { directory, folder } = this;
     const parts = [...new Set([...used.parts, ...(this.hasWritten ? [this.name] : [])])].sort();
@@ -124,7 +132,10 @@ export class ContentIndex {
     }
   }
 
-  /** Call this after finding a damaged record, which no listing shows. The next search reads them all. */
+  /**
+   * Deletes the index, which forces the next search to read every record. Call this after finding a
+   * damaged record, because directory listings cannot reveal damage.
+   */
   async discard(): Promise<void> {
     for (const name of this.directory.listFresh(this.folder) ?? [])
       await this.directory.remove(`${this.folder}/${name}`).catch(ignoreFailure);

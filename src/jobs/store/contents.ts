@@ -6,21 +6,24 @@ import { outcomeFieldsOf } from './pickles.ts';
 
 export interface StoredContent extends Partial<Result['files'][number]> {
   /**
-   * Relative to the output directory. It ends with the content's SHA-256, or a pickle's with half of
-   * it.
+   * Relative to the output directory. The file name is the SHA-256 of the content, or the first
+   * half of that digest for a pickle.
    */
   readonly path: string;
-  /** Such as "its file calls.vcf". */
+  /** Describes the file in messages, for example "its file calls.vcf". */
   readonly label: string;
 }
 
 const STREAMS = { stdout: 'its standard output', stderr: 'its standard error' } as const;
 
-/** The file that holds the value of a call, or its exception. */
+/** The file that holds the return value or exception of a Python call. */
 const pickleOf = (name: string | undefined): StoredContent[] =>
   name === undefined ? [] : [{ path: `${PYTHON_FOLDER}/${name}`, label: 'the file of its value' }];
 
-/** `fields` are those of a call's last line, if the caller has read it. */
+/**
+ * Lists the stored files of a result. For a Python call, pass the parsed last line of its output as
+ * `fields` if you already have it, to avoid reading it again.
+ */
 export const contentsOf = (
   record: Result,
   output: string,

@@ -1,4 +1,6 @@
-/** Decides whether another attempt would keep more of an output that `--max-output` has cut. */
+/**
+ * Decides whether rerunning an item would store more of an output that `--max-output` truncated.
+ */
 import type { Loss } from '../../base/ports/store.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { tailOf } from '../../base/records/output-cut.ts';
@@ -9,17 +11,21 @@ export const CUT: Loss = {
   reason: 'its output was cut, and --max-output now keeps more',
 };
 
-/** A cut drops the bytes of a character that it would split. */
+/** Truncation never splits a UTF-8 character, so it may drop up to this many extra bytes. */
 const SPLIT_BYTES_MAX = 3;
 
 const limitOfStream = (stream: Result['stdout' | 'stderr']): number => {
   if (!isCut(stream)) return Infinity;
   if (stream.file !== undefined) return stream.file.bytes + SPLIT_BYTES_MAX;
   const kept = inlineBytesOf(stream);
-  // Some releases stored only a beginning under any limit, and an upgrade must rerun nothing.
+  // Output without a truncation marker comes from a release that stored only a prefix, regardless
+  // of the limit. Assume the default limit, so that upgrading does not cause reruns.
   return tailOf(kept) === null ? STREAM_BYTES_MAX_DEFAULT : kept.length;
 };
 
-/** A `--max-output` above this keeps more than the result has. Infinity if nothing was cut. */
+/**
+ * The limit at which the result's output was truncated: any higher `--max-output` would store more.
+ * Infinity if nothing was truncated.
+ */
 export const cutLimitOf = ({ stdout, stderr }: Result): number =>
   Math.min(limitOfStream(stdout), limitOfStream(stderr));

@@ -1,6 +1,7 @@
 /**
- * Checks that a stored file has the content that its name says. A damaged file is renamed, so that
- * every reader finds its results lost, and so that the job can store the content again.
+ * Checks that the content of a stored file matches the digest in its name. A damaged file is
+ * renamed, so that all readers treat the results that refer to it as lost, and so that the job can
+ * store the content again.
  */
 import { existsSync, renameSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -16,32 +17,40 @@ import type { ContentName, Result } from '../../base/records/result.ts';
 export const IS_DAMAGED = 'is damaged';
 export const IS_MISSING = 'is missing';
 
-/** Whether the file has the size and time of its record. A file that is only linked is then not read. */
+/**
+ * Whether the file still has its recorded size and modification time. If so, a caller that only
+ * links the file can skip reading it.
+ */
 export const hasStamp = (
   status: BigIntStats,
   { bytes, modifiedUs }: { readonly bytes?: number; readonly modifiedUs?: number | undefined },
 ): boolean => Number(status.size) === bytes && modifiedUsOf(status) === modifiedUs;
 
-/** `read` is the status of the damaged file, which a run may have replaced since. */
+/**
+ * Renames a damaged file. `read` is the file's status when it was read, and is used to check that
+ * no run has replaced the file since.
+ */
 const setAside = (path: string, read: BigIntStats | null): void => {
-  // This fails in another user's job, where each reader finds the damage anew.
+  // The rename fails if the job belongs to another user. Each reader then has to detect the damage
+  // itself.
   unlessFailing(() => {
-    // A rename goes by the name, which an NFS client may still have cached for a file that an export
-    // keeps.
+    // Refresh the directory first. If an export still links to the old file, an NFS client may
+    // resolve the name to that file from its cache, while the rename would move the replacement.
     freshStatus(dirname(path));
     if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_ENDING);
   });
 };
 
 /**
- * A client writes back its cache, and clocks differ, so a stream's time may follow its command's end
- * by this much.
+ * How much later than the end of its command an output file's modification time may be, allowing
+ * for delayed cache write-back and clock skew.
  */
 const WRITTEN_WITHIN_MS = 60_000;
 
 /**
- * For a reader of the last line alone. No record has the time of a stream, so a large one is read
- * whole only if its size differs or it was written after its command.
+ * Checks a stored stdout or stderr file for callers that read only its last line. Records do not
+ * include the modification time of these files, so a large file is hashed only if its size is wrong
+ * or it was modified after its command ended.
  */
 export const isWholeStream = (output: string, result: Result, file: ContentName): boolean => {
   const path = join(output, outputLayout.file(file.sha256));
@@ -58,8 +67,8 @@ export const isWholeStream = (output: string, result: Result, file: ContentName)
 };
 
 /**
- * Reads the whole file. Resolves to null, or to a text such as "is damaged". Throws if the file system
- * has failed, because that says nothing about the file.
+ * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to a description
+ * such as "is damaged". Throws on a file system failure, because the file itself may be intact.
  */
 export const faultOfContent = async (
   path: string,
@@ -74,7 +83,7 @@ export const faultOfContent = async (
   throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
 };
 
-/** Like `faultOfContent` for a stored file, which is renamed if it is damaged. */
+/** Applies `verifyContent` to a stored file, and renames the file if it is damaged. */
 export const faultOfFile = async (path: string): Promise<string | null> => {
   let read: BigIntStats | null = null;
   const fault = await faultOfContent(path, basename(path), (status) => (read = status));

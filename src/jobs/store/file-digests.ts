@@ -4,7 +4,10 @@ import { readSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../host/fs/descriptors.ts';
 
-/** Users edit small files, and many items share one stored content. Copying these costs little. */
+/**
+ * Files up to this size are copied rather than linked. Users tend to edit small files, and an edit
+ * through a link would affect every item that shares the content. Copying small files is cheap.
+ */
 export const COPIED_BYTES_MAX = 1024 * 1024;
 
 const CHUNK_BYTES = 1024 * 1024;

@@ -1,6 +1,7 @@
 /**
- * The list of what `gc` has freed, which tells that from a loss. Each line has a kind and the key of
- * an attempt. Without the list, these results count as lost.
+ * Reads and formats the list of results that `gc` has freed, which distinguishes them from lost
+ * results. Each line holds a kind and the key of an attempt. If the list is missing, freed results
+ * count as lost.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -10,12 +11,15 @@ import { parseJson } from '../../base/strings/json.ts';
 
 type Output = Pick<SharedDirectory, 'readFresh'>;
 
-/** The option of `gc` that has freed the attempt. */
+/** The `gc` option that freed the attempt: `--files` or `--replaced`. */
 type Kind = 'files' | 'replaced';
 
 export type Freed = Readonly<Record<Kind, ShortKeys>>;
 
-/** What `results` shows of a long output: its last line, and that line uncut if it has fields. */
+/**
+ * The part of a freed output that `results` still needs: the last line as displayed, and the
+ * untruncated line if it contains fields.
+ */
 export type KeptLine = readonly [shown: string, object: string | null];
 
 export const freedLine = (kind: Kind, key: string, kept?: KeptLine): string =>

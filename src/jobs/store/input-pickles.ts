@@ -1,10 +1,13 @@
-/** Finds the files in `python/` that a call needs in order to run. */
+/** Finds the pickle files in `python/` that a Python call needs in order to run. */
 import { join } from 'node:path';
 import { readFilePart } from '../../host/fs/read.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { callOf, pickleNameIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 
-/** The file of a function is a dictionary in protocol 4, which has an entry for its initializer. */
+/**
+ * Matches a reference from one pickle to another file: an initializer or a shared array. A function
+ * is stored as a dictionary in pickle protocol 4, with an `initializer` entry.
+ */
 const REFERENCE = /(initializer\x94\x8c |flockstep-array:)([0-9a-f]{32})/g;
 const CHUNK_BYTES = 1024 * 1024;
 /** Chunks overlap by more than the length of a reference. */
@@ -13,7 +16,7 @@ const OVERLAP_BYTES = 64;
 type Role = 'function' | 'arguments' | 'initializer' | 'shared array';
 
 export class InputPickles {
-  /** What each file that was found so far holds. */
+  /** The role of each file found so far, by file name. */
   readonly roles = new Map<string, Role>();
   private readonly folder: string;
 
@@ -21,7 +24,7 @@ export class InputPickles {
     this.folder = join(output, PYTHON_FOLDER);
   }
 
-  /** Yields the files of the call that no earlier call has named. */
+  /** Yields the files that the call needs, except those already yielded for another call. */
   *newIn(input: { readonly parameters?: Parameters | undefined }): Generator<string> {
     const call = callOf(input);
     if (call === null) return;

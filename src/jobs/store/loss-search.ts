@@ -1,10 +1,11 @@
 /**
- * Finds the results whose record or files are gone. It lists each folder of the store once, and reads a
- * record only if the index of contents lacks it or shows a loss. If neither the listings nor the done
- * attempts have changed since a search that found no loss, it looks at no item.
+ * Finds lost results: those whose record or stored files are missing. The search lists each
+ * directory of records and stored files once. It reads a record only if the content index
+ * (content-index.ts) has no entry for it or indicates a loss. If neither the listings nor the
+ * successful attempts have changed since a search that found nothing lost, no item is checked.
  *
- * A job that is too small for an index has all its records read, so a folder of records is listed only
- * if one of them is not found.
+ * If a job is too small to have an index, all its records are read, and a directory of records is
+ * listed only when a record is not found.
  */
 import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../host/fs/directory.ts';
@@ -43,8 +44,8 @@ interface Job {
   readonly epoch: string;
   readonly index: ContentIndex;
   /**
-   * Adds the records that had to be read to the index, and notes there if the search has found no
-   * loss.
+   * Whether the search updates the index, by adding the records that it reads and writing a marker
+   * if nothing is lost.
    */
   readonly extendsIndex: boolean;
   readonly streamBytesMax: number;
@@ -52,19 +53,22 @@ interface Job {
 }
 
 interface Listings {
-  /** The names in each folder. */
+  /** The file names in each directory. */
   readonly folders: ReadonlyMap<string, ShortKeys>;
-  /** False if they lack the folders of `results/`. */
+  /** Whether the listings include the subdirectories of `results/`. */
   readonly listsRecords: boolean;
 }
 
-/** Reading the clock for each item would take as long as checking it. */
+/**
+ * How often to consider yielding to the event loop. Reading the clock for every item would take as
+ * long as checking the item.
+ */
 const ITEMS_PER_PAUSE = 256;
 
 class Search {
   /**
-   * Whether every checked result was found in the listings and tables. Only then does it follow from
-   * unchanged listings that the next search would find no loss either.
+   * Whether every checked result was found in the directory listings or result tables. Only then
+   * can a later search conclude from unchanged listings that nothing is lost.
    */
   isConfirmed: boolean;
   readonly #job: Job;
@@ -72,12 +76,12 @@ class Search {
   readonly #listings: Listings;
   readonly #losses: Losses;
   readonly #records: ResultRecords;
-  /** The indexed attempts whose files are all listed, and the other ones. */
+  /** The indexed attempts, split into those whose files all appear in the listings and the rest. */
   readonly #whole = new ShortKeys();
   readonly #lacking = new ShortKeys();
   /**
-   * The attempts with cut output. They count as lost for a run with a higher `--max-output`, so a job
-   * that has one is never marked as whole.
+   * The attempts with truncated output. A run with a higher `--max-output` counts them as lost, so
+   * a job that has any is never marked as intact.
    */
   readonly #cut = new ShortKeys();
 
@@ -101,7 +105,8 @@ class Search {
         (isWhole ? this.#whole : this.#lacking).add(key);
       }
     } catch (error) {
-      // The remaining records are read one by one, which reports a fault of the store.
+      // The remaining records are read individually, so a persistent storage error is reported
+      // then.
       if (!isExpectedFailure(error)) throw error;
     }
   }
@@ -130,7 +135,8 @@ class Search {
   #isPlainlyWhole(attempt: Attempt): boolean {
     const key = attemptKey(attempt);
     this.isConfirmed &&= !this.#cut.has(key);
-    // After a failure, `#judge` meets the same error and decides what it means.
+    // Errors are ignored here, because the full check of this attempt will hit the same error and
+    // handle it.
     return this.#whole.has(key) && unlessExpectedFailure(() => this.#hasRecord(attempt)) === true;
   }
 
@@ -139,7 +145,7 @@ class Search {
       return await this.#lossOf(attempt);
     } catch (error) {
       this.isConfirmed = false;
-      // What this user may not read is not lost.
+      // A result is not lost merely because this user lacks permission to read it.
       if (storeErrnoOf(error) === 'EACCES') return null;
       if (isFlockstepError(error) && error.code === 'E_RECORD')
         return { token: attempt.token, loss: LOST_RECORD };
@@ -164,7 +170,8 @@ class Search {
     const cutLimit = cutLimitOf(record);
     this.isConfirmed &&= cutLimit === Infinity;
     const isIndexed = this.#whole.has(key) || this.#lacking.has(key);
-    // A missing file may have named further files, so an entry for this record could be incomplete.
+    // Do not index a lost result. The missing file may have referred to other files, so the entry
+    // could be incomplete.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
     const found = loss ?? (this.#job.streamBytesMax > cutLimit ? CUT : null);
     return found && { token, loss: found, name: record.name };
@@ -172,10 +179,12 @@ class Search {
 
   async #read(attempt: Attempt): Promise<Result | null> {
     const [published = null] = await this.#records.readFinished([attempt]);
-    // Any other record may be in a place that was not listed, such as `history/`.
+    // A record that is not at its published location may be in a directory that was not listed,
+    // such as `history/`.
     this.isConfirmed &&= published !== null && this.#hasRecord(attempt);
     if (published !== null) return published;
-    // A listing makes an NFS client forget that the name was absent, or led to an earlier record.
+    // Listing the directory invalidates the NFS client's cached lookup, which may be negative or
+    // point to an older record.
     if (!this.#listings.listsRecords) this.#losses.isListed(outputLayout.result(attempt.item));
     return this.#records.ofFinished(attempt);
   }
@@ -208,8 +217,9 @@ const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> 
 };
 
 /**
- * An item that has failed because a file that it was given was missing, cut or changed counts as lost
- * too, so that `--rerun changed` mends a whole pipeline. The output directory itself may be gone.
+ * Finds the lost results of a job. An item that failed because one of its input files was missing,
+ * truncated or modified also counts as lost, so that `--rerun changed` repairs a whole pipeline.
+ * The output directory need not exist.
  */
 export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
   const losses = new Map<string, Found>();

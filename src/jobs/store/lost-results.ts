@@ -1,7 +1,8 @@
 /**
- * Judges whether the files of a result are gone. It lists each directory of the store at most once.
+ * Determines whether any stored file of a result is missing, listing each directory at most once.
  *
- * Not guaranteed: that a listed file is whole. damage.ts renames one that turns out not to be.
+ * This does not check that a listed file is intact. When a file turns out to be damaged, damage.ts
+ * renames it, so that it counts as missing here.
  */
 import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../host/fs/directory.ts';
@@ -16,7 +17,10 @@ import { SerialQueue } from '../../base/async/queues.ts';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
 
 export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing or damaged' };
-/** Readers show this as freed while the item is not current, and as lost once a run names it again. */
+/**
+ * Such a result is shown as freed while its item is not current, and as lost once a run selects the
+ * item again.
+ */
 export const REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
 export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };
@@ -32,7 +36,10 @@ export class Losses {
   private readonly listing = new SerialQueue();
   private freedList: Freed | undefined;
 
-  /** The output directory itself may be gone. `listed` has the folders that the caller has listed. */
+  /**
+   * The output directory need not exist. `listed` holds any directory listings that the caller
+   * already has.
+   */
   constructor(output: string, listed: ReadonlyMap<string, ShortKeys> = new Map()) {
     this.listings = new Map(listed);
     this.output = new RealDirectory(resolve(output));
@@ -64,7 +71,9 @@ export class Losses {
       }, folder);
   }
 
-  /** The loss of an attempt that lacks a file. `reason` counts unless `gc` has removed the file. */
+  /**
+   * Classifies an attempt that is missing a file. `reason` is used unless `gc` removed the file.
+   */
   explain(attempt: Attempt, reason: string): Loss {
     const key = attemptKey(attempt);
     if (this.freed.replaced.has(key)) return REPLACED;
@@ -79,7 +88,7 @@ export class Losses {
     return this.output.examine(path, 0).kind !== 'absent';
   }
 
-  /** Lists the path's folder if it has not been listed yet. */
+  /** Whether the path appears in the listing of its directory, which is read on first use. */
   isListed(path: string): boolean {
     const folder = dirname(path);
     if (!this.listings.has(folder))

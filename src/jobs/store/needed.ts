@@ -1,6 +1,7 @@
 /**
- * The freed results that a later step has asked for, which therefore count as lost. Each file of
- * `derived/needed` has keys of attempts, one a line. A remade result has another key.
+ * Tracks the results that `gc` has freed but a downstream step needs. These count as lost. Each
+ * file in `derived/needed` lists attempt keys, one per line. A rerun produces a new key, so the old
+ * entry does not affect the new result.
  */
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
@@ -11,10 +12,10 @@ import { layout } from '../../base/records/layout.ts';
 import { TABLE_BYTES_MAX } from '../../base/records/result.ts';
 import { ShortKeys } from './short-keys.ts';
 
-/** Only this process appends to the file of this name. */
+/** Each process appends to its own file, which has this random name. */
 const OWN_NAME = randomBytes(8).toString('hex');
 
-/** Resolves to false if the job cannot be written, as that of another user. */
+/** Resolves to false if the job is not writable, for example because it belongs to another user. */
 export const noteNeeded = async (
   directory: SharedDirectory,
   epoch: string,
@@ -22,7 +23,7 @@ export const noteNeeded = async (
 ): Promise<boolean> => {
   const folder = layout.neededResults(epoch);
   try {
-    // A job that was retired meanwhile must not reappear.
+    // Do not recreate the job's directory if `gc` has removed it in the meantime.
     if (directory.listFresh(layout.state(epoch)) === null) return false;
     await directory.makeDirectory(folder);
     await directory.append(`${folder}/${OWN_NAME}`, Buffer.from(`\n${keys.join('\n')}\n`));

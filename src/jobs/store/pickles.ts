@@ -19,7 +19,10 @@ import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import { digestOfFile } from './file-digests.ts';
 import { InputPickles } from './input-pickles.ts';
 
-/** Null unless the record is that of a call whose last line can be read. */
+/**
+ * Parses the outcome of a Python call from the last line of its output. Returns null if the record
+ * is not for a call, or the line cannot be read.
+ */
 export const outcomeFieldsOf = (record: Result | null, output: string): OutcomeFields | null => {
   if (record === null || callOf(record) === null) return null;
   const { file } = record.stdout;
@@ -29,7 +32,7 @@ export const outcomeFieldsOf = (record: Result | null, output: string): OutcomeF
   return outcomeFieldsIn(lines.at(-1) ?? '');
 };
 
-/** Like `outcomeFieldsOf`, but blocks only on a quick medium. */
+/** Like `outcomeFieldsOf`, but uses blocking I/O only on a local disk. */
 export const readOutcomeFields = async (
   record: Result,
   output: string,
@@ -40,11 +43,17 @@ export const readOutcomeFields = async (
   return outcomeFieldsIn((await readLastLines(path, file.bytes, OUTCOME_BYTES_MAX))?.at(-1) ?? '');
 };
 
-/** Undefined unless the record is that of a call that has raised, or whose result JSON cannot hold. */
+/**
+ * The `pickle` field of a call's outcome. Undefined unless the call raised an exception or returned
+ * a value that JSON cannot represent.
+ */
 export const packedResultOf = (record: Result | null, output: string): string | undefined =>
   outcomeFieldsOf(record, output)?.pickle;
 
-/** '' if the file is whole. No record has its size, so all of it is read. */
+/**
+ * Returns '' if the file is intact, and otherwise describes the problem. The size of a pickle is
+ * not recorded, so the whole file is hashed.
+ */
 const pickleFault = (path: string): string => {
   const status = freshStatus(path);
   if (status === null)
@@ -61,10 +70,16 @@ interface Needs {
   readonly result: string | undefined;
 }
 
-/** Checks the files of open calls, and of each call's newest result: a rerun mends a lost one. */
+/**
+ * Checks the pickles of unfinished calls and of each call's newest result. Older results are
+ * skipped, because a rerun supersedes a lost result.
+ */
 export class PickleAudit {
   private readonly output: string;
-  /** An open call by its key, and a result by its call's identity. */
+  /**
+   * Unfinished calls are indexed by item key. Results are indexed by call identity, which stays the
+   * same across reruns.
+   */
   private readonly needs = new Map<string, Needs>();
 
   constructor(output: string) {

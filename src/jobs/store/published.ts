@@ -1,4 +1,7 @@
-/** Reads the records in an output directory without a ledger, and finds the latest of each item. */
+/**
+ * Reads the result records in an output directory without using the ledger, and finds the latest
+ * record of each item.
+ */
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { readTables, type TabledResult, type TableFiles } from './table-index.ts';
@@ -7,13 +10,16 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 
 type Attempt = Pick<Result, 'epoch' | 'token' | 'startedAt'>;
 
-/** Within one job the token decides, because the clocks of hosts may differ. */
+/**
+ * Attempts of the same job are ordered by lease token rather than by time, because host clocks may
+ * differ.
+ */
 export const isLaterAttempt = (attempt: Attempt, than: Attempt): boolean =>
   attempt.epoch === than.epoch
     ? attempt.token > than.token
     : (attempt.startedAt ?? 0) > (than.startedAt ?? 0);
 
-/** What `keep` takes from the latest attempt of each item. */
+/** Maps each item to the value that `select` returns for its latest attempt. */
 export const latestOf = <Found extends { readonly result: Attempt & Pick<Result, 'item'> }, Kept>(
   all: Iterable<Found>,
   keep: (found: Found) => Kept,
@@ -30,13 +36,13 @@ export const latestOf = <Found extends { readonly result: Attempt & Pick<Result,
   return latest;
 };
 
-/** Null unless the bytes are a whole record. */
+/** Returns null unless the bytes are an intact record. */
 export const resultIn = (bytes: Uint8Array | null): Result | null => {
   const opened = bytes === null ? null : openResult(bytes);
   return opened?.ok === true ? opened.value : null;
 };
 
-/** Null if the file is absent, or is not a whole record. */
+/** Returns null if the file is missing or is not an intact record. */
 export const readResultFile = (
   output: Pick<TableFiles, 'readFresh'>,
   path: string,

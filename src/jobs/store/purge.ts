@@ -1,6 +1,6 @@
 /**
- * Notices that a job has lost the files that were written when it began, which a purge by age takes
- * first. Without them the directory would pass for an empty one.
+ * Detects that a job has lost the files written at its creation, which are the first to go when a
+ * site purges old files. Without this check, the directory would appear to hold no job.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RealDirectory } from '../../host/fs/directory.ts';
@@ -18,8 +18,9 @@ const LOOK_AGAIN_MS = 200;
 
 const missingIn = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
-  // A run makes this folder after the view and the job record. Formats 1 to 4 retired their
-  // views there.
+  // A run creates `selections` after the view and the job record, so both must once have existed.
+  // Skip epochs that contain a `views` directory: storage formats 1 to 4 moved the views there when
+  // retiring a job.
   const epochs = list(layout.epochs).filter((epoch) => {
     const names = isToken(epoch) ? list(layout.state(epoch)) : [];
     return names.includes('selections') && !names.includes(layout.views);
@@ -39,14 +40,20 @@ const missingIn = (directory: RealDirectory): string | null => {
   return list(ledger).some((shard) => hasFiles(`${ledger}/${shard}`)) ? null : 'ledger';
 };
 
-/** Says what the coordination directory has lost, or returns null. Its listings may be stale. */
+/**
+ * Describes what is missing from the coordination directory, or returns null. The answer may be
+ * based on stale directory listings.
+ */
 export const purgeSeenIn = (dir: string): string | null => {
-  // Whoever opens the directory reports why it cannot be read.
+  // Ignore read errors here. They are reported when the directory is opened.
   const missing = unlessExpectedFailure(() => missingIn(new RealDirectory(dir)));
   return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
 };
 
-/** Like `purgeSeenIn`, but waits until the files of a job that has just begun must be visible. */
+/**
+ * Like `detectPurgeOnce`, but retries for as long as the files of a newly created job could take to
+ * become visible.
+ */
 export const findPurge = async (dir: string): Promise<string | null> => {
   for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
     const text = purgeSeenIn(dir);

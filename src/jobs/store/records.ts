@@ -1,4 +1,11 @@
-/** Reads the full record of an item: the command's output and the files that it left. */
+/**
+ * Reads the full result record of an item, which describes the command's output and the files that
+ * it created.
+ *
+ * A record starts in its attempt's stage (a private staging area) or inline in the ledger. It is
+ * then published, as a file or as a line of a result table, and a record file moves to `history/`
+ * when a newer result replaces it.
+ */
 import { dirname } from 'node:path';
 import { openForReading } from '../../host/fs/open.ts';
 import { readWholeFile } from '../../host/fs/read.ts';
@@ -48,7 +55,10 @@ export class ResultRecords {
     };
   }
 
-  /** Null if the item has left nothing, or while its record is being replaced. */
+  /**
+   * Reads the item's record from `path`. Returns null if the item has no record, or while the
+   * record is being replaced.
+   */
   of({ path, item }: Row): Result | null {
     if (path === null) return null;
     if (!path.endsWith('.jsonl')) {
@@ -95,10 +105,11 @@ export class ResultRecords {
   }
 
   /**
-   * The record of exactly this attempt, also before it is published and after it was replaced. Null
-   * if the attempt has left nothing. 'unseen' if this host does not see the record yet, or if it was
-   * removed, as that of a failure is when the item ends again. Unless `isThorough`, the output
-   * directory is searched only where the record is published.
+   * Reads the record of this specific attempt, even if it is not yet published or has been
+   * replaced. Returns null if the attempt produced no record. Returns 'unseen' if the record is not
+   * yet visible on this host or has been removed, as happens to a failure record when the item
+   * finishes again. If `isThorough` is false, the output directory is searched only at the
+   * published location.
    */
   ofEnded(ended: EndedItem, isThorough = true): Result | null | 'unseen' {
     const { state, status, ending } = ended;
@@ -107,12 +118,16 @@ export class ResultRecords {
     const found =
       held ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
     if (found !== null) return found;
-    // The ledger does not say whether a failed command without output has left files.
+    // The ledger does not record whether a failed command that printed nothing created files, so
+    // assume that it has no record.
     const bytes = (ending?.result.stdout.bytes ?? 0) + (ending?.result.stderr.bytes ?? 0);
     return status === 'failed' && bytes === 0 ? null : 'unseen';
   }
 
-  /** Searches the output directory alone. Null if no record of the attempt is visible there. */
+  /**
+   * Searches only the output directory, not the ledger. Returns null if no record of the attempt is
+   * visible there.
+   */
   ofAttempt(attempt: Attempt, status: Status = 'done'): Result | null {
     const inNewLines = (): Result | null => {
       this.expireTables();
@@ -126,7 +141,10 @@ export class ResultRecords {
     );
   }
 
-  /** Like `ofAttempt`, with fewer requests, for an item that the ledger has marked as done. */
+  /**
+   * Like `ofAttempt`, but needs fewer file operations. The ledger must already have marked the item
+   * as done.
+   */
   ofFinished(attempt: Attempt): Result | null {
     const record =
       this.#published(attempt, 'done') ??
@@ -137,16 +155,17 @@ export class ResultRecords {
   }
 
   /**
-   * Makes the index of the tables without blocking. After an error, the next search of them reports
-   * it.
+   * Indexes the result tables without blocking. Errors are ignored here, because the next table
+   * lookup reports them.
    */
   async indexTables(status: Status = 'done'): Promise<void> {
     await this.#tables[status].updateWith(this.#reader).catch(ignoreFailure);
   }
 
   /**
-   * The published records of ended items, read several at a time and without blocking. Null for one
-   * that is elsewhere or cannot be read: `ofFinished` finds it, or throws the error.
+   * Reads the published records of finished items concurrently, without blocking. An entry is null
+   * if the record is elsewhere or unreadable. In that case, call `ofFinished`, which either finds
+   * the record or throws the error.
    */
   async readFinished(
     attempts: readonly Attempt[],
@@ -159,7 +178,10 @@ export class ResultRecords {
     );
   }
 
-  /** The record of a committing item from its stage, without blocking. Null once it has moved on. */
+  /**
+   * Reads the staged record of an item that is being committed, without blocking. Returns null once
+   * the record has left the stage.
+   */
   async readStaged(attempt: Attempt): Promise<Result | null> {
     const sealed = new StageLayout(attempt.epoch).sealed(attempt.item, attempt.token);
     return this.#readFile(attempt, sealed).catch(onFailure(null));
@@ -179,14 +201,14 @@ export class ResultRecords {
     return isOf(attempt, record) ? record : null;
   }
 
-  /** Whether all contents that the record names are in `files/`. */
+  /** Whether all files that the record refers to are in `files/`. */
   isPublished(record: Result): boolean {
     return stagedOf(record).every(({ sha256 }) => this.#isVisible(outputLayout.file(sha256)));
   }
 
   /**
-   * The path on this host of a content that the record names; null if it is not visible. A path in a
-   * stage ends with the publication, so ask again if the file is gone.
+   * The path on this host of a file that the record refers to, or null if it is not visible. A
+   * staged file moves when it is published, so call this again if the returned path disappears.
    */
   contentPath(record: Result, sha256: string): string | null {
     const published = outputLayout.file(sha256);
@@ -199,12 +221,12 @@ export class ResultRecords {
     return path === undefined ? null : this.#output.hostPath(path);
   }
 
-  /** The lines of tables that hold this attempt. */
+  /** The lines of the result tables that hold this attempt. */
   linesOf({ item, epoch, token }: Attempt, status: Status): TableLine[] {
     return this.#tables[status].linesOf(item, epoch).filter((line) => line.token === token);
   }
 
-  /** Makes the next search of the tables see what was appended. */
+  /** Forces the next table lookup to read newly appended lines. */
   expireTables(): void {
     for (const tables of Object.values(this.#tables)) tables.expire();
   }
@@ -230,7 +252,8 @@ export class ResultRecords {
     const { item, epoch, token } = attempt;
     const published = fileOf(attempt, status);
     const stages = stageLayouts(epoch).map((layout) => layout.sealed(item, token));
-    // In the order in which a record moves, so that no move between two reads hides it.
+    // Check the locations in the order in which a record moves through them, so that a concurrent
+    // move cannot hide it.
     const places =
       status === 'done'
         ? [...stages, published, outputLayout.replaced(item, attempt)]
@@ -244,7 +267,7 @@ export class ResultRecords {
     return this.#output.examine(path, 0).kind !== 'absent' || this.#isListed(path);
   }
 
-  /** A listing also clears the client's cached absence of the name. */
+  /** Listing the directory also clears the NFS client's negative cache entry for the name. */
   #isListed(path: string): boolean {
     const folder = dirname(path);
     if (folder === '.') return this.#output.existsNow?.(path) ?? true;

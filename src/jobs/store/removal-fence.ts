@@ -1,6 +1,7 @@
 /**
- * A run's half of the fence against `gc --replaced` and `gc --files`. jobs/gc/removal.ts explains
- * both.
+ * Stops a concurrent or stalled `gc --replaced` or `gc --files` from deleting files that a run is
+ * about to store. `gc` deletes a file by first renaming it into a private trash directory, the bin.
+ * A run removes the bin, so any further rename fails. See jobs/gc/removal.ts for the full protocol.
  */
 import { openForReading } from '../../host/fs/open.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -15,12 +16,15 @@ import { existsNow } from '../../host/fs/file-stamp.ts';
 const PAUSE_MS = 20;
 
 /**
- * The names under which `gc` puts something into its bin. They are fixed, because a listing may be
- * stale.
+ * The names that `gc` uses inside its bin. They are fixed, so that the bin can be emptied without
+ * relying on a possibly stale listing.
  */
 export const IN_BIN = { file: 'file', list: 'list', folder: 'folder' } as const;
 
-/** Removes the bin. A rename would not do: another client could still reach the bin by its handle. */
+/**
+ * Removes the bin. Renaming it would not be enough, because another NFS client could still reach it
+ * through its file handle.
+ */
 export const endRemoval = async (
   output: SharedDirectory,
   clock: Clock,
@@ -28,10 +32,11 @@ export const endRemoval = async (
 ): Promise<void> => {
   if (removal === undefined) return;
   const bin = outputLayout.bin(removal);
-  // This clears the client's cached absence of the bin.
+  // Clear the NFS client's negative cache entry for the bin.
   existsNow(output.hostPath(bin));
   for (const untilMs = clock.now() + VISIBILITY_TIMEOUT_MS; clock.now() < untilMs;) {
-    // NFS renames a removed file that is still open. Only another client can remove that name.
+    // When an open file is unlinked, NFS renames it to a hidden `.nfs*` name, which only a
+    // different client can remove.
     for (const name of output.listFresh(bin) ?? [])
       if (name.startsWith('.')) await output.remove(`${bin}/${name}`).catch(ignoreFailure);
     await output.remove(`${bin}/${IN_BIN.file}`);
@@ -46,7 +51,10 @@ export const endRemoval = async (
   );
 };
 
-/** For a process that stores files before a master has opened a view. */
+/**
+ * Removes the bin of the latest `gc`. Masters do this at the start of a view, so only a process
+ * that stores files before then needs to call it.
+ */
 export const endRemovals = async (ports: LogPorts, output: string): Promise<void> => {
   const { state } = await readAt(ports, await listedPosition(ports.directory));
   await endRemoval(openForReading(output), ports.clock, state.removal);

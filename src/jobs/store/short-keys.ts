@@ -1,4 +1,6 @@
-/** Sets of digests, of which the first 52 bits count. A million take 8 MB. */
+/**
+ * Compact sets of digests, which store only the first 52 bits of each. A million entries take 8 MB.
+ */
 import { hash } from 'node:crypto';
 import type { Result } from '../../base/records/result.ts';
 import { firstNot } from '../../base/records/binary-search.ts';
@@ -12,7 +14,7 @@ export const shortKey = (digest: string): string => digest.slice(0, DIGITS);
 export const attemptKey = ({ epoch, item, token }: Attempt): string =>
   shortKey(hash('sha256', `${epoch} ${item} ${token}`));
 
-/** Fill it first and ask it afterwards, because the first `has` after an `add` sorts it. */
+/** Add all digests before querying the set, because the first `has` after an `add` sorts it. */
 export class ShortKeys {
   private readonly numbers: number[] = [];
   private isSorted = true;

@@ -1,4 +1,4 @@
-/** Lists the folders that hold records and stored files, several at a time. */
+/** Concurrently lists the directories that hold result records and stored files. */
 import { hash } from 'node:crypto';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { modifiedUsOf } from '../../host/fs/file-stamp.ts';
@@ -21,16 +21,20 @@ const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
     },
   );
 
-/** An NFS client asks its server for the attributes only when it opens the file. */
+/**
+ * Returns a file's size and modification time. The file is opened because only that forces an NFS
+ * client to fetch fresh attributes.
+ */
 const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
   const status = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat);
   return `${status.size} ${modifiedUsOf(status)}`;
 };
 
 /**
- * Gives each folder's names to `onFolder`. Resolves to a digest that changes when a name comes or goes,
- * or when a table is written to or cut. It is null if a request has failed; the caller's own request
- * for that folder or table then reports the error. Without `listsRecords`, `results/` is left out.
+ * Calls `onDirectory` with the names in each directory. Resolves to a digest that changes when a
+ * file is added or removed, or a result table is written to or truncated. Resolves to null if a
+ * file operation failed; the error is reported when the caller accesses that directory or table
+ * itself. `results/` is skipped unless `listsRecords` is true.
  */
 export const listStore = async (
   output: string,

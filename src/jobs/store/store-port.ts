@@ -1,4 +1,4 @@
-/** Implements StorePort on real files. */
+/** Implements StorePort, the job runner's interface to stored results, on the real file system. */
 import { openForReading } from '../../host/fs/open.ts';
 import type { StorePort } from '../../base/ports/store.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -8,7 +8,10 @@ import { findLosses } from './loss-search.ts';
 import { readNeeded } from './needed.ts';
 import { endRemoval } from './removal-fence.ts';
 
-/** `streamBytesMax` is the `--max-output` of a run. With the default, no result is lost for being cut. */
+/**
+ * `streamBytesMax` is the run's `--max-output`. If it is omitted, truncated output never counts as
+ * lost.
+ */
 export const realStore = (
   { directory, clock }: LogPorts,
   output: string,
@@ -26,7 +29,8 @@ export const realStore = (
   beginView: async (removal) => {
     const files = openForReading(output);
     await endRemoval(files, clock, removal);
-    // This run decides anew which results are current.
+    // Remove the list of non-current results that a retired job left behind, because this run
+    // determines which results are current.
     await files.remove(outputLayout.retired);
   },
 });

@@ -1,6 +1,7 @@
 /**
- * Reads the tables of `--results table`: all lines in order, or those of one item. The index keeps their
- * places and not their text, and an update reads only what was appended.
+ * Reads the tables that `--results table` writes: either all lines in order, or the lines of one
+ * item. The index stores only the position of each line, and an update reads only newly appended
+ * data.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { listEvenIfNew } from '../../base/async/record-reader.ts';
@@ -20,20 +21,27 @@ export type TableFiles = Pick<
 
 const SCAN_BYTES = 1024 * 1024;
 const SCANS_AT_ONCE = 8;
-/** Lines are mostly wanted in the order of their writing, so one read serves many. */
+/**
+ * Lines are usually requested in the order in which they were written, so one read of this size
+ * serves many requests.
+ */
 const WINDOW_BYTES = 64 * 1024;
 const [ITEM_KEY, TOKEN_KEY] = [',"item":"', ',"token":'];
 const TOKEN_DIGITS_MAX = 16;
 const PAGE_LINES = 4096;
 
-/** The numbers that are kept of a line. `previous` is the line before it in its bucket, plus 1. */
+/**
+ * The numbers that the index stores for each line. `previous` is the number of the previous line in
+ * the same hash bucket, plus 1.
+ */
 const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
 const FIELDS = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
 /**
- * The index keeps 64 bits of an item's key, in addition to the 18 bits that choose its bucket. Half of them are
- * from its beginning, because the keys of all calls of one Python function have the same ending.
+ * The index stores 64 bits of an item's key, in addition to the 18 bits that select its bucket.
+ * Half of the 64 come from near the start of the key, because the keys of all calls to one Python
+ * function share a suffix.
  */
 const highOf = (item: string): number => Number.parseInt(item.slice(5, 13), 16);
 const lowOf = (item: string): number => Number.parseInt(item.slice(-8), 16);
@@ -52,7 +60,7 @@ const partOf = (files: TableFiles, path: string, offset: number, length: number)
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 };
 
-/** The complete lines of a table from the one that begins at `start`, many in each part. */
+/** Yields a table in chunks of complete lines, starting at byte offset `start`. */
 function* partsFrom(files: TableFiles, path: string, start: number): Generator<Buffer> {
   for (let [offset, wanted] = [start, WINDOW_BYTES]; ;) {
     const part = partOf(files, path, offset, wanted);
@@ -64,7 +72,10 @@ function* partsFrom(files: TableFiles, path: string, start: number): Generator<B
   }
 }
 
-/** A quote inside a JSON string is escaped, so no text of a user can look like a key. */
+/**
+ * Extracts the text after a JSON key without parsing the line. Quotes inside JSON strings are
+ * escaped, so user text cannot be mistaken for a key.
+ */
 const textAfter = (line: string, key: string, length: number): string => {
   const at = line.indexOf(key);
   return at < 0 ? '' : line.slice(at + key.length, at + key.length + length);
@@ -72,7 +83,7 @@ const textAfter = (line: string, key: string, length: number): string => {
 
 export interface TabledResult {
   readonly result: Result;
-  /** The sealed record. */
+  /** The record as stored, including its digest. */
   readonly bytes: Uint8Array;
   /** Path of the table, relative to the output directory. */
   readonly path: string;
@@ -131,12 +142,12 @@ export class TableIndex {
     this.#folder = folder;
   }
 
-  /** As of the last update. */
+  /** Whether there were no tables at the last update. */
   get isEmpty(): boolean {
     return this.#tables.length === 0;
   }
 
-  /** Makes the next search begin with an update. */
+  /** Forces an update before the next lookup. */
   expire(): void {
     this.#isExpired = true;
   }
@@ -147,7 +158,10 @@ export class TableIndex {
     this.#isExpired = false;
   }
 
-  /** Makes an update that is due, and blocks only for one listing. Searches may run meanwhile. */
+  /**
+   * Updates the index if it has expired, blocking only for one directory listing. Lookups may run
+   * concurrently.
+   */
   async updateWith(reader: PartReader): Promise<void> {
     if (!this.#isExpired) return;
     this.#list();
@@ -179,7 +193,10 @@ export class TableIndex {
     }
   }
 
-  /** The lines of an item as of the last update, the last one first. With `epoch`, only that job's. */
+  /**
+   * The lines of an item as of the last update, most recently indexed first. If `epoch` is given,
+   * only that job's lines are returned.
+   */
   linesOf(item: string, epoch = ''): TableLine[] {
     if (this.#isExpired) this.#update();
     const lines: TableLine[] = [];
@@ -243,7 +260,7 @@ export class TableIndex {
   #read(table: Table, offset: number, length: number): Result | null {
     let { window } = table;
     if (offset < window.offset || offset + length > window.offset + window.bytes.length) {
-      // Workers end out of order, so the next line that is wanted often lies a little before.
+      // Commands finish out of order, so the next requested line is often slightly before this one.
       const from = Math.max(offset >= table.newFrom ? table.newFrom : 0, offset - WINDOW_BYTES / 2);
       const bytes = offset - from + Math.max(length, WINDOW_BYTES);
       window = { offset: from, bytes: partOf(this.#files, table.path, from, bytes) };

@@ -1,6 +1,6 @@
 /**
- * Reads tables without blocking where the medium is not quick. Reads of nearby lines share one
- * request.
+ * Reads the tables that `--results table` writes, using blocking I/O only on a local disk. Blocks
+ * are cached, so nearby lines share one read.
  */
 import { callsFor } from '../../host/fs/file-calls.ts';
 import { readFilePartWith } from '../../host/fs/read.ts';
@@ -9,7 +9,7 @@ import type { PartReader, TableLine } from './table-index.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const BLOCK_BYTES = 64 * 1024;
-/** A block is read with this much of the next one, for the line that crosses its end. */
+/** Each read extends this far into the next block, to cover a line that crosses the boundary. */
 const OVERLAP_BYTES = 4 * 1024;
 const BLOCKS_KEPT = 64;
 

@@ -7,11 +7,12 @@
  *
  * Each request with an id is answered once, at the latest when the master ends. Answers to
  * different requests may come in any order. An invalid line causes one `error` message. If the
- * client disconnects, the master leaves. The items of a client that has died have failed an attempt,
- * and those of any other are released.
+ * client disconnects, the master leaves. If the client died, each item that it held counts as a
+ * failed attempt; otherwise, its items are released.
  *
- * A stop signal makes the master leave, unless the client has said `outlivesSignals`. For such a client it
- * only ends the claims, and the member lives as long as the program [P-303].
+ * A stop signal normally causes the master to leave. If the client set `outlivesSignals`, the
+ * signal only stops further claims, and the master remains a member for as long as the program runs
+ * [P-303].
  */
 import {
   FlockstepError,
@@ -63,13 +64,19 @@ export interface AgentWorld {
   readonly workers: number;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
-  /** Asked when a client disconnects with items. Left out: it has not. */
+  /**
+   * Called when a client disconnects while holding items. If omitted, the client is assumed to be
+   * alive.
+   */
   readonly hasClientDied?: () => Promise<boolean>;
-  /** Looks at the client's process, with the pid that it has given. Left out: it cannot be seen. */
+  /**
+   * Samples the activity of the client's process, given the pid from its `hello`. Omitted if the
+   * process cannot be observed.
+   */
   readonly processUse?: (pid: number | undefined) => ProcessUse | null;
   /** Opens the ports and runs the master. Rejects only if the master could not start. */
   readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
-  /** Aborted by the first stop signal, and `now` by the second. */
+  /** The first stop signal aborts `leave`, and the second aborts `now`. */
   readonly leave: AbortSignal;
   readonly now: AbortSignal;
   /** Builds the `report` field of `ended`. */
@@ -78,13 +85,16 @@ export interface AgentWorld {
 
 type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock'> | GroupOperation;
 
-/** Finds a collective in a line that is no valid request. */
+/** Recognizes an invalid line that was meant to be a collective (`exchange`) request. */
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
-/** How long an agent that ends waits for the removal of its files. */
+/** How long an exiting agent waits for its files to be removed. */
 const CLOSE_MS = 1_000;
-/** The same after a clean end: the directory works, and a state that stays would look like an interruption. */
+/**
+ * The wait is longer after a clean exit, because the directory is known to work, and a leftover
+ * state file would make the group appear interrupted.
+ */
 const CLEAN_CLOSE_MS = 5_000;
-/** Each may hold a file open. */
+/** Limits concurrent `publish` requests, because each may hold a file open. */
 const PUBLISHES_AT_ONCE = 256;
 const DIED = 'its program died while it held the item';
 
@@ -94,8 +104,9 @@ const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): vo
 };
 
 /**
- * Throws E_USAGE if a number in the data would change. A response fails its call and a contribution its
- * round instead, because other members wait for them.
+ * Throws E_USAGE if a number in the request's data cannot be represented exactly. Requests that
+ * other members are waiting for are converted to failures instead: a response fails the call, and a
+ * contribution fails the collective or `iterate` round.
  */
 const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
   const hasData = ['call', 'respond', 'exchange', 'iterate', 'send'].includes(request.type);
@@ -118,10 +129,10 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
 
 const waitOf = (request: OpenRequest, clock: Clock): Wait => {
   const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
-  // A call has a deadline of its own, which also says whether it was sent.
+  // Calls enforce their own deadline, so that a timeout can report whether the call was sent.
   if (request.type === 'call') return new Wait(request.type, clock, undefined);
   if (request.type === 'lock') {
-    // A single try must wait for root's answer.
+    // A deadline of 0 means "try once", which still has to wait for the root master's reply.
     const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
     return new Wait(`the request for ${describeLock(request.name)}`, clock, limitMs);
   }
@@ -138,7 +149,7 @@ export class Agent {
   private readonly pool: ClientPool;
   private readonly maps: OpenMaps;
   private readonly served: Served;
-  /** Null until the master has met the others. */
+  /** Null until the master has joined the group. */
   private group: Group | null = null;
   private readonly joined = deferred<Group>();
   private readonly drain = new AbortController();
@@ -147,7 +158,7 @@ export class Agent {
   private readonly openRequests = new OpenRequests();
   private readonly withPublishSlot = limitTo(PUBLISHES_AT_ONCE);
   private calls: Calls | null = null;
-  /** Resolves when the next view's `Calls` is there. */
+  /** Resolves when the next view's `Calls` is available. */
   private nextCalls = deferred();
   private state: 'new' | 'greeted' | 'running' | 'ended' = 'new';
   private line = 0;
@@ -155,9 +166,14 @@ export class Agent {
   private failed = false;
   private isClientGone = false;
   private hello: AgentRequestOf<'hello'> | null = null;
-  /** Null until the client asks to leave. Resolves once the master has been told. */
+  /**
+   * Null until the client asks to leave. Resolves once the request has been passed to the master.
+   */
   private askedToLeave: Promise<void> | null = null;
-  /** A `leave` without `finished` is an interruption, and keeps the exit status of one. */
+  /**
+   * Whether the client sent `leave` with a `finished` field. A `leave` without it counts as an
+   * interruption, and the exit status reflects that.
+   */
   private isProgramOver = false;
   private hasOtherFinished = false;
   private readonly ending = deferred<number>();
@@ -171,12 +187,15 @@ export class Agent {
     this.ended = this.ending.promise;
   }
 
-  /** False while the caller should read no further line. */
+  /** Backpressure: the caller should stop reading lines while this is false. */
   get hasRoom(): boolean {
     return this.openRequests.hasRoom;
   }
 
-  /** Handles one line from the client. Null means that the line, which began with `head`, was too long. */
+  /**
+   * Handles one line from the client. `line` is null if it was too long, in which case `head` holds
+   * its beginning.
+   */
   receive(line: string | null, head = ''): void {
     this.line += 1;
     if (this.state === 'ended') return;
@@ -206,9 +225,11 @@ export class Agent {
     const hasItems = this.pool.disconnect();
     const left = this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
     const endItems = (hasDied: boolean): void => {
-      // A batch system signals the program and the agent together, which is no fault of an item.
+      // Do not count a failed attempt if the agent also received a stop signal. A batch system
+      // signals both processes, so the item did not cause the program's death.
       this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
-      // Wait until the master knows that it is leaving. Before that, `now` would stop the whole job.
+      // Abort `now` only after the master has started leaving. Any earlier, it would stop the whole
+      // job.
       void left.then(() => this.now.abort('the client is gone'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
@@ -227,7 +248,8 @@ export class Agent {
       return;
     }
     if (this.state !== 'running') refuseUsage(`${request.type} is not allowed before join`);
-    // The group judges its own operations, because a receive that is given up is no activity.
+    // Group operations are excluded because Group tracks their activity itself. For example, an
+    // abandoned receive does not count as activity.
     if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
       case 'claim':
@@ -309,7 +331,10 @@ export class Agent {
     );
   }
 
-  /** Before the job is open, the program still waits in `join`, and has nothing to go on with. */
+  /**
+   * If the job is not open yet, leave regardless of `outlivesSignals`: the program is still blocked
+   * in `join`, so it has no work to continue.
+   */
   private onFirstSignal(reason: unknown): void {
     if (this.hello?.outlivesSignals !== true || this.calls === null)
       return this.leaving.abort(reason);
@@ -317,20 +342,28 @@ export class Agent {
     this.pool.stopClaims();
     this.world.send({ type: 'stopping', why: 'received a stop signal', endsClaims: true });
     this.maps.close();
-    // The program gets the whole idle time to react, even if it has waited for long before the signal.
+    // Restart the idle timer, so that the program has the full period to react even if it was
+    // already waiting before the signal.
     this.group?.activity.noteActive();
-    // A program may rely on the signal to end its wait, and other members on the end of this one's claims.
+    // Leave once all members are idle, to avoid a hang. The program may expect the signal to
+    // interrupt its wait, and other members may be waiting for this member's claims to end.
     if (this.group !== null) void this.leaveWhenIdle(this.group, reason);
   }
 
-  /** The holder of a lock may only seem idle, as while a subprocess does its work. */
+  /**
+   * Never leaves while a lock is held. The holder may only appear idle, for example while a
+   * subprocess does its work.
+   */
   private async leaveWhenIdle({ idle, locks }: Group, reason: unknown): Promise<void> {
     do await idle.awaitAll();
     while (locks.held.length > 0);
     this.leaving.abort(reason);
   }
 
-  /** A batch system kills the job soon after, so the items go back while they can. */
+  /**
+   * A batch system kills the job soon after the second signal, so release the items while that is
+   * still possible.
+   */
   private onSecondSignal(reason: unknown): void {
     if (this.leaving.signal.aborted) this.now.abort(reason);
     else this.pool.killAll();
@@ -365,7 +398,7 @@ export class Agent {
         const { link, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
         if (this.isProgramOver) return true;
-        // With a fixed membership, the first member that finishes ends the others.
+        // With fixed membership (fail-fast), all members exit as soon as one finishes.
         this.hasOtherFinished =
           link.isFailFast && (await rosters.departures.hasAnyFinished(rosters.current.ids));
         return this.hasOtherFinished;
@@ -383,7 +416,8 @@ export class Agent {
     }
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1) {
-      // A member keeps its rank until its items are done, and they may depend on calls to it.
+      // Drain incoming calls only if this member holds no items. Otherwise it keeps its rank until
+      // those items are done, and they may depend on calls to this member.
       const drainsCalls = this.served.procedures.size > 0 && !this.pool.holdsItems;
       if (drainsCalls) this.pool.stopClaims();
       await group.announceDeparture(finished ? 'finished' : 'left', { drainsCalls });
@@ -391,7 +425,10 @@ export class Agent {
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 
-  /** The program hears of this before the view change that passes its locks on. */
+  /**
+   * Notifies the program that it has lost its locks, before the view change hands them to other
+   * members.
+   */
   private giveUpLocks(): void {
     if (this.group === null || this.state === 'ended') return;
     this.group.locks.onLeaving();
@@ -427,8 +464,10 @@ export class Agent {
   }
 
   /**
-   * Sends all messages but the last, which is the request's answer. A packed value is always the last, so
-   * that further files stay in the inbox, which removes them if the client never asks.
+   * Receives up to `count` messages. All but the last are sent to the client directly, and the last
+   * is returned as the answer. A packed value, which may be stored in a file, always ends the
+   * batch. Any further files then stay in the inbox, which removes them if the client never
+   * requests them.
    */
   private async receiveMessages(
     group: Group,
@@ -481,7 +520,8 @@ export class Agent {
   }
 
   private forwardEvent(event: MasterEvent): void {
-    // A stopping member stays until its items are done, and they may need locks.
+    // A stopping member keeps its locks until its items are done, because processing them may
+    // require locks.
     if (event.kind === 'draining') void this.pool.whenEmpty().then(() => this.giveUpLocks());
     const message = messageOfEvent(event, this.group?.rosters.current.ids ?? []);
     if (message !== null) this.world.send(message);
@@ -512,7 +552,10 @@ export class Agent {
     this.ending.resolve(exitCode);
   }
 
-  /** Null unless this member ends only because another one has. Its program may not notice that for long. */
+  /**
+   * Returns a notice if this member is exiting only because another member did, and null otherwise.
+   * Without the notice, the program might not find out for a long time.
+   */
   private failFastNotice({ error }: MasterOutcome): AgentMessageOf<'notice'> | null {
     const isOwnEnd = this.leaving.signal.aborted || this.drain.signal.aborted;
     if (this.group?.link.isFailFast !== true || isOwnEnd) return null;
@@ -524,7 +567,8 @@ export class Agent {
   private refuseLine(reason: string, line: string): void {
     this.sendError(new FlockstepError('E_USAGE', reason));
     if (EXCHANGE_HEAD.test(line)) {
-      // The other members must not pair this round with the client's next one.
+      // Contribute a failure to the collective. Otherwise, the other members would match their
+      // current collective with this client's next one.
       const round = {
         type: 'exchange',
         id: 0,

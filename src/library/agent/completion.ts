@@ -8,7 +8,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 
-/** Writes a file by its path on this host, with its directories. */
+/** Writes a file at a path on this host, creating its parent directories. */
 export type WriteFile = (path: string, bytes: Uint8Array) => void;
 
 export const bytesOf = (text = '', base64?: string): Buffer =>
@@ -20,7 +20,10 @@ export const digestOf = (bytes: Uint8Array): StreamDigest => ({
   truncated: bytes.length > STDOUT_KEPT_BYTES,
 });
 
-/** A result whose output could not be written is not published. */
+/**
+ * Writes any output that is too long to store inline to files. If that fails, the returned fields
+ * prevent the result from being published.
+ */
 const spoolStreams = (
   streams: Readonly<Record<'stdout' | 'stderr', Buffer>>,
   { directory }: OutputSpool,
@@ -50,7 +53,8 @@ export const resultOfCompletion = (
   const { exitStatus = 0, failed } = completion;
   const stdout = bytesOf(completion.stdout, completion.stdoutBase64);
   const reason = withoutMiddle(failed ?? '', REASON_CHARACTERS_MAX);
-  // The ledger keeps a reason as one short line, so a traceback also becomes the standard error.
+  // The ledger stores a failure reason as one short line, so a longer reason, such as a traceback,
+  // is also saved as standard error.
   const details = boundedText(reason) === failed ? '' : failed;
   const stderr = Buffer.from(completion.stderr ?? details ?? '');
   return {

@@ -1,4 +1,4 @@
-/** Converts the events of a master to the messages for its client. */
+/** Converts a master's events into the messages that an agent sends to its client program. */
 import { boundedText } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
@@ -8,7 +8,9 @@ import {
   type AgentMessageOf,
 } from '../../coordinator/wire/messages.ts';
 
-/** The field of `ended` for a master whose last proof of the lock has failed. */
+/**
+ * Builds the `failedRenewal` field of the `ended` message, if the master's last lock proof failed.
+ */
 export const failedRenewalOf = ({
   summary,
 }: MasterOutcome): Pick<AgentMessageOf<'ended'>, 'failedRenewal'> => {
@@ -27,7 +29,7 @@ const notice = (
   text: boundedText(text),
 });
 
-/** Says why fail-fast has ended this member. Null if its end has another cause. */
+/** Explains why fail-fast terminated this member. Returns null if it exited for another reason. */
 export const failFastNoticeOf = (
   error: MasterOutcome['error'],
   hasOtherFinished: boolean,

@@ -1,4 +1,7 @@
-/** The agent's side of the maps that its client has open. maps.ts is the client's side. */
+/**
+ * Tracks the `map` operations that an agent's client program has in progress. The client's side is
+ * in library/client/map/maps.ts.
+ */
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
 import { FlockstepError, boundedText, refuseUsage } from '../../base/errors/errors.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
@@ -25,7 +28,7 @@ export class OpenMaps {
     this.send = send;
   }
 
-  /** Throws E_USAGE. */
+  /** Throws E_USAGE if the request is invalid. */
   handle(request: AgentRequestOf<'map-add' | 'map-claim' | 'map-end'>): void {
     if (request.type === 'map-add') return this.add(request);
     const { items, closed } = this.find(request.map);
@@ -55,7 +58,7 @@ export class OpenMaps {
     }
   }
 
-  /** Ends all waits and refuses later ones, once this member takes no more items. */
+  /** Cancels all waits and rejects later ones. Called when this member stops taking items. */
   close(): void {
     this.isClosed = true;
     for (const { closed } of this.maps.values()) closed.abort();

@@ -1,15 +1,17 @@
 /**
- * The requests of a client that have no answer yet, and their limits.
+ * Tracks and limits the unanswered requests from an agent's client program.
  *
- * An operation between members may wait for one that the client has not sent yet, so the agent never stops
- * reading because of them. It refuses those that are over the limit instead. A `publish` ends without
- * anybody's help, so too many of those only make the client wait.
+ * An operation between members, such as a receive, may depend on a request that the agent has not
+ * read yet. Pausing input could therefore deadlock, so operations over the limit are rejected
+ * instead. A `publish` always completes on its own, so too many of those just pause input.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Wait } from '../../coordinator/wire/wait.ts';
 
 export const OPEN_REQUESTS_MAX = 100_000;
-/** The files of large values do not count. */
+/**
+ * Limits the total length of the open requests. Large values that are passed in files do not count.
+ */
 const OPEN_CHARACTERS_MAX = 512 * 1024 * 1024;
 
 class Load {
@@ -32,7 +34,7 @@ export class OpenRequests {
   private readonly publishes = new Load();
   private readonly operations = new Load();
 
-  /** False while the agent should read no further line. */
+  /** Backpressure: the agent should stop reading lines while this is false. */
   get hasRoom(): boolean {
     return !this.publishes.isFull;
   }
@@ -82,7 +84,10 @@ export class OpenRequests {
     return [...this.requests.keys()].filter((id) => this.remove(id));
   }
 
-  /** A collective has no limit, because the members would no longer agree on the round after a refusal. */
+  /**
+   * Collectives are not limited, because rejecting one would leave the members disagreeing about
+   * which collective comes next.
+   */
   private loadOf(type: string): Load | null {
     if (type === 'publish') return this.publishes;
     return ['send', 'receive', 'call', 'lock'].includes(type) ? this.operations : null;

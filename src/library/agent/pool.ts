@@ -1,13 +1,14 @@
 /**
- * The worker pool of an agent. Each "worker" is a claim by the client, which processes the item and
- * reports the outcome.
+ * The worker pool of an agent. Each "worker" is a claim by the client program, which processes the
+ * item and reports the outcome.
  *
- * Each claim gets one item. An item is revoked when it times out or the job stops with `now`.
- * Completing an item that the client does not hold, or no longer holds, is refused and changes
- * nothing. The client may keep working on a revoked item.
+ * Each claim gets one item. An item is revoked when it times out or the job is stopped with `now`.
+ * An attempt to complete an item that the client does not hold, or no longer holds, is rejected and
+ * has no effect. The client may keep working on a revoked item.
  *
- * A claim of a map takes only a call of that map, and a plain claim takes any other item. A ready
- * worker belongs to no particular claim until it gets its item.
+ * A claim for a `map` operation accepts only the items of that map, and a plain claim accepts only
+ * items that belong to no map. A ready worker is not tied to a particular claim until it is
+ * assigned an item.
  */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -43,7 +44,7 @@ interface Held {
 }
 
 export interface ClientPoolOptions {
-  /** Limit on open claims plus held items, without those of maps. */
+  /** The maximum number of open claims plus held items, excluding those that belong to maps. */
   readonly size: number;
   readonly clock: Clock;
   readonly outages?: OutagePort | undefined;
@@ -51,12 +52,15 @@ export interface ClientPoolOptions {
   readonly writeFile: WriteFile;
 }
 
-/** The items that a claim takes. */
+/** The set of items that a claim accepts. */
 type Wanted = Pick<ReadonlySet<string>, 'has'>;
 
 const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
 const EMPTY = new Uint8Array(0);
-/** A program that has left its loop with `break` may still be about to end the item. */
+/**
+ * The grace period for an abandoned item. A program that exits its loop with `break` may still
+ * complete the item shortly afterwards.
+ */
 const ABANDONED_MS = 5_000;
 const ABANDONED = 'its loop exited before the item was finished; claim() keeps an item';
 
@@ -66,7 +70,7 @@ export class ClientPool implements WorkerPool {
   readonly bringsInputs = true;
   private readonly options: ClientPoolOptions;
   private readonly unclaimed: number[];
-  /** The workers that the master knows as ready. */
+  /** The workers that have been reported to the master as ready. */
   private readonly waiting = new Set<number>();
   /** The number of open claims: the plain ones, and those of each open map. */
   private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
@@ -105,7 +109,10 @@ export class ClientPool implements WorkerPool {
     this.claimAmong(PLAIN, count);
   }
 
-  /** Claims `count` of a map's items. The job stays open until `endClaims`, also with a count of 0. */
+  /**
+   * Claims `count` of a map's items. The job stays open until `endClaims` is called, even if
+   * `count` is 0.
+   */
   claimAmong(items: Wanted, count: number): void {
     this.claims.set(items, this.takesClaims ? this.claimsOf(items) + count : 0);
     this.matchWorkers();
@@ -141,7 +148,10 @@ export class ClientPool implements WorkerPool {
     this.end(this.heldUnder(lease), { released: true });
   }
 
-  /** Fails the attempt unless the client ends it soon. Ignores an item that is not held. */
+  /**
+   * Fails the attempt unless the client completes or releases the item within ABANDONED_MS. Ignores
+   * an item that is not held.
+   */
   abandon(lease: Lease): void {
     const held = this.find(lease);
     if (held === undefined) return;
@@ -159,7 +169,9 @@ export class ClientPool implements WorkerPool {
     while (this.held.size > 0) await this.emptied.wait();
   }
 
-  /** Releases the client's items, or fails their attempts for this reason. */
+  /**
+   * Releases the client's items or, if `failed` is given, fails their attempts with that reason.
+   */
   endHeld(failed?: string): void {
     const how = failed === undefined ? ({ released: true } as const) : { failed };
     for (const held of this.held) this.end(held, how);
@@ -257,7 +269,10 @@ export class ClientPool implements WorkerPool {
     return undefined;
   }
 
-  /** Keeps one worker ready for each open claim. One whose item is on its way cannot be recalled. */
+  /**
+   * Keeps one worker ready for each open claim. A surplus worker cannot be withdrawn if the master
+   * is already assigning it an item.
+   */
   private matchWorkers(): void {
     const open = [...this.claims.values()].reduce((sum, count) => sum + count, 0);
     while (this.waiting.size < open) {

@@ -1,4 +1,7 @@
-/** The ports of a master that runs commands. An agent runs none, and does not load this. */
+/**
+ * Builds the ports (interfaces to the host) that a master needs in order to run commands. Agents
+ * run no commands, so they do not load this module.
+ */
 import { realpath } from 'node:fs/promises';
 import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -25,7 +28,10 @@ import { openJobPorts } from './host.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
-/** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
+/**
+ * The search path argument for `checkCommand`. With `--setup`, it is null, which skips the search:
+ * each worker pool looks for the program after the setup has run.
+ */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
   equipment?.setup === undefined ? undefined : null;
 
@@ -66,7 +72,9 @@ const dependencyPorts = (
   const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
-    // The setup may end before or after the revision is recorded, so only attempts record its programs.
+    // Omit programs that come from the setup. The setup may finish before or after the job records
+    // this version of the command (its revision), so those programs are recorded only with each
+    // attempt.
     programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
       changed = environment;
@@ -76,7 +84,10 @@ const dependencyPorts = (
   };
 };
 
-/** True if the run is certain to need its workers, which then start while the lock is proved. */
+/**
+ * True if the run is certain to need its workers, in which case they are started during the lock
+ * proof.
+ */
 const expectsWork = (
   host: HostOptions,
   options: MasterOptions,
@@ -84,7 +95,7 @@ const expectsWork = (
 ): boolean =>
   host.watch === true ||
   options.explore !== undefined ||
-  // The setup may rebuild the program, so its end decides which items run.
+  // The setup may rebuild the program, so it must run before the outdated items can be determined.
   (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
   (directory.listFresh(layout.views) ?? []).length === 0;
 

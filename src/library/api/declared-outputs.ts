@@ -1,4 +1,7 @@
-/** Tells `--makes` and `--clean` what else the command line names. */
+/**
+ * Configures `--makes` and `--clean`, including the paths that `--clean` must never remove, such as
+ * inputs and the job's own directories.
+ */
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { Kept, Protected } from '../../host/inputs/paths/clean-paths.ts';
 import { DeclaredOutputs } from '../../host/inputs/paths/declared-outputs.ts';

@@ -1,4 +1,4 @@
-/** Completes the options that a program gives to the library with their defaults. */
+/** Fills in the defaults for the options that a program passes to the library. */
 import { availableParallelism } from 'node:os';
 import { isFlockstepError, isProgrammingError, messageOf } from '../../base/errors/errors.ts';
 import type { MasterControl } from '../../runner/master/membership.ts';
@@ -7,10 +7,10 @@ import type { QualificationOptions } from '../../coordinator/lifecycle/qualifica
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
 
-/** A value of undefined counts as left out. */
+/** A value of undefined is treated as omitted. */
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
-/** The options of a master, and those that the library still accepts but no master gets. */
+/** The options of a master, plus obsolete options that the library accepts and ignores. */
 export type AcceptedMasterOptions = MasterOptions & {
   /** Accepted for compatibility and ignored: items that cannot start soon are always released. */
   readonly steal?: boolean;
@@ -59,7 +59,10 @@ export const qualificationOptionsOf = (
   ...given<QualificationOptions>(options),
 });
 
-/** A TypeError in a program's callback is a failure like any other, not a bug in flockstep. */
+/**
+ * Wraps a user's callback, so that a TypeError or similar error from it is reported as an ordinary
+ * failure rather than as a bug in flockstep.
+ */
 const foreign =
   <T>(callback: (value: T) => void) =>
   (value: T): void => {

@@ -1,6 +1,7 @@
 /**
- * Builds the real ports of one master: opens its directories and connects files and locks.
- * An agent needs no more than this. master.ts adds values, earlier steps and exploration.
+ * Builds a master's ports, the interfaces through which it uses real files, locks and clocks, and
+ * opens its directories. This is all that an agent needs. master.ts adds support for value lists,
+ * upstream steps and exploration.
  */
 import { hash } from 'node:crypto';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -122,7 +123,8 @@ const controlPorts = (
     random: realRandom,
     identity: new RealIdentity(dir),
     probes: (kind = 'flock') => {
-      // Starts the lock process now, so that it is ready when the probes end.
+      // Start the child process that makes lock calls now, so that it is ready when the local
+      // probes finish.
       locks.warmUp();
       return probeFailure({
         stateRoot: dir,
@@ -162,7 +164,7 @@ export const openQualificationHost = async (
   return controlPorts(settings, directory, qualificationOptionsOf(options), null);
 };
 
-/** A job's records hold these paths as UTF-8 text. */
+/** Rejects paths that are not valid UTF-8, because a job's records store them as text. */
 export const checkPaths = ({ input, output, dir, values }: HostOptions): void => {
   for (const path of [input ?? []].flat()) if (path !== '-') requireUtf8Path('--input', path);
   for (const file of values ? filesOf(values) : []) requireUtf8('the file', file);
@@ -176,7 +178,10 @@ const checkOutageTimeout = ({ outageTimeoutMs: ms }: MasterOptions): void => {
     refuseUsage(`outageTimeoutMs must be a number from ${least} to ${most}`);
 };
 
-/** Only the last component of each path counts, because mount points and scratch copies differ. */
+/**
+ * Hashes the input options. Only the last component of each path is included, because the same
+ * input may be mounted or copied to a different location on each host.
+ */
 const inputOptionsDigest = ({
   input,
   include = [],
@@ -194,7 +199,10 @@ const inputOptionsDigest = ({
   return hash('sha256', text).slice(0, 32);
 };
 
-/** The options with which a job's input files and results are opened. Throws E_USAGE. */
+/**
+ * Builds the options for opening a job's input files and results. Throws E_USAGE if the given
+ * options are invalid.
+ */
 export const fileCorpusOptions = async (
   host: HostOptions,
   options: MasterOptions,
@@ -240,7 +248,11 @@ export const fileCorpusOptions = async (
   };
 };
 
-/** Opens the inputs and results for each incarnation. Only the first to open them reads pipes. */
+/**
+ * Opens the inputs and results once per incarnation. A master becomes a new incarnation, with a new
+ * ID, each time it rejoins. Pipes can be read only once, so they are skipped after the first
+ * incarnation that opens the inputs.
+ */
 const corpusPorts = (
   options: Omit<CorpusOptions, 'epoch'>,
   ports: ControlPorts,
@@ -255,7 +267,7 @@ const corpusPorts = (
       wasOpened = true;
       const catalog = sourceCatalog(ports, { epoch, incarnation });
       const index = new ContentIndex(ports.directory, epoch);
-      // Without its entry in the index, a record is read when it is next checked.
+      // Ignore failures: if the index lacks an entry, the next check reads the record instead.
       const onPublished = (_: string, result: Result): void =>
         void index.note(result, options.output).catch(ignoreFailure);
       return new RealCorpus({
@@ -276,7 +288,10 @@ const corpusPorts = (
   };
 };
 
-/** `journals` is a local directory, or null to keep them with the job. */
+/**
+ * Locates the journals and outboxes of remote calls. `journals` is a local directory for the
+ * journals, or null to store them in the coordination directory.
+ */
 const callFiles = (directory: RealDirectory, journals: string | null) => {
   const journal = (epoch: string, endpoint: string): JournalFiles =>
     new DirectoryJournalFiles(
@@ -284,8 +299,8 @@ const callFiles = (directory: RealDirectory, journals: string | null) => {
         ? directory.hostPath(layout.callJournal(epoch, endpoint))
         : `${journals}/${epoch}/${endpoint}`,
     );
-  // The outbox is always kept with the job, so that a host that takes an endpoint over knows what
-  // it had sent.
+  // The outbox is always in the coordination directory, so that a host that takes over an endpoint
+  // can see which calls its predecessor sent.
   const outbox = (epoch: string, endpoint: string, peer: string): JournalFiles =>
     new DirectoryJournalFiles(directory.hostPath(layout.callOutbox(epoch, endpoint, peer)));
   return { journal, outbox };
@@ -325,7 +340,10 @@ export const openJobPorts = async (
   };
 };
 
-/** The ports of a master whose items a program takes from `pool`, with their digests. */
+/**
+ * Opens the ports of a master whose items a program takes from `pool`. Content digests are always
+ * computed for these items.
+ */
 export const openPorts = async (
   host: HostOptions,
   options: MasterOptions,

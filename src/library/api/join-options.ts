@@ -1,13 +1,22 @@
-/** The options of `join`. One entry gives an option's type, its documentation and its flag of the agent. */
+/**
+ * The options of `join`. Each entry defines an option's type, its documentation and the
+ * corresponding flag of `flockstep agent`.
+ */
 import type { LockOption } from '../../base/records/lock-kinds.ts';
 import type { MemberOptions } from '../client/cluster.ts';
 import { warnOfIgnored } from '../client/operands.ts';
 import type { Procedures } from '../client/procedures.ts';
 import type { JobFlags } from '../options/job-spec.ts';
 
-/** Not `JobFlags`, which would bring the types of all commands into the published ones. */
+/**
+ * `JobFlags` is not used here, because it would pull the types of all commands into the published
+ * type declarations.
+ */
 type Flags = Record<string, unknown>;
-/** Turns the value of an option into flags. `earlier` has the flags of the entries above it. */
+/**
+ * Converts an option's value into flags. `earlier` holds the flags produced by the preceding
+ * entries.
+ */
 type Option<T> = (value: T | undefined, earlier: Flags) => Flags;
 
 const flag =
@@ -32,11 +41,15 @@ const OPTIONS = {
   /** Creates `dir` and `output` if they are missing. Default: false. */
   create: flag<boolean>('create', isTrue),
   /**
-   * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
-   * launcher such as mpirun, srun or torchrun started. Without one, this member joins whoever is there.
+   * The number of members that must arrive before `join` resolves. Default: the number of tasks
+   * that a launcher such as mpirun, srun or torchrun started. Without a launcher, this member joins
+   * any members that are already running.
    */
   size: flag<number>('size'),
-  /** This member's rank. Default: the launcher's rank. Without one, the members number themselves. */
+  /**
+   * This member's rank. Default: the launcher's rank. Without a launcher, ranks are assigned
+   * automatically.
+   */
   rank: flag<number>('rank'),
   /**
    * Ignores the launcher: the program joins the members in the directory, or starts alone. It cannot be
@@ -50,7 +63,7 @@ const OPTIONS = {
   failFast: flag<boolean>('fail-fast', isTrue),
   /** The name under which the members meet. Default: the launcher's job and step, or else 'default'. */
   run: flag<string>('run-id'),
-  /** Refuses any job but the one with this id. */
+  /** Fails unless the job has this id. */
   epoch: flag<string>('epoch'),
   /** The maximum number of items that this member holds or waits for at once. Default: 64. */
   workers: flag<number>('workers'),
@@ -119,7 +132,7 @@ export const flagsOf = (options: JoinOptions<unknown>): Flags => {
   return flags;
 };
 
-/** The client handles these itself, so they have no flag. */
+/** These options are handled in the calling process, so they have no agent flag. */
 const CLIENT_OPTIONS: Record<keyof MemberOptions, null> = {
   procedures: null,
   onEvent: null,
@@ -127,7 +140,10 @@ const CLIENT_OPTIONS: Record<keyof MemberOptions, null> = {
 };
 const NAMES = Object.keys({ ...OPTIONS, ...CLIENT_OPTIONS });
 
-/** A program may pass an object that has settings of its own too, so an unknown option is no error. */
+/**
+ * Unknown options cause only a warning, because a program may pass an object that also holds its
+ * own settings.
+ */
 export const warnOfUnknownOptions = (options: object): void => {
   for (const name of Object.keys(options).filter((each) => !NAMES.includes(each))) {
     const meant = NAMES.find((known) =>

@@ -1,10 +1,10 @@
 /**
- * Joins a cluster from a program. Coordination runs in a child process, an agent, so that deadlines
- * are kept while the program blocks its event loop.
+ * Implements `join`, which adds a program to a group. Coordination runs in a child process, the
+ * agent, so that deadlines are met even while the program blocks its event loop.
  *
- * The agent ends when this process ends, for whatever reason, and no signal handler is installed. A
- * member keeps this process alive until the member has ended. The other members may notice a killed
- * agent only after the member TTL.
+ * The agent exits when this process exits, for any reason, and no signal handler is installed. This
+ * process stays alive until the member has ended. If the agent is killed, the other members may not
+ * notice until the member TTL expires.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -33,10 +33,16 @@ import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts
 import { callForeign } from '../../base/errors/expected-failures.ts';
 import { EXTRA_MEMBER_NOTICE } from '../agent/extra-member.ts';
 
-/** This much of the agent's standard error is kept, as the cause if it exits without a message. */
+/**
+ * How much of the agent's standard error to retain. It is reported as the cause if the agent exits
+ * without sending an error.
+ */
 const STDERR_CHARACTERS_MAX = 2000;
 
-/** V8's threads compile and collect garbage, of which an agent has too little for Node's four. */
+/**
+ * V8's background threads do compilation and garbage collection. An agent needs little of either,
+ * so use two instead of Node's default of four.
+ */
 const V8_THREADS = '--v8-pool-size=2';
 
 const IDLE_LOOK_MS = 100;
@@ -50,8 +56,8 @@ const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
 const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';
 
 /**
- * A resumed `map` reuses results even if variables that its function captures have changed. So a program
- * without `onEvent` gets the notice of that as a process warning, once.
+ * A resumed `map` reuses stored results even if variables captured by its function have changed.
+ * For programs without `onEvent`, this listener reports the reuse once, as a process warning.
  */
 const warnOfReuse = (): ((event: ClusterEvent) => void) => {
   let hasWarned = false;
@@ -62,10 +68,16 @@ const warnOfReuse = (): ((event: ClusterEvent) => void) => {
   };
 };
 
-/** The directories of this process's members that have joined whoever is there. */
+/**
+ * The directories in which this process has a member that was created without `size` or
+ * `join: true`.
+ */
 const joinedDirectories = new Set<{ readonly dir: string }>();
 
-/** A notebook's cell that runs twice leaves a member behind, for which every collective would wait. */
+/**
+ * Warns if this process joins the same directory twice. Rerunning a notebook cell leaves the first
+ * member alive, and every collective would wait for it.
+ */
 const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): void => {
   if (options.size !== undefined || options.join === true) return;
   const own = { dir: resolve(options.dir) };
@@ -103,9 +115,11 @@ class ProcessChannel implements AgentChannel {
     requireRoomForAgent(limit);
     const words = toArguments(spec);
     this.child = Child.node([V8_THREADS, packageFile('main'), 'agent', ...words], {
-      // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
+      // Use a separate process group, so that Ctrl-C reaches only the program. The agent exits when
+      // the program does.
       detached: true,
-      // The agent cannot size its own pool if Node loads a module first, as under Yarn.
+      // Set the thread pool size here. The agent would be too late to set it if Node preloads a
+      // module, as it does under Yarn.
       env: { ...exactEnvironment(), ...agentPoolVariables(words, limit) },
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
@@ -135,7 +149,7 @@ class ProcessChannel implements AgentChannel {
 
   onProgramIdle(awaitsAgent: () => boolean, listener: () => void): void {
     const look = (): void => {
-      // The timer keeps the event loop alive, which goes on reading the agent's messages.
+      // The timer keeps the event loop alive, so that the agent's messages are still read.
       if (awaitsAgent()) return void setTimeout(() => {}, IDLE_LOOK_MS);
       process.off('beforeExit', look);
       this.child.keepAlive(true);

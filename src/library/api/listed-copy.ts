@@ -1,4 +1,7 @@
-/** Lists the inputs of a command line in a copy of the job's ledger, without reopening any item. */
+/**
+ * Lists the inputs of a command line and selects them in an in-memory copy of the job's ledger. The
+ * job is not modified, and no finished item is marked to run again.
+ */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
@@ -20,12 +23,14 @@ export interface ListedCopy {
   /** Null if the output directory holds no job yet. */
   readonly stored: StoredJob | null;
   readonly selector: Selector;
-  /** The shards of the copy, at the positions up to which their transactions are stored. */
+  /**
+   * The shards of the copy, with their positions reset to the last transaction that exists on disk.
+   */
   readonly storedStates: readonly ShardState[];
   readonly corpus: RealCorpus;
   readonly inputs: readonly FoundInput[];
   readonly refused: Preview['refused'];
-  /** False if the earlier steps lack results. */
+  /** False if the upstream steps are missing results. */
   readonly isComplete: boolean;
 }
 

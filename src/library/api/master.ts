@@ -1,4 +1,7 @@
-/** Opens and runs a master of any job: host.ts, with values, earlier steps and exploration. */
+/**
+ * The library's entry points for opening and running a master. Extends host.ts with support for
+ * value lists, upstream steps and exploration.
+ */
 import {
   controlOf,
   masterOptionsOf,
@@ -42,7 +45,10 @@ import { markReading } from '../../host/process/start-marks.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
-/** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
+/**
+ * Opens the job as a pipeline step. Returns null unless --from, --with or --name applies. A run
+ * without input options uses the upstream jobs of the previous run.
+ */
 export const stepOf = async (
   host: StepHostOptions,
   options: MasterOptions,
@@ -67,7 +73,10 @@ export const stepOf = async (
   return step;
 };
 
-/** The options with which a job's inputs and results are opened. Throws E_USAGE. */
+/**
+ * Builds the options for opening a job's inputs and results. Throws E_USAGE if the given options
+ * are invalid.
+ */
 export const corpusOptions = async (
   host: HostOptions,
   options: MasterOptions,

@@ -1,6 +1,8 @@
 /**
- * Beside `--input`, `--table` or `--each-line`, releases that predate `--makes` passed `:::` and the values on to
- * the command. A job that has run such a line keeps that meaning. A new one is told how to get it.
+ * Decides what `:::` means when it is combined with `--input`, `--table` or `--each-line`. Releases
+ * that predate `--makes` passed `:::` and the following values to the command as arguments, and a
+ * job that has already run that way keeps this behaviour. Other jobs run the command once per
+ * value. If the command appears to wrap GNU parallel, a warning explains how to pass `:::` through.
  */
 import { readFile, stat } from 'node:fs/promises';
 import { commandIdentity } from '../../base/template/template.ts';
@@ -31,13 +33,13 @@ const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promis
     const revisions = job === null ? [] : await readAllRevisions(job.ports, job.view.epoch);
     return revisions.some((revision) => revision.sha256 === sha256);
   } catch (error) {
-    // The master reports what is wrong with the job when it opens it.
+    // Ignore the error here. The master reports it when it opens the job.
     if (isExpectedFailure(error)) return false;
     throw error;
   }
 };
 
-/** Whether the word is the path of a script that gives its arguments to GNU parallel. */
+/** Whether `word` is the path of a script that forwards its arguments to GNU parallel. */
 const wrapsParallel = async (word: string): Promise<boolean> => {
   const status = await stat(word);
   if (!status.isFile() || status.size > SCRIPT_BYTES_MAX) return false;
@@ -45,7 +47,10 @@ const wrapsParallel = async (word: string): Promise<boolean> => {
   return GNU_PARALLEL.test(code) && /\$\{?[@*]/.test(code);
 };
 
-/** `dir` is the job's coordination directory, if the line was not typed here. */
+/**
+ * Pass the job's coordination directory as `dir` if the command line is a stored one, whose paths
+ * may be relative to another working directory.
+ */
 export const withMeaningOfGroups = async (
   parsed: Parsed,
   dir?: string,
@@ -55,7 +60,7 @@ export const withMeaningOfGroups = async (
   if (!isOpen || !mayLeaveGroups(parsed)) return { parsed, warnings: [] };
   if (await hasRunWhole(parsed, dir))
     return { parsed: { ...parsed, leavesGroups: true }, warnings: [AS_BEFORE] };
-  // The script is the program, or follows its interpreter.
+  // The script is either the first word, or the second after an interpreter.
   for (const word of command.slice(0, 2))
     if (await wrapsParallel(word).catch(onFailure(false))) {
       const text = `${word} seems to start GNU parallel, but runs once for each value after :::`;

@@ -1,4 +1,8 @@
-/** Gives the rows of a job's listing the states that its plan has for them. */
+/**
+ * Annotates the rows that `results` lists with each item's state: up to date, outdated, lost or
+ * freed. The states come from the job's plan, which compares the stored results with the current
+ * command and files.
+ */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ITEM_NUMBER, differingColumns } from '../../base/records/items/values.ts';
@@ -18,12 +22,16 @@ import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { reasonsText } from '../../runner/plan/reasons.ts';
 
-/** Like a stored listing, the index is worth its files only for a large job, and only its owner writes it. */
+/**
+ * Readers update the content index only for jobs at least this large, and only if they own the job.
+ * For smaller jobs, the index is not worth the extra files.
+ */
 const INDEXED_ITEMS_MIN = 20_000;
 
 /**
- * Whether all done items are known to be up to date without the ledger, which takes more memory than
- * anything else. The files of single items and calls can only be compared one by one.
+ * Whether all done items can be shown to be up to date without loading the ledger, which is the
+ * largest use of memory. This shortcut does not apply if individual items or Python calls depend on
+ * files, because those must be compared one by one.
  */
 const isKnownUpToDate = async (
   job: JobReader,
@@ -56,7 +64,10 @@ const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
   return { ...row, state: state === 'edited' ? 'lost' : state, stateReason };
 };
 
-/** An input that has returned to an earlier version is listed with the result of that version. */
+/**
+ * Applies the plan to a listing. An input that was reverted to an earlier version is listed with
+ * that version's result.
+ */
 export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
   const { facts, undone, values } = plan;
   if (!mayHaveChanges(facts) && undone.size + values.size === 0) return listing;
@@ -66,7 +77,8 @@ export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
     leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
     returning.add(returnsTo);
   }
-  // An old result stands in for a waiting item, unless a version in between has overwritten its output.
+  // A waiting item is listed with its old result, unless an intermediate version of the input has
+  // overwritten that result's output.
   const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
   for (const [item, state] of listing.parts.retained ?? [])
     if (state === AWAITS_NEW_CONTENT && !predecessors.has(item) && facts.losses.has(item))

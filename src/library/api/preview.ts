@@ -79,35 +79,46 @@ import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
   count: number;
-  /** As many as the preview has commands at most. */
+  /** The first few names, subject to the same limit as the previewed commands. */
   readonly first: string[];
 }
 
 export interface RunPreview extends Preview {
-  /** Why the earlier steps are incomplete. */
+  /** Why the upstream steps are incomplete. */
   readonly earlierProblems?: readonly string[];
-  /** Left out where there is no job yet. */
+  /** Omitted if the output directory holds no job yet. */
   readonly job?: {
     /** The counts once all inputs are listed. */
     readonly counts: LedgerCounts;
     /** Names of the inputs that would not run again. */
     readonly done: Names;
     readonly failed: Names;
-    /** The results that are out of date, and that the run would keep or replace with a new item. */
+    /**
+     * Notices about outdated results, which the run would either keep or replace with a new item.
+     */
     readonly notices: readonly Notice[];
-    /** The failed items that count for the exit status. */
+    /** The number of failed items that affect the exit status. */
     readonly failures: number;
     readonly doubts: Doubts;
-    /** The first inputs of the line, and what the attempts say about their paths. */
+    /**
+     * The first few inputs of this command line, and (`paths`) what past attempts recorded about
+     * the paths in the command.
+     */
     readonly listed: readonly ListedValues[];
     readonly paths: JobPaths;
-    /** Null while a command may have written after the last line of its log. */
+    /**
+     * Files whose modification times show when the job last ran. Null while any item is leased,
+     * because its command may have written files after its last log entry.
+     */
     readonly timeMarks: TimeMarks | null;
-    /** The run would select exactly the items that the last one has selected. */
+    /** Whether the run would select exactly the same items as the previous run. */
     readonly isSameSelection: boolean;
-    /** The run would begin by restoring the results that an interrupted rerun has retained. */
+    /**
+     * Whether the run would first restore the old results that were retained during an interrupted
+     * rerun.
+     */
     readonly restoresResults: boolean;
-    /** The latest view and request that were read. */
+    /** The numbers of the latest view and request that the preview read. */
     readonly view: number;
     readonly request: number;
   };
@@ -128,8 +139,9 @@ export const storedJob = async (root: string, log: Log): Promise<StoredJob | nul
 };
 
 /**
- * `oldest` is the lowest selection in which one of the inputs was named last; -1 if one is new.
- * `reopened` gets the former states of the finished items that run again.
+ * Selects all inputs in the copy of the ledger. Each item records the number of the last selection
+ * that included it; `oldest` is the lowest of these, or -1 if any input is new. The previous states
+ * of finished items that would run again are added to `reopened`.
  */
 const selectInputs = async (
   corpus: InputPort,
@@ -176,7 +188,7 @@ const selectInputs = async (
 
 type Pending = ItemState & { readonly item: string };
 
-/** The `count` pending items with the lowest parameter "#". */
+/** The `count` pending items with the lowest item numbers (`{#}`). */
 const firstPending = (
   states: readonly ShardState[],
   count: number,
@@ -225,7 +237,7 @@ const describePending = async (
   return { first, planned, toRun: countInScope(options.scope, states, 'pending') };
 };
 
-/** The options that are checked against the stored job. */
+/** Warns about options that conflict with the stored job. */
 const warnOfOtherJob = (job: Job, options: MasterOptions, log: Log): void => {
   warnOfUnusedIdentity(job, options.oncePerContent, log);
   for (const name of ['epoch', 'shards'] as const)
@@ -247,7 +259,7 @@ const reportOpen = (states: readonly ShardState[], onOpen: OnOpen, scope?: ItemS
     }
 };
 
-/** Selects what requests have added, and what an exploration has kept. */
+/** Selects the items that `add` requests created, and the children that an exploration kept. */
 export const selectRequested = async (
   { ports, run, selector }: Pick<Parameters<typeof applyRequests>[0], 'ports' | 'run' | 'selector'>,
   end: LogEnd,
@@ -316,7 +328,10 @@ const warnOfAbandonedRerun = async (job: JudgedJob): Promise<void> => {
   if (text !== null) ports.log.warn({}, text);
 };
 
-/** Copies a job into memory as the next run would find it. `next` is the number of that run's view. */
+/**
+ * Copies a job into memory, in the state in which the next run would find it. `next` is the view
+ * number that the next run would use.
+ */
 export const copyJob = async (
   { ports, job: { epoch, shards }, view }: StoredJob,
   inputs: PreviewOptions,
@@ -327,7 +342,9 @@ export const copyJob = async (
   return { states, corpus: previewCorpus({ ...inputs, epoch, catalog }), next };
 };
 
-/** The facts for the plan of a job whose inputs are listed. */
+/**
+ * Collects the data needed to determine each item's state. The job's inputs must already be listed.
+ */
 export const planFactsOf = async (
   { ports, states, judgement }: JudgedJob,
   shared: readonly string[] = [],
@@ -423,8 +440,8 @@ const previewInJob = async (
 };
 
 /**
- * Expands at most `count` commands. `onOpen` gets each item that still has to run. Throws
- * the same errors as openHost.
+ * Previews a run, expanding at most `count` commands. `onOpen` is called for each item that still
+ * has to run. Throws the same errors as openHost.
  */
 export const previewHost = async (
   host: HostOptions,
@@ -435,7 +452,8 @@ export const previewHost = async (
   const inputs = {
     ...(await corpusOptions(host, options)),
     isLocal: true,
-    // With feedback, a new input may equal a file that a command has left.
+    // With feedback, large files must be hashed too, because a new input may be identical to a file
+    // that a command produced.
     ...(options.feedback ? {} : { hashedBytesMax: SLOW_READ_BYTES }),
   };
   checkCommand(options, searchPathOf(host));

@@ -1,4 +1,7 @@
-/** Tells the members of a program why it exits. It only observes, and changes neither output nor status. */
+/**
+ * Notifies the group members in this process of why the program is exiting. It only observes the
+ * exit, and changes neither the output nor the exit status.
+ */
 import { Child } from '../../host/process/child.ts';
 
 type Listener = (failure: string | Error | null, status: number) => void;
@@ -6,13 +9,16 @@ type Listener = (failure: string | Error | null, status: number) => void;
 /** The statuses with which a program exits after HUP, INT and TERM. */
 const STATUSES_OF_STOPPED = [129, 130, 143];
 
-/** One pair of handlers serves all members, because Node warns of more than ten. */
+/**
+ * All members share one pair of handlers, because Node warns when an event has more than ten
+ * listeners.
+ */
 const listeners = new Set<Listener>();
 let uncaught: Error | null = null;
 
 const onUncaught = (error: Error): void => {
   uncaught = error;
-  // A program that lives on has handled the exception.
+  // If the program survives until the next turn of the event loop, it has handled the exception.
   setImmediate(() => (uncaught = null)).unref();
 };
 
@@ -33,14 +39,18 @@ export const onProgramExit = (listener: Listener): (() => void) => {
   };
 };
 
-/** A trap interrupts `read`, and the end of its input ends the loop. */
+/**
+ * A shell script that sends URG to process $0 on each stop signal. A trap interrupts `read`, so the
+ * loop restarts it, and exits only at end of input.
+ */
 const RELAY = `trap 'kill -s URG "$0"; again=1' HUP INT TERM
 again=1; while [ "$again" ]; do again=; read -r line; done`;
 
 /**
- * An unhandled signal ends Node without an event, and a handler would keep Ctrl-C from ending a
- * blocked program. So a shell in the program's process group reports the group's signals to the agent.
- * It sends URG, which a process ignores unless it has a handler.
+ * Forwards the program's stop signals to the agent without installing a handler. An unhandled
+ * signal kills Node without emitting any event, but a handler would prevent Ctrl-C from killing a
+ * blocked program. Instead, a shell in the program's process group receives the group's signals and
+ * sends URG to the agent. URG is safe because processes ignore it by default.
  */
 export const relayStopSignals = (agent: Child): void => {
   const { pid } = agent.process;

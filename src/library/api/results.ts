@@ -1,4 +1,4 @@
-/** The library's reader of results. */
+/** Implements `readResults`, the library's equivalent of `flockstep results`. */
 import { dirname } from 'node:path';
 import { openResults } from '../../jobs/batch/queued-job.ts';
 import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-result.ts';
@@ -26,8 +26,9 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const { job, list } = await openResults(dirs);
   const { listing } = await readPlannedListing(job, list, wanted);
   yield* listing.rows(statusesOf(options));
-  // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
-  // the last of them, so the results of the others are read from the files.
+  // Several jobs with different --dir values may share this output directory. It links only to the
+  // latest job's coordination directory, so the other jobs' results are read directly from the
+  // result files.
   const isLinked =
     options.dir === undefined && dirs.dir !== null && dirname(dirs.dir) !== dirs.output;
   if (!isLinked || !hasResults(dirs.output)) return;

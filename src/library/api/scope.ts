@@ -16,7 +16,10 @@ import { listInCopy, type ListedCopy } from './listed-copy.ts';
 
 interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly origin?: string;
-  /** The step had this item before, but its earlier step has no result for it at present. */
+  /**
+   * The item was previously part of this step, but the upstream step currently has no result for
+   * it.
+   */
   readonly isAwaited?: true;
   readonly isRefused?: true;
 }
@@ -54,7 +57,10 @@ const fileLookup = ({ inputs, corpus, selector }: ListedCopy): ((path: string) =
   };
 };
 
-/** Adds the scope of `--only` to the settings, whose lists must not be pipes. Throws E_USAGE. */
+/**
+ * Adds the set of items that `--only` matches to the settings. This reads the input lists, so they
+ * must not be pipes. Throws E_USAGE if a name matches no item.
+ */
 export const withScope = async (settings: Settings): Promise<Settings> => {
   const { only, master } = settings;
   if (only === undefined) return settings;

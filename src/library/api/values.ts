@@ -1,4 +1,7 @@
-/** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
+/**
+ * Opens a job's value inputs (lines, tables and `:::` lists). Validates them, and the columns of a
+ * pipeline step, before anything is stored.
+ */
 import { isResident } from '../../base/template/resident.ts';
 import { relative, resolve } from 'node:path';
 import { namesUsedBy } from '../../base/template/column-names.ts';
@@ -28,7 +31,7 @@ const placeholdersOf = (options: MasterOptions, step: Step | null): Required<Pla
   hasOtherColumns: isResident(options.command) || (step?.from.length ?? 0) > 0,
 });
 
-/** Null if the job has no values. Throws E_USAGE. */
+/** Returns null if the job has no values. Throws E_USAGE if they are invalid. */
 export const checkedValues = async (
   { values: spec = null, copies, watch, log = silentLog }: HostOptions,
   options: MasterOptions,
@@ -69,7 +72,8 @@ export const checkedValues = async (
       refuseUsage('--watch needs its values in a file, because each master may have to read them');
     return values;
   }
-  // The rows are only a part of the items, which the step names and checks.
+  // With --from, each row is combined with upstream results to form items. The step therefore names
+  // and validates the items, and only the columns are checked here.
   const trial = spec && new Values(spec, { ...common, remark: () => undefined });
   if (trial === null) await checkColumns(step, null, used);
   else if (checks && (await trial.check()))
@@ -77,10 +81,12 @@ export const checkedValues = async (
   return spec && new Values(spec, { ...common, onColumns });
 };
 
-/** The limit of the schema. */
+/** The maximum number of files that the stored record's schema allows. */
 const TABLES_MAX = 256;
 
-/** The regular files among `files`, with the content that this run reads. */
+/**
+ * Returns the regular files among `files`, each with the digest of the content that this run reads.
+ */
 const digestsOf = async (files: readonly string[], copies?: Copies): Promise<Table[]> => {
   const tables: Table[] = [];
   for (const given of files.slice(0, TABLES_MAX)) {
@@ -97,7 +103,10 @@ const digestsOf = async (files: readonly string[], copies?: Copies): Promise<Tab
 export const tablesOf = ({ values, copies }: HostOptions): Promise<Table[]> =>
   digestsOf(values ? filesOf(values) : [], copies);
 
-/** Call this before the values are read, so that an edit in between counts as a later one. */
+/**
+ * Returns the paths and digests of the run's input lists. Call this before the values are read, so
+ * that an edit between the two steps is later detected as a change.
+ */
 export const listsOf = async (
   host: HostOptions,
   options: MasterOptions,

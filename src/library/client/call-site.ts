@@ -1,6 +1,6 @@
 /**
- * Gives the error of an operation the stack of the program's call. The error itself is made when the
- * agent's answer arrives, where the stack has no line of the program.
+ * Attaches the caller's stack trace to the error of an asynchronous operation. The error is created
+ * when the agent's reply arrives, so its own stack contains none of the program's frames.
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 
@@ -8,7 +8,10 @@ export class CallSite {
   /** V8 captures the frames at once, and formats them only when they are read. */
   private readonly origin = new Error('the call');
 
-  /** Returns a copy, because one error may end many operations. */
+  /**
+   * Returns a copy of the error with the caller's stack. It is copied because many operations may
+   * fail with the same error.
+   */
   locate(error: unknown): unknown {
     if (!isFlockstepError(error)) return error;
     const { code, message, details, cause } = error;

@@ -43,15 +43,18 @@ const EVENTS = [
 ] as const;
 
 /**
- * A message of the agent that answers no request. Its `type` is `waiting`, `joined`, `view`,
- * `qualified`, `renewed`, `revoked`, `settled`, `stopping`, `notice`, `progress` or `ended`. See
- * docs/reference/agent.md#messages for the main ones, and schemas/agent-message.json for all fields.
+ * An unsolicited message from the agent. Its `type` is `waiting`, `joined`, `view`, `qualified`,
+ * `renewed`, `revoked`, `settled`, `stopping`, `notice`, `progress` or `ended`. See
+ * docs/reference/agent.md#messages for the main ones, and schemas/agent-message.json for all
+ * fields.
  */
 export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 
 /** The options of a member that do not concern the job. */
 export interface MemberOptions<P = Procedures> {
-  /** What the other members may call, by name. Their types become those of `Cluster.call`. */
+  /**
+   * The procedures that other members may call, by name. `Cluster.call` infers its types from them.
+   */
   readonly procedures?: P;
   /** Receives every event, including those that come before `join` resolves. */
   readonly onEvent?: (event: ClusterEvent) => void;
@@ -144,7 +147,10 @@ export class Cluster<P = any> {
   /** Number of claims that were sent to the agent and whose callers have since aborted. */
   private spareClaims = 0;
   private end: ClusterEnd | null = null;
-  /** Why this member has ended, unless the job was finished, left or stopped on request. */
+  /**
+   * The error that ended this member. Null if the job finished, or the member left or was stopped
+   * on request.
+   */
   private failure: FlockstepError | null = null;
   private isFailureReported = false;
   /** False until the job is open. A failure before that is reported by `join`. */
@@ -176,7 +182,10 @@ export class Cluster<P = any> {
     channel.onProgramExit?.((failure, status) => this.abandon(failure, status));
   }
 
-  /** This member's position among the current members. It shifts when one of a lower rank is gone. */
+  /**
+   * This member's position among the current members. It decreases when a member with a lower rank
+   * leaves or is lost.
+   */
   get rank(): number {
     return this.membership.readRank();
   }
@@ -316,7 +325,8 @@ export class Cluster<P = any> {
     fn: (value: T, index: number) => R,
     options: MapOptions = {},
   ): Promise<Awaited<R>[]> {
-    // A map is known by the maps before it, which a member that joins or resumes has not run.
+    // A map's identity depends on the maps that ran before it. A member that joins or resumes
+    // during `iterate` skips earlier rounds, so it would compute a different identity.
     if (this.iterations.isRunning) refuseUsage('map: it cannot run during iterate');
     return this.maps.run(values, fn, options);
   }
@@ -434,7 +444,8 @@ export class Cluster<P = any> {
    */
   broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
     const isRoot = this.membership.current.rank === root;
-    // The root gets a copy too, so that the members stay alike if they change what they get.
+    // The root also receives a copy, so that mutating the result has the same effect on every
+    // member.
     let own: unknown = null;
     const contribution = (): { value: unknown } => {
       if (isRoot) own = this.transfer.copy(value ?? null);
@@ -681,8 +692,9 @@ export class Cluster<P = any> {
     this.isSignalled = true;
     this.claimsEnded.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
     for (const { resolve } of this.claimants.splice(0)) resolve(null);
-    // A loop over the items needs no `leave`, because the member ends with the job. Now that the member
-    // lives on, it must not keep such a program alive.
+    // A program that loops over items need not call `leave`, because the member normally ends with
+    // the job. After a stop signal, the member outlives the loop, so leave automatically once the
+    // program has nothing else to do.
     this.channel.onProgramIdle?.(
       () => this.lines.hasOpenQuestions || this.items.size > 0,
       () => this.lines.send({ type: 'leave' }),
@@ -698,7 +710,8 @@ export class Cluster<P = any> {
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
       this.claimAfterEnd().then(resolve, reject);
-    // The program may never begin another operation, and `leave` does not reject.
+    // Warn now, or the failure could go unnoticed: the program may never start another operation,
+    // and `leave` does not reject.
     this.warnIfUnreported();
     const why = this.failure === null ? '' : `: ${this.failure.message}`;
     for (const item of this.items.values()) item.revoke(`the member has ended${why}`);
@@ -708,8 +721,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * The result of `claim` after the end: null if the job finished, or was left or stopped on
-   * request; otherwise the error.
+   * The result of `claim` once the member has ended. Resolves to null if the job finished, or the
+   * member left or was stopped on request. Otherwise, rejects with the member's error.
    */
   private async claimAfterEnd(): Promise<null> {
     if (this.failure === null) return null;
@@ -731,7 +744,10 @@ export class Cluster<P = any> {
     this.channel.warn?.(text);
   }
 
-  /** The agent releases the items that a leaving program has not ended. */
+  /**
+   * Called when the program exits or disposes of the member. After a failure, fails the items that
+   * it holds. Otherwise, sends `leave`, and the agent releases any unfinished items.
+   */
   private abandon(failure: string | Error | null, exitStatus?: number): void {
     if (failure === null)
       this.lines.send({ type: 'leave', ...(exitStatus === 0 && { finished: false }) });

@@ -30,10 +30,13 @@ export interface MessageFilter {
   readonly tag?: number;
 }
 
-/** Every client wraps its data in this way, so that one of version 0.1.0 can tell bytes from JSON. */
+/**
+ * The wire format of message data. The wrapper lets version 0.1.0 clients distinguish bytes from
+ * JSON.
+ */
 type Wrapped = { readonly json: unknown } | { readonly base64: string };
 
-/** As base64, this many bytes still travel within a line. */
+/** Byte arrays up to this size are small enough to send inline as base64. */
 const PLAIN_BYTES_MAX = 23 * 1024;
 
 const wrapped = (data: unknown): Wrapped => {
@@ -42,7 +45,7 @@ const wrapped = (data: unknown): Wrapped => {
   return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
 };
 
-/** A client in another language need not wrap its data. */
+/** Also accepts unwrapped data, which clients in other languages may send. */
 const unwrapped = (data: unknown): unknown => {
   if (typeof data !== 'object' || data === null) return data;
   if ('json' in data) return data.json;
@@ -52,8 +55,9 @@ const unwrapped = (data: unknown): unknown => {
 };
 
 /**
- * Sends and receives messages between two members (docs/reference/groups.md#messages). Its ranks are
- * those of the moment when `Cluster.communicator` made it, and never shift.
+ * Sends and receives messages between two members (docs/reference/groups.md#messages). Its ranks
+ * are
+ * fixed when `Cluster.communicator` creates it, and never change.
  *
  * @example
  * const world = cluster.communicator();

@@ -1,9 +1,10 @@
 /**
- * The client's side of collectives, messages and calls. The agent has their rules. This side copies each
- * value when the program passes it, and keeps the order of requests while large values are written.
+ * The program's side of collectives, messages and calls. The protocol logic is in the agent. This
+ * side copies each value when the program passes it, and preserves the order of requests while
+ * large values are written to files.
  *
- * A request without a large value goes to the agent within the program's call, because the program may
- * block its event loop before it awaits the answer.
+ * A request without a large value is sent to the agent synchronously, because the program may block
+ * its event loop before it awaits the answer.
  */
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { deferred } from '../../base/async/queues.ts';
@@ -41,7 +42,10 @@ export interface Collective {
   /** The digest of an allreduce's reducer. */
   readonly reducer?: string;
   readonly value?: unknown;
-  /** Replaces `value` if preparing the contribution may throw, which refuses the round. */
+  /**
+   * Use this instead of `value` if computing the contribution may throw. An exception fails the
+   * collective.
+   */
   readonly contribution?: () =>
     { readonly value: unknown } | { readonly shares: readonly unknown[] };
 }
@@ -50,7 +54,10 @@ type Share = NonNullable<AgentRequestOf<'read'>['result']>;
 
 export const shareOf = ({ json, packed }: LineValue): Share => ({ payload: json, packed }) as Share;
 
-/** A file of this member is given by its entry in `sent`, which `Transfer` reads from memory. */
+/**
+ * Extracts all members' values from the agent's answer. A file that this member wrote is replaced
+ * by its entry in `sent`, so that `Transfer` can read it from memory.
+ */
 const valuesOf = (
   { payloads, packed }: AgentMessageOf<'exchanged'>,
   sent: readonly LineValue[],
@@ -71,7 +78,7 @@ type Exchange = Omit<AgentRequestOf<'exchange'>, 'id'>;
 /** A request whose values have been copied, but whose files may not be written yet. */
 interface PreparedRequest<T> {
   readonly outgoing?: readonly Outgoing[];
-  /** Gets one value for each of `outgoing`. It throws only if it has sent nothing. */
+  /** Called with one value for each entry of `outgoing`. If it throws, nothing has been sent. */
   readonly send: (...values: LineValue[]) => T;
   /** Runs if a file could not be written or `send` has thrown, before any later request is sent. */
   readonly onFailure?: (cause: unknown) => void;
@@ -83,9 +90,12 @@ export class GroupClient {
   private readonly lines: Lines;
   private readonly transfer: Transfer;
   private readonly membership: Membership;
-  /** Resolves when the newest request has been sent or has failed. Null while no request waits. */
+  /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
   private lastTurn: Promise<void> | null = null;
-  /** The views in which the program was last notified of a change: by a collective, and by anything. */
+  /**
+   * The latest view in which the program was notified of a membership change. `collectives` counts
+   * only notifications through a collective, and `ranks` counts those through any operation.
+   */
   private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
   constructor(lines: Lines, transfer: Transfer, membership: Membership) {
@@ -135,7 +145,8 @@ export class GroupClient {
     const { collectives: toldView } = this.notifiedViews;
     const view = this.membership.seenView;
     const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
-    // The agent must count the round, or it would pair the next one with it.
+    // Report a local failure to the agent. Otherwise, this member's next collective would be
+    // matched with the other members' current one.
     const refuse = (cause: unknown): void => {
       const refused = withoutMiddle(messageOf(cause), REASON_CHARACTERS_MAX);
       this.lines.ask({ ...head, refused }).catch(ignoreRefusal);
@@ -282,7 +293,10 @@ export class GroupClient {
     return answer;
   }
 
-  /** Notes that a failure with the reason `view` reaches the program. */
+  /**
+   * Awaits an answer. If it fails with the reason `view`, records that the program has been
+   * notified of the membership change.
+   */
   private async noteView<T>(answer: Promise<T>, isCollective = false): Promise<T> {
     try {
       return await answer;

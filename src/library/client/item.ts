@@ -1,7 +1,7 @@
 /**
  * An item that this member has claimed. `complete`, `fail` and `release` resolve once the outcome
- * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first of
- * them takes effect.
+ * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first such
+ * call takes effect.
  */
 import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
@@ -13,11 +13,11 @@ import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { isError } from '../../base/errors/is-error.ts';
 
-/** What `Item.complete` stores beside the files in `out`. */
+/** The data that `Item.complete` stores in addition to the files in `out`. */
 export interface CompletionOptions {
   /** The standard output of the result, up to 1 MiB. Write larger output to a file. Default: empty. */
   readonly stdout?: string | Uint8Array;
-  /** The exit status of the attempt, as a command would have one. Default: 0. */
+  /** The exit status to record for the attempt. Default: 0. */
   readonly exitStatus?: number;
 }
 
@@ -100,7 +100,7 @@ export class Item {
     return this.failWith(String(reason), isError(reason) ? { stderr: stacksOf(reason) } : {});
   }
 
-  /** @internal Like `fail`, with the output that is stored. */
+  /** @internal Like `fail`, but also stores the given output. */
   failWith(reason: string, output: { stdout?: string; stderr?: string }): Promise<Settlement> {
     const failed = withoutMiddle(reason, DETAILS_CHARACTERS_MAX);
     return this.finish({ type: 'complete', ...this.lease, failed, ...output });
@@ -115,7 +115,9 @@ export class Item {
     return this.finish({ type: 'release', ...this.lease });
   }
 
-  /** @internal Called by `Cluster` when the loop that got this item is left early. */
+  /**
+   * @internal Called by `Cluster` when the program breaks out of the loop that yielded this item.
+   */
   abandon(): void {
     if (this.outcome !== null || this.revoked.signal.aborted) return;
     this.lines.send({ type: 'abandon', ...this.lease });
@@ -147,7 +149,8 @@ export class Item {
     try {
       return await this.outcome.promise;
     } catch (error) {
-      // A refused request, such as one with too much output, leaves the item with this member.
+      // If the request is invalid, for example because the output is too large, the member still
+      // holds the item and may try again.
       if (hasCode(error, 'E_USAGE')) this.outcome = null;
       throw error === this.signal.reason ? error : site.locate(error);
     } finally {

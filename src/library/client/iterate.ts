@@ -1,4 +1,7 @@
-/** The client's side of `Cluster.iterate`. It follows the agent's instructions, which have the rules. */
+/**
+ * The program's side of `Cluster.iterate`. The agent runs the protocol, and this side executes the
+ * instructions that it sends, such as running a step or testing a state.
+ */
 import { hash, createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import {
@@ -29,7 +32,7 @@ export interface RoundPlace {
 
 /** The options of `Cluster.iterate`. */
 export interface IterateOptions<State> {
-  /** Returns whether a state is the last. Every member calls it, and the answer of rank 0 counts. */
+  /** Returns whether a state is final. Every member calls it, but only rank 0's answer is used. */
   readonly until: (state: State) => boolean | Promise<boolean>;
   /** Any value that members can exchange, such as the data. A new version restarts from scratch. */
   readonly version?: unknown;
@@ -52,7 +55,7 @@ export interface IterationError extends Error {
   readonly code?: string;
 }
 
-/** Computes the next state. Only what rank 0 returns counts. */
+/** Computes the next state. Only rank 0's return value is used. */
 export type Step<State> = (state: State, place: RoundPlace) => State | Promise<State>;
 
 type Instruction = AgentMessageOf<'iterated'>['instruction'];
@@ -108,7 +111,7 @@ const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown):
   return Object.assign(made, { rank, host });
 };
 
-/** The limits of a request. */
+/** Limits that the request schema imposes on `firstParts`. */
 const FIRST_PARTS_MAX = 64;
 const FIELD_NAME = /^[ -~]{0,54}$/;
 
@@ -129,9 +132,9 @@ const sha256Of = ({ packed }: LineValue): string | undefined =>
 type UsedValues = NonNullable<AgentRequestOf<'iterate'>['used']>;
 
 /**
- * JavaScript hides the variables of a function, so `iterate` compares what they are likely to come
- * from. The text of the step is left out of the main file, because `compareCode` decides about
- * that.
+ * The variables that a function captures cannot be inspected, so `iterate` compares their likely
+ * sources: the program's arguments and its main file. The step's own source is excluded from the
+ * main file, because `compareCode` controls whether it is compared.
  */
 const describeMainProgram = ({ words, source }: MainProgram, step: string): UsedValues => {
   const ofArguments = {
@@ -161,7 +164,10 @@ export class IterationClient {
     this.channel = channel;
   }
 
-  /** Returns the operation, whose rejection is no unhandled one if a step has begun it. */
+  /**
+   * Returns the operation. Inside a step, also marks its rejection as handled; see
+   * round-communicator.ts.
+   */
   guard<T>(operation: Promise<T>): Promise<T> {
     return this.round === null ? operation : handled(operation);
   }
@@ -182,7 +188,10 @@ export class IterationClient {
     }
   }
 
-  /** Each attempt at a round reads its state anew, so a step may change the one that it gets. */
+  /**
+   * Executes the agent's instructions until the computation ends. The state is decoded afresh for
+   * each attempt at a round, so a step may mutate it.
+   */
   private async follow<State>(
     first: Uint8Array,
     step: Step<State>,
@@ -204,7 +213,8 @@ export class IterationClient {
       storeIntervalMs: Math.ceil(storeIntervalMs),
     };
     let state: unknown;
-    // What a step has returned becomes the held state only once the agent has accepted its round.
+    // `returned` is the last step's result. It replaces `held`, the state cached in this process,
+    // only after the agent has accepted that round.
     let returned = first;
     let held = first;
     let own: { readonly rank: number; readonly thrown: unknown } | null = null;
@@ -252,7 +262,10 @@ export class IterationClient {
     return shareOf(this.shared);
   }
 
-  /** After a failed round, the agent offers an earlier state than the one that this member shared. */
+  /**
+   * Reads the state that the agent supplies, from memory if this member just wrote it. The digests
+   * must be compared, because after a failed round the agent supplies an earlier state.
+   */
   private readState(offered: LineValue): Promise<unknown> {
     const { shared } = this;
     this.shared = null;

@@ -1,8 +1,10 @@
 /**
- * The client's side of the line protocol: sends requests and matches the agent's answers to them.
+ * The program's side of the agent's line-based JSON protocol: sends requests and matches the
+ * agent's answers to them.
  *
- * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
- * error code. A request whose promise was rejected may still have taken effect.
+ * Every promise settles, at the latest when the agent exits. If the agent refuses a request, its
+ * promise rejects with the agent's error code. A request whose promise was rejected may still have
+ * taken effect.
  */
 import {
   boundedText,
@@ -34,7 +36,7 @@ type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** A request that expects an answer, before `ask` has assigned its id. */
 export type Question = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
 
-/** The error with which a master has ended; null if it has none. */
+/** The error in the agent's final `ended` message, or null if there is none. */
 export const errorOfEnd = ({
   error,
   failedRenewal,
@@ -46,7 +48,10 @@ export const errorOfEnd = ({
 
 const cancelsBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
-/** A program may give one signal to thousands of operations, and a signal searches its listeners for each. */
+/**
+ * Returns the cancel callbacks of a signal, which share one listener. A program may pass the same
+ * signal to thousands of operations, and adding or removing a listener takes linear time.
+ */
 const cancelsOf = (signal: AbortSignal): Set<() => void> => {
   const known = cancelsBySignal.get(signal);
   if (known !== undefined) return known;
@@ -57,7 +62,7 @@ const cancelsOf = (signal: AbortSignal): Set<() => void> => {
 };
 
 export class Lines {
-  /** Whether a request with an answer has been rejected because the agent has ended. */
+  /** Whether the program has already learned of the agent's exit through a rejected request. */
   hasReportedEnd = false;
   private readonly channel: AgentChannel;
   private readonly onMessage: (message: AgentMessage) => void;
@@ -67,13 +72,13 @@ export class Lines {
   private readonly onRefused = new Map<number, (error: Error) => void>();
   private sent = 0;
   private lastId = 0;
-  /** The code of the last message, if that has refused a request. */
+  /** The error code of the most recent message if it was a refusal, and null otherwise. */
   private refusedCode: string | null = null;
-  /** The error of `ended`. */
+  /** The error from the agent's `ended` message. */
   private cause: FlockstepError | null = null;
   /** Why fail-fast has ended the member. */
   private failFastText: string | null = null;
-  /** The error of every request once the channel has ended. */
+  /** Once the channel has closed, every request fails with this error. */
   private gone: FlockstepError | null = null;
 
   constructor(
@@ -141,7 +146,10 @@ export class Lines {
     return this.begin(question, options);
   }
 
-  /** Like `ask`, but throws E_USAGE at once if the request is invalid, and so was not sent. */
+  /**
+   * Like `ask`, but throws E_USAGE synchronously if the request is invalid, in which case nothing
+   * is sent.
+   */
   begin(
     question: Question,
     { signal, deadlineMs }: WaitOptions = {},
@@ -199,7 +207,10 @@ export class Lines {
     this.onMessage(message);
   }
 
-  /** An exception would reach only the stream's listener, where the program cannot catch it. */
+  /**
+   * Closes the channel with an error instead of throwing. This runs in a stream listener, where the
+   * program could not catch an exception.
+   */
   private failOnInvalid(line: string): void {
     const text = boundedText(`invalid message from the agent (${AGENT_MESSAGE.why()}): ${line}`);
     this.cause = new FlockstepError('E_CONTROL', text);

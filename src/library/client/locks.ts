@@ -1,4 +1,7 @@
-/** The client's side of named locks. The agent holds them, and this side runs the blocks. */
+/**
+ * The program's side of named locks. The agent acquires and holds the locks, and this side runs the
+ * callbacks ("blocks") passed to `withLock`.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { describeLock, LOCK_NAME_CHARACTERS_MAX } from '../../base/records/lock-names.ts';
@@ -27,7 +30,9 @@ interface Block {
   isRunning: boolean;
 }
 
-/** The blocks around the current task, of all members in this process. */
+/**
+ * The `withLock` blocks that enclose the current async task, across all members in this process.
+ */
 const enclosingBlocks = new AsyncLocalStorage<readonly Block[]>();
 
 const checkArguments = (name: unknown, block: unknown, options: WaitOptions): void => {
@@ -38,7 +43,8 @@ const checkArguments = (name: unknown, block: unknown, options: WaitOptions): vo
   if (/\p{Surrogate}/u.test(name)) refuseUsage('withLock: the name is not valid Unicode');
   if (typeof block !== 'function')
     refuseUsage('withLock: the second argument must be a function; options come third');
-  // An ignored option of another library, such as `timeout`, would mean waiting for ever.
+  // Reject unknown options. Silently ignoring an option such as `timeout`, which other libraries
+  // use, could cause an endless wait.
   const isKnown = (key: string): boolean => key === 'deadlineMs' || key === 'signal';
   if (typeof options !== 'object' || options === null || !Object.keys(options).every(isKnown))
     refuseUsage('withLock: the options are { deadlineMs, signal }; a deadlineMs of 0 tries once');
@@ -82,7 +88,7 @@ export class LockClient {
     const { signal } = block.lost;
     this.running.add(block);
     try {
-      // A loss or a cancellation can cross the grant.
+      // The lock may have been lost, or the request cancelled, while the grant was in transit.
       if (this.loss !== null) abort(block, this.loss);
       signal.throwIfAborted();
       options.signal?.throwIfAborted();
@@ -97,7 +103,10 @@ export class LockClient {
     for (const block of this.running) abort(block, cause);
   }
 
-  /** Throws if the lock was lost. That replaces the block's own error, which the abort often causes. */
+  /**
+   * Throws if the lock was lost. This error takes precedence over the block's own, which is often
+   * just a consequence of the abort.
+   */
   private async release(block: Block): Promise<void> {
     block.isRunning = false;
     this.running.delete(block);

@@ -1,6 +1,7 @@
 /**
- * A member's rank and group, and the view in which its program has last read them [P-300]. A program
- * cuts its share by what it has read, so its first collective must not count a member that has joined since.
+ * Holds a member's rank and group, and tracks the view in which the program last read them [P-300].
+ * A program divides its work according to the values that it read, so its first collective must not
+ * include a member that joined later.
  */
 export interface Ranks {
   readonly view: number;
@@ -10,14 +11,14 @@ export interface Ranks {
 }
 
 export class Membership {
-  /** Reading this does not count as a look of the program. */
+  /** For internal use. Reading this field does not affect `seenView`. */
   current: Ranks = { view: 0, rank: 0, size: 1, members: [] };
   private viewOfRank: number | null = null;
   private viewOfMembers: number | null = null;
 
   /**
-   * A rank stays the same when members join, so reading it again shows a program nothing new. It counts
-   * only while the program has read neither the size nor the members.
+   * The view on which the program is relying. Reading the rank counts only if the program has never
+   * read the size or members, because ranks do not change when members join.
    */
   get seenView(): number {
     return this.viewOfMembers ?? this.viewOfRank ?? this.current.view;

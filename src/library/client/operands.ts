@@ -1,13 +1,17 @@
 /**
- * Checks the operands of a program's operations. JavaScript checks no types, and an operand in the wrong
- * place or under the wrong name would be ignored: a receive would then take a message from anybody.
+ * Validates the arguments of group operations at run time. In plain JavaScript, a misplaced or
+ * misnamed argument would otherwise be ignored, so that a receive, for example, would accept a
+ * message from any sender.
  */
 import { inspect } from 'node:util';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { noSuchRank } from '../../coordinator/wire/wait.ts';
 
-/** A filter may be the result of `probe` or `receive`. */
+/**
+ * Includes `bytes` and `data`, so that the result of `probe` or `receive` can be reused as a
+ * filter.
+ */
 const FILTER_KEYS = new Set(['from', 'tag', 'bytes', 'data']);
 
 const warned = new Set<string>();
@@ -15,13 +19,16 @@ const warned = new Set<string>();
 const shown = (value: unknown): string =>
   inspect(value, { depth: 0, breakLength: Infinity }).slice(0, 80);
 
-/** Each text is printed once. */
+/** Each distinct warning is printed only once. */
 export const warnOfIgnored = (text: string): void => {
   if (!warned.has(text)) process.emitWarning(text, 'IgnoredOptionWarning');
   warned.add(text);
 };
 
-/** Throws E_USAGE unless `peer` could be a rank or is an id. The agent knows whether it is a member. */
+/**
+ * Throws E_USAGE unless `peer` has the form of a rank or member ID. The agent checks whether that
+ * member exists.
+ */
 export const checkPeer = (what: string, peer: unknown, size: number): void => {
   if (typeof peer === 'string' ? isIncarnation(peer) : Number.isInteger(peer)) {
     if (Number(peer) < 0) refuseUsage(`${what}: ${noSuchRank(Number(peer), size)}`);
@@ -33,7 +40,10 @@ export const checkTag = (what: string, tag: unknown): void => {
     refuseUsage(`${what}: the tag must be a whole number from 0, not ${shown(tag)}`);
 };
 
-/** Throws E_USAGE if the filter may have been meant to name a sender, and does not. */
+/**
+ * Throws E_USAGE if the filter is not an object, or has an unknown key that may be a misspelling of
+ * `from`. Other unknown keys cause a warning.
+ */
 export const checkFilter = (what: string, filter: unknown): void => {
   if (typeof filter !== 'object' || filter === null)
     refuseUsage(`${what} takes an object such as { from: 1, tag: 7 }, not ${shown(filter)}`);

@@ -1,4 +1,7 @@
-/** The procedures that a member's program serves: their types, and how a request runs one. */
+/**
+ * Defines the types of the procedures that a member's program serves, and runs them for incoming
+ * calls.
+ */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
@@ -31,7 +34,7 @@ export interface Decision<Result = unknown, Effect = unknown> {
   readonly outcome:
     | { readonly ok: true; readonly result: Result }
     | { readonly ok: false; readonly text: string; readonly result?: object };
-  /** What `reduce` or `apply` gets, or null if the call changes nothing. */
+  /** The value passed to `reduce` or `apply`, or null if the call changes nothing. */
   readonly effect: Effect | null;
 }
 
@@ -75,9 +78,9 @@ export interface JournalProcedure<
 }
 
 /**
- * A procedure that changes something outside flockstep exactly once. Its effect, which is JSON, is stored
- * first. After a crash, the next member of this rank applies it at its first call, unless its mark is
- * there.
+ * A procedure that changes something outside flockstep exactly once. Its effect, which is JSON, is
+ * stored first. After a crash, the next member with this rank applies the effect on its first call,
+ * unless `isApplied` finds the call's mark.
  */
 export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
   /** The effect class (docs/reference/calls.md#effect-classes). */
@@ -149,7 +152,7 @@ export type ResultOf<P, Name> =
 
 const NAME = /^[A-Za-z][A-Za-z0-9._-]{0,63}$/;
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if the name is invalid. */
 export const checkProcedureName = (name: string): void => {
   if (!NAME.test(name))
     refuseUsage(
@@ -161,7 +164,7 @@ export const checkProcedureName = (name: string): void => {
 type Request = AgentMessageOf<'request'>;
 type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
 
-/** Throws E_USAGE, because the journal holds only JSON. */
+/** Throws E_USAGE unless the value is plain JSON, which is all that the call journal can store. */
 const plainJson = (what: string, value: unknown): unknown => {
   const { json, marks } = partsOf(value);
   const unfit = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);

@@ -1,11 +1,15 @@
-/** The communicator of a step of `iterate`. */
+/**
+ * The communicator used inside a step of `iterate`. Its operations never cause unhandled
+ * rejections.
+ */
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { Communicator, type MessageFilter, type ReceivedMessage } from './communicator.ts';
 import type { WaitOptions } from '../../coordinator/wire/wait.ts';
 
 /**
- * A step may begin one operation, and await it only after another. If a death fails both, the step never
- * gets to the first, whose unhandled rejection would end this member too.
+ * Marks a promise's rejection as handled. A step may start operation A, await B, and only then
+ * await A. If another member's death fails both, A is never awaited, and its unhandled rejection
+ * would kill this member too.
  */
 export const handled = <T>(operation: Promise<T>): Promise<T> => {
   operation.catch(handledElsewhere);

@@ -11,14 +11,20 @@ import { hintForOption } from './foreign-options.ts';
 import type { JobFlags, JobSpec } from './job-spec.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
 
-/** Commander requires Node's modules, which fails once a bundler has inlined it into an ES module. */
+/**
+ * Loaded at run time, because Commander's `require` calls for Node's built-in modules fail if a
+ * bundler inlines it into an ES module.
+ */
 const commander = (): typeof Commander => requireDependency('commander') as typeof Commander;
 
 export interface HelpRequest {
   readonly command: CommandSpec | null;
   /** Set by --all. */
   readonly isWhole: boolean;
-  /** The first operand, which need not be a subject: --help may be added to any line. */
+  /**
+   * The first operand. It is not necessarily a help subject, because --help can be added to any
+   * command line.
+   */
   readonly subject?: string | undefined;
 }
 
@@ -54,7 +60,7 @@ const spellingsOf = (name: FlagName): Option[] => {
 /** Converts Commander's message into a one-line usage error. */
 const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
   const said = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
-  // Of `-kX`, Commander names only the rest that it does not know.
+  // For combined short options such as `-kX`, Commander reports only the unknown part.
   const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(said)) || [];
   const command = COMMANDS.find(({ name }) => name === commandNamed(words));
   const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
@@ -70,13 +76,16 @@ const quietCommand = (name: string): Command =>
     .helpCommand(false)
     .allowExcessArguments();
 
-/** The command of a line that may not parse. The options before a command take no values. */
+/**
+ * Finds the subcommand, even if the line does not parse. It is the first non-option word, because
+ * global options take no values.
+ */
 export const commandNamed = (words: readonly string[]): string | undefined => {
   const word = words.slice(words[0] === 'help' ? 1 : 0).find((each) => !each.startsWith('-'));
   return COMMANDS.find(({ name }) => name === word)?.name;
 };
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if the command line does not parse. */
 export const splitLine = (words: readonly string[], warn?: (text: string) => void): Line => {
   let result: Line | null = null;
   if (words[0] === 'help') words = ['--help', ...words.slice(1)];
@@ -115,14 +124,14 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
     program.parse(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof commander().CommanderError)) throw error;
-    // Commander asks for its help whenever no command is named, also for --version.
+    // Commander throws `commander.help` whenever no subcommand is given, even with --version.
     if (error.code !== 'commander.help') throw usageError(error, words);
     if (program.opts()['version'] === true) return { kind: 'version' };
   }
   return result ?? { kind: 'help', command: null, isWhole: program.opts()['all'] === true };
 };
 
-/** `words` follow the name of the command. Throws E_USAGE. */
+/** Parses the arguments that follow the subcommand's name. Throws E_USAGE if they are invalid. */
 export const fromArguments = (command: string, words: readonly string[]): JobSpec => {
   const line = splitLine([command, ...words]);
   return line.kind === 'command' ? line.spec : refuseUsage('flags must not include --help');

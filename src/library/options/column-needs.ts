@@ -1,4 +1,7 @@
-/** Reads the needs of items from the columns that `--timeout` and the `--…-per-item` flags name. */
+/**
+ * Reads each item's resource requirements ("needs") from the columns named by `--timeout` and the
+ * `--*-per-item` flags.
+ */
 import { invariant } from '../../base/errors/assert.ts';
 import {
   NO_RESOURCES,
@@ -22,7 +25,10 @@ export const ITEM_SECONDS_MAX = 604_800;
 
 const DEVICE_FRACTION_MIN = 0.01;
 
-/** pandas writes 1 as 1.0 in a column that has fractions. */
+/**
+ * Parses a GPU count or fraction. Accepts "1.0", because pandas writes integers that way in a
+ * column that also has fractions.
+ */
 const devices = (min: 0 | 1): ValueKind<number> => {
   const whole = integer('N', min, 64);
   return {
@@ -39,7 +45,7 @@ const devices = (min: 0 | 1): ValueKind<number> => {
   };
 };
 
-/** What each of these flags, and a cell of the column that it names, accepts. */
+/** The accepted syntax for each flag's value, and for the cells of a column that the flag names. */
 export const NEED_VALUES = {
   timeout: orColumn(
     orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: false }),
@@ -50,7 +56,7 @@ export const NEED_VALUES = {
   'gpus-per-item': orColumn(devices(1), devices(0)),
 };
 
-/** The need that each flag gives. */
+/** The field of `Needs` that each flag sets. */
 const NEEDS = {
   timeout: 'timeoutMs',
   'cpus-per-item': 'cpus',
@@ -74,7 +80,8 @@ const needsReader =
       if (text === undefined) return { refusal: `${source}: there is no such column` };
       const kind = NEED_VALUES[flag].cell;
       invariant(kind !== undefined, 'a flag that names a column can read its cells');
-      // An empty cell asks for the least: one processor, nothing else, and no time limit.
+      // An empty cell means one CPU, no reserved memory, no GPU or no time limit, depending on the
+      // flag.
       const amount = text === '' ? Number(flag === 'cpus-per-item') : kind.read(text);
       if (amount === undefined) {
         const shown = JSON.stringify(text.slice(0, CELL_CHARACTERS_SHOWN));

@@ -39,7 +39,7 @@ import { ITEM_SECONDS_MAX, NEED_VALUES } from './column-needs.ts';
 import { ANY_SUBMIT_PROGRAM, ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
 
 interface FlagOptions {
-  /** The option of a master that gets the flag's value as it is. */
+  /** The master option to which the flag's value is assigned unchanged. */
   readonly option?: keyof MasterOptions;
   /** The default, as a user would type it. Left out if there is none, or if `help` explains it. */
   readonly fallback?: string;
@@ -48,13 +48,16 @@ interface FlagOptions {
   /** The flag may be repeated; its value is then a list. */
   readonly many?: true;
   readonly short?: string;
-  /** Another long name, which only the command line accepts. */
+  /** An alternative long name, accepted only on the command line. */
   readonly alias?: string;
   /** The value is part of a command, so it need not be UTF-8. */
   readonly anyBytes?: true;
   /** `run --masters N` does not forward the flag to its masters: it handles or computes the value. */
   readonly notForwarded?: true;
-  /** The flag counts only if it is typed, except for a command that gives it a meaning of its own. */
+  /**
+   * The flag is not read from the environment, except by commands that redefine it in their
+   * `meanings`.
+   */
   readonly notFromEnvironment?: true;
   /** `agent` refuses the flag, because an agent runs no commands and prints no report. */
   readonly notForAgent?: true;
@@ -269,7 +272,7 @@ const EXPLORATION = {
   'fuzzer-options': flag(text('OPTIONS'), 'extra options for afl-fuzz, such as "-x words.dict"'),
 };
 
-/** A job explores if any of these is given. */
+/** A job is an exploration if any of these flags is given. */
 export const EXPLORATION_FLAGS = Object.keys(EXPLORATION) as FlagName[];
 
 const RESULTS = {
@@ -589,7 +592,10 @@ const OUTPUT = {
   json: toggle('print one JSON object on standard output instead of text', { notForwarded }),
 };
 
-/** How many masters there are. `run` takes only the first flag; `master` and `agent` take the rest. */
+/**
+ * Flags that control how masters are started. `run` takes only the first; `master` and `agent` take
+ * the rest.
+ */
 const PLACEMENT = {
   masters: flag(integer('N', 1, MASTERS_MAX), 'masters to start on this host', {
     fallback: '1',
@@ -613,7 +619,7 @@ const PLACEMENT = {
   ),
 };
 
-/** What `submit` asks of the batch system. */
+/** Flags for the batch jobs that `submit` requests. */
 const ALLOCATIONS = {
   nodes: flag(integer('N', 1, MASTERS_MAX), 'number of single-node batch jobs', { fallback: '1' }),
   time: flag(allocationTime(), 'time limit of each batch job, such as 30m, 2h or 1-12:00:00'),
@@ -650,7 +656,7 @@ const ALLOCATIONS = {
   }),
 };
 
-/** The flags of the commands that run no job. */
+/** Flags for the commands that do not run a job. */
 const OTHERS = {
   csv: toggle('print CSV, for spreadsheets and programs'),
   raw: toggle('with --csv: no apostrophe before what looks like a formula'),
@@ -740,7 +746,7 @@ export const optionsOfFlags = (values: FlagValues): Partial<MasterOptions> =>
   );
 
 export interface FlagGroup {
-  /** The word that follows --help. */
+  /** The name that selects this group in `--help SUBJECT`. */
   readonly subject: string;
   readonly title: string;
   readonly flags: readonly FlagName[];
@@ -752,7 +758,7 @@ const group = (subject: string, title: string, flags: object): FlagGroup => ({
   flags: Object.keys(flags) as FlagName[],
 });
 
-/** The groups that more users need come first. */
+/** Ordered from most to least commonly used. */
 const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
   group('inputs', 'Inputs', INPUTS),
   group('parameters', 'Parameters', PARAMETERS),
@@ -766,7 +772,7 @@ const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
   group('output', 'Output', OUTPUT),
 ];
 
-/** Only `run` has --touch. */
+/** Excludes --touch, which only `run` accepts. */
 export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags).filter(
   (name) => name !== 'touch',
 );

@@ -1,9 +1,15 @@
-/** Says what flockstep has for an option of sbatch, GNU parallel, xargs or make that it does not know. */
+/**
+ * Suggests the flockstep equivalent when a user passes an option from sbatch, GNU parallel, xargs
+ * or make.
+ */
 import type { FlagName } from './flags.ts';
 import { PARALLEL_OPTIONS } from './parallel-options.ts';
 import type { CommandSpec } from './table.ts';
 
-/** The foreign spellings, and each flag that may be meant with what it sets. */
+/**
+ * Each entry lists another tool's option names, and the flockstep flags that the user may have
+ * meant, with a description of what each sets.
+ */
 const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[] = [
   ['-o --out --outdir --output-dir', { output: 'the directory of the job' }],
   ['--chdir --wd --cwd --work-dir -C -D', { workdir: 'where each command starts' }],
@@ -29,7 +35,10 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
   ['-N', { nodes: 'the number of batch jobs' }],
 ];
 
-/** `typed` may have a value, as in `--mem=4G` and `-c4`. Null if the command has nothing for it. */
+/**
+ * `typed` may include a value, as in `--mem=4G` or `-c4`. Returns null if there is no suggestion
+ * for this command.
+ */
 export const hintForOption = (
   typed: string,
   { flags, takesCommand }: CommandSpec,

@@ -4,15 +4,24 @@ import { beginOfSources, type ValueSource } from '../../base/records/items/combi
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
-/** Also behind a wrapper such as `env`, and in the script of a shell. */
+/**
+ * Matches an invocation of GNU parallel, even after a wrapper such as `env` or inside a shell
+ * script.
+ */
 export const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
 
-/** Whether the items come from elsewhere, so that `:::` may be meant for the command. */
+/**
+ * Whether another option supplies the items, in which case `:::` may be intended as an argument to
+ * the user's command.
+ */
 export const mayLeaveGroups = ({ values }: Parsed): boolean =>
   values.header === undefined &&
   (values.input ?? values.table ?? values['each-line']) !== undefined;
 
-/** Whether the command is GNU parallel, so that `:::` is its own. */
+/**
+ * Whether the user's command runs GNU parallel, and should therefore receive `:::` and its values
+ * as arguments.
+ */
 export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
   const at = beginOfSources(parsed.operands);
   return (
@@ -35,7 +44,7 @@ export const splitOperands = (
     : { command: operands.slice(0, at), combinations: operands.slice(at) };
 };
 
-/** Throws E_USAGE for what cannot be combined with the groups. */
+/** Throws E_USAGE if an option conflicts with the `:::` groups. */
 export const checkGroups = (parsed: Parsed, combinations: readonly string[]): void => {
   const { values } = parsed;
   const [mark] = combinations;
@@ -50,8 +59,10 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
 const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
 
 /**
- * With `--header :`, GNU parallel still takes `{1}`. The stored command says `{rate}` instead, because
- * the items stay the same if the groups are reordered. The names in a file are not known yet.
+ * Rewrites positional placeholders to column names, such as `{1}` to `{rate}`. GNU parallel accepts
+ * `{1}` even with `--header :`, but the stored command must use names, because reordering the
+ * groups changes the positions without changing the items. Stops at the first group that is read
+ * from a file, because its column name is not known yet.
  */
 export const withNamedPositions = (
   command: readonly string[],

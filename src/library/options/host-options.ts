@@ -1,4 +1,4 @@
-/** What a master needs to know about its host: its directories, its inputs and its resources. */
+/** The host-specific options of a master: its directories, inputs and resources. */
 import type { Copies } from '../../host/inputs/copies.ts';
 import type { ValuesSpec } from '../../host/inputs/values/load.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -32,13 +32,13 @@ export interface HostOptions {
    * endsWithNul: false }`.
    */
   readonly values?: ValuesSpec | null;
-  /** Lists and tables that are read in place of the files, or the standard input, of that name. */
+  /** Replacement contents for input lists and tables, by file name ('-' for standard input). */
   readonly copies?: Copies;
   /** Scan input directories for new files until the job ends. */
   readonly watch?: boolean;
   /** Create the output directory with its parents, and `dir` if its parent exists. */
   readonly create?: boolean;
-  /** A file for each result (default), or a few growing ones. */
+  /** Store each result in its own file (default), or append all to a few tables. */
   readonly results?: 'files' | 'table';
   /** Larger inputs are refused. Default: 256 MiB for a file that is copied, otherwise no limit. */
   readonly maxItemBytes?: number | undefined;
@@ -67,14 +67,14 @@ export interface HostOptions {
   readonly equipment?: {
     /** A shell command that runs once on each host before its first item. */
     readonly setup?: string;
-    /** The CPUs of each command, for its thread variables and for `pin`. */
+    /** The number of CPUs per command, used for variables such as OMP_NUM_THREADS and for `pin`. */
     readonly cpus?: number;
     readonly pin?: PinOptions;
     /** The minimum time between two starts of the job's commands on this host. */
     readonly delayMs?: number;
     /**
-     * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master
-     * takes that many, and each command gets what its item needs.
+     * Each command gets `perItem` of these devices, which may be a fraction. With `pooled`, the
+     * master reserves that many devices, and gives each command as many as its item needs.
      */
     readonly devices?: {
       readonly perItem: number;
@@ -84,7 +84,7 @@ export interface HostOptions {
   };
 }
 
-/** Only the command line makes steps. */
+/** Adds the options of a pipeline step, which are available only through the CLI. */
 export interface StepHostOptions extends HostOptions {
   readonly step?: StepOptions | undefined;
 }

@@ -1,4 +1,7 @@
-/** The needs of a run's items, if its flags name columns, and the share of the host that they may use. */
+/**
+ * Configures per-item resource requirements ("needs") when flags such as `--cpus-per-item` name a
+ * column, and computes each master's share of the host.
+ */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { FlagValues } from './flags.ts';
@@ -13,10 +16,13 @@ export interface HostCapacity {
   readonly memory: number;
   readonly devices: number;
   /**
-   * The masters that share `memory` and `devices`. `processors` is already the share of one master.
+   * The number of masters that share `memory` and `devices`. The CPU count is already per master.
    */
   readonly masters: number;
-  /** The masters that share `devices`, if they are fewer because each task has its own. */
+  /**
+   * The number of masters that share `devices`. It can be less than `masters` if the launcher gives
+   * each task its own devices.
+   */
   readonly deviceMasters?: number;
 }
 
@@ -26,13 +32,17 @@ export const needColumnsOf = (values: FlagValues): { flag: NeedFlag; column: str
     return isColumn(value) ? [{ flag, column: value.column }] : [];
   });
 
-/** The notice for a size that --memory-per-item gives to all items, or null. */
+/**
+ * Returns a warning if the value of --memory-per-item appears to be missing its unit, and null
+ * otherwise.
+ */
 export const noticeOfMemoryFlag = ({ flags }: Parsed): string | null =>
   bareMemoryNotice('--memory-per-item', textsOf(flags, 'memory-per-item').at(-1) ?? '');
 
 /**
- * Null if no flag names a column. Throws E_USAGE if one does and the items are files. The masters
- * of a host divide it evenly, including the `siblings` that one `run` has started.
+ * Returns null if no flag names a column. Throws E_USAGE if a flag does but the items are files.
+ * The host's resources are divided evenly among its masters; `siblings` is the number of masters
+ * started by the same `run`.
  */
 export const itemNeedsOf = (
   values: FlagValues,

@@ -1,11 +1,11 @@
 /**
- * The description of a job, which the command line, the library, `submit` and the Python executor all
- * produce. Its values are spelled as a user would type them, because submissions store that spelling
- * and are compared by it. `readSpec` in parse.ts checks them.
+ * The description of a job, as produced by the CLI, the library, `submit` and the Python executor.
+ * Values are represented as a user would type them, because submissions are stored and compared in
+ * that form. `readSpec` in parse.ts validates them.
  */
 import type { FLAGS, FlagName, FlagSpec } from './flags.ts';
 
-/** If a flag that takes one value has several, the last counts. */
+/** If a single-valued flag is given several values, the last one wins. */
 type FlagTexts = string | number | readonly string[];
 
 export type JobFlags = {
@@ -30,11 +30,11 @@ export const namesOf = (flags: JobFlags): FlagName[] =>
     (name) => flags[name] === true || textsOf(flags, name).length > 0,
   );
 
-/** The result has the order of `names`. */
+/** The returned flags are in the order of `names`. */
 export const pickFlags = (flags: JobFlags, names: readonly FlagName[]): JobFlags =>
   Object.fromEntries(names.filter((name) => name in flags).map((name) => [name, flags[name]]));
 
-/** The flags of a line that has `first`, and then `second`. */
+/** Merges two sets of flags, as if `second` followed `first` on one command line. */
 export const joinFlags = (first: JobFlags, second: JobFlags): JobFlags => {
   const joined = namesOf(second).map((name) => [
     name,
@@ -48,7 +48,7 @@ export const flagArguments = (flags: JobFlags): string[] =>
     flags[name] === true ? `--${name}` : textsOf(flags, name).map((text) => `--${name}=${text}`),
   );
 
-/** The words after the name of a command of flockstep. `fromArguments` is the inverse. */
+/** Returns the arguments that follow the flockstep subcommand. `fromArguments` is the inverse. */
 export const toArguments = ({ flags, operands }: JobSpec): string[] => [
   ...flagArguments(flags),
   ...(operands.length === 0 ? [] : ['--', ...operands]),

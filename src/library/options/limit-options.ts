@@ -1,11 +1,14 @@
-/** Turns the lists of `--timeout` and `--memory-per-item` into the options of a master. */
+/**
+ * Converts the escalating limits of `--timeout` and `--memory-per-item`, such as 1h,4h, into master
+ * options.
+ */
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { plainValues } from './values.ts';
 
-/** Throws E_USAGE for a limit that nothing would apply. */
+/** Throws E_USAGE if a limit would have no effect. */
 export const limitOptionsOf = (
   parsed: Parsed,
 ): Pick<MasterOptions, 'laterTimeoutsMs' | 'memoryPerItemBytes'> => {

@@ -1,9 +1,9 @@
-/** Checks that `--only` has something to restrict. */
+/** Validates `--only`, which requires `--rerun`, `--retry-failed` or `--touch`. */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
-/** The values of `--only`. Throws E_USAGE. */
+/** Returns the values of `--only`. Throws E_USAGE if it cannot be used with the other flags. */
 export const onlyOf = (parsed: Parsed): { readonly only?: readonly string[] } => {
   const { values, command } = parsed;
   if (values.only === undefined) return {};

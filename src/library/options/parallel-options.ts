@@ -1,7 +1,10 @@
-/** What flockstep has in place of the options of GNU parallel 20221122 and of GNU xargs 4.9. */
+/** Advice for users who pass an option from GNU parallel 20221122 or GNU xargs 4.9. */
 import type { FlagName } from './flags.ts';
 
-/** The spellings, and the advice. A command gives the advice only if it has the flags that it names. */
+/**
+ * Each entry lists option names and the advice for them. The advice is shown only if the current
+ * subcommand supports every flag that it mentions.
+ */
 export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: string])[] = [
   // Inputs
   ['-a --arg-file --argfile', '--each-line FILE makes an item of each line'],
@@ -111,7 +114,9 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ],
 ];
 
-/** For a refused value of a flag that GNU parallel has too, with other values. */
+/**
+ * Returns a hint for an invalid value that GNU parallel would accept for its flag of the same name.
+ */
 export const hintForValue = (name: FlagName, value: string): string | null => {
   if (name === 'results') return '--export DIR writes the output of each item to files';
   if (name === 'workers' && /^\+|%$/.test(value)) return 'without -j, one command runs per CPU';

@@ -1,4 +1,7 @@
-/** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
+/**
+ * Parses and validates a command's flags, and fills in missing ones from the environment and the
+ * defaults.
+ */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
@@ -13,10 +16,13 @@ import { hintForValue } from './parallel-options.ts';
 import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
 import { printable } from '../../base/strings/words.ts';
 
-/** `~`, or the `~name` of a user's home before a slash. */
+/** Matches a leading `~` or `~user` that refers to a home directory. */
 const HOME = /^~$|^~[\w.-]*(?=\/)/;
 
-/** Its `flags` include those of the environment, and have only the values that count. */
+/**
+ * A parsed command line. `flags` includes values from the environment, and omits values that a
+ * later repetition overrode.
+ */
 export interface Parsed extends JobSpec {
   readonly command: CommandSpec;
   readonly values: FlagValues;
@@ -24,18 +30,21 @@ export interface Parsed extends JobSpec {
   readonly given: ReadonlySet<FlagName>;
   /** The flags of `given` that are on the command line. */
   readonly typed: ReadonlySet<FlagName>;
-  /** The flags that were typed with several values, of which only the last counts. */
+  /** Single-valued flags that were given several different values. The last value wins. */
   readonly repeated: ReadonlySet<FlagName>;
-  /** The job has run these operands whole as its command, `:::` included. */
+  /**
+   * Set if `:::` and its values are passed to the command as arguments, because an earlier run of
+   * the job did so.
+   */
   readonly leavesGroups?: true;
 }
 
 export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
 
 /**
- * Variables that flockstep itself sets for a command or for --notify, each with the variable that
- * marks such an environment. A flockstep started there must not read them as its own flags:
- * FLOCKSTEP_INPUT, for example, is then an item's path.
+ * Flags whose environment variables flockstep itself sets for a command or for --notify. Each maps
+ * to a marker variable that identifies such an environment. A nested flockstep must not read these
+ * variables as flags: FLOCKSTEP_INPUT, for example, then holds an item's path.
  */
 const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
   input: 'FLOCKSTEP_ITEM',
@@ -71,9 +80,10 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
 };
 
 /**
- * Replaces `~` at the start of a path by the home directory. A shell leaves it alone in quotes and
- * in `--flag=~/path`, and a directory of that name invites `rm -r ~`. `source` is the flag or
- * variable. A job that already has a directory `~` keeps it. Throws E_USAGE.
+ * Expands a leading `~` to the home directory. Shells do not expand it inside quotes or in
+ * `--flag=~/path`, and creating a directory named `~` would tempt the user to run `rm -r ~`. The
+ * path is left unchanged if such a directory already exists. Throws E_USAGE for `~user`, naming the
+ * flag or variable given in `source`.
  */
 const withHome = (path: string, source: string, environment: Environment): string => {
   const [start] = HOME.exec(path) ?? [];
@@ -85,7 +95,10 @@ const withHome = (path: string, source: string, environment: Environment): strin
   return (environment['HOME'] || homedir()) + path.slice(start.length);
 };
 
-/** The flags keep the expanded text, so that other masters and stored lines have the same path. */
+/**
+ * Expands `~` in a path flag. The expanded text is saved in `flags`, so that other masters and
+ * stored command lines use the same path.
+ */
 const expanded = (
   name: FlagName,
   source: string,
@@ -98,7 +111,10 @@ const expanded = (
   return before + withHome(raw.slice(before.length), source, environment);
 };
 
-/** A script may end its options with `--rerun changed`, which must not undo its caller's `--rerun all`. */
+/**
+ * Merges repeated `--rerun` flags instead of taking the last. A wrapper script may append
+ * `--rerun changed`, which must not override its caller's `--rerun all`.
+ */
 const withWidestRerun = (line: JobFlags): JobFlags => {
   const asked = new Set(textsOf(line, 'rerun'));
   if (asked.size < 2) return line;
@@ -149,7 +165,7 @@ const checkOperands = (command: CommandSpec, operands: readonly string[]): void 
   );
 };
 
-/** Throws E_USAGE or E_EPOCH. */
+/** Validates a spec and applies the environment and defaults. Throws E_USAGE or E_EPOCH. */
 export const readSpec = (name: string, spec: JobSpec, environment: Environment): Parsed => {
   const command = COMMANDS.find((each) => each.name === name);
   invariant(command !== undefined, 'the command table has this command');
@@ -158,7 +174,7 @@ export const readSpec = (name: string, spec: JobSpec, environment: Environment):
   return { command, ...flags, operands: spec.operands };
 };
 
-/** Throws E_USAGE or E_EPOCH. */
+/** Parses a whole command line. Throws E_USAGE or E_EPOCH. */
 export const parse = (
   words: readonly string[],
   environment: Environment,

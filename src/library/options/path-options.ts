@@ -1,4 +1,4 @@
-/** The options of a master for `--makes` and `{rel}`. */
+/** Builds the master options for `--makes`, `--clean` and `{rel}`. */
 import { relative, resolve } from 'node:path';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
 import { isWithin } from '../../host/inputs/files/origins.ts';
@@ -10,7 +10,7 @@ import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 
-/** The limit of `made` in schemas/shared.json. */
+/** The maximum length of the `made` array in schemas/shared.json. */
 const DECLARATIONS_MAX = 64;
 
 interface PathContext {
@@ -46,13 +46,16 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
     refuseUsage(`--clean cannot be used with --makes ${common}, which has no placeholder`);
 };
 
-/** The path relative to `here` if it lies below it, and otherwise absolute, as `{}` is in --makes. */
+/**
+ * Returns a path relative to `here` if it is inside that directory, and an absolute path otherwise.
+ * This matches how `{}` is expanded in --makes.
+ */
 const spelledFrom = (here: string, typed: string): string => {
   const path = resolve(here, typed);
   return isWithin(path, here) ? relative(here, path) || '.' : path;
 };
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if `--makes` or `--clean` is used incorrectly. */
 export const pathOptionsOf = (
   parsed: Parsed,
   context: PathContext,

@@ -1,4 +1,4 @@
-/** Compares the placeholders of a command with what its command line says about the items. */
+/** Warns about placeholders in the command that do not match the input options. */
 import { foreignPlaceholders } from '../../base/template/foreign-placeholders.ts';
 import { sourcesOf } from '../../base/records/items/combinations.ts';
 import { leavesGroupsToCommand, splitOperands } from './groups.ts';
@@ -7,7 +7,10 @@ import type { Parsed } from './parse.ts';
 const LEFT_TO_COMMAND =
   'the command seems to be GNU parallel, so it gets ::: and the values after it as arguments';
 
-/** These warnings ignore --quiet, because the items would count as done with a wrong command. */
+/**
+ * These warnings are printed even with --quiet, because items could otherwise be marked as done
+ * after running the wrong command.
+ */
 export const placeholderWarnings = (parsed: Parsed): string[] => {
   const { values } = parsed;
   if (parsed.command.takesCommand !== true) return [];
@@ -16,7 +19,8 @@ export const placeholderWarnings = (parsed: Parsed): string[] => {
   const { command, combinations } = splitOperands(parsed);
   const count = sourcesOf(combinations).length + (values['each-line'] === undefined ? 0 : 1);
   const hasFile = values.input !== undefined;
-  // Tables, steps and named groups check the positions once they know their columns.
+  // With --table, --from or --header, the number of columns is not known yet, so positional
+  // placeholders are checked later.
   const isKnown =
     (values.table ?? values.from ?? values.header) === undefined && (count > 0 || hasFile);
   return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity, hasFile)];

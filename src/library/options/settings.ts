@@ -21,7 +21,7 @@ import { stepOptionsOf } from './step-options.ts';
 import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
 import { pathOptionsOf } from './path-options.ts';
 
-/** The paths among the options of the host are absolute, except for several `input` paths. */
+/** All paths inherited from HostOptions are absolute, except when `input` lists several paths. */
 export interface Settings extends StepHostOptions {
   readonly values: ValuesSpec | null;
   readonly dir: string;
@@ -33,11 +33,14 @@ export interface Settings extends StepHostOptions {
   readonly json: boolean;
   readonly quiet: boolean;
   readonly isVerbose: boolean;
-  /** A program reports the master's end. Warnings are printed even if `quiet` is set. */
+  /**
+   * Set if the master is embedded in a program that reports the outcome itself. Warnings are then
+   * printed even if `quiet` is set.
+   */
   readonly isEmbedded?: boolean;
   /** A requested stop exits with 0. */
   readonly stoppedOk: boolean;
-  /** The values of `--only`, which `withScope` resolves. */
+  /** The values of `--only`, which library/api/scope.ts resolves to items. */
   readonly only?: readonly string[];
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
   /** Process id of the `run` that started this master, or null. */
@@ -46,7 +49,7 @@ export interface Settings extends StepHostOptions {
   readonly leaves: boolean;
   /** For messages: the command that the user typed, such as `run`. */
   readonly commandName: string;
-  /** For messages. */
+  /** For messages: the output directory as the user typed it. */
   readonly outputAsTyped: string;
   /** The directory of --export, as it was typed. */
   readonly exportTo: string | null;
@@ -62,11 +65,13 @@ export interface HostFacts {
   readonly randomRun: string;
   /** Names of the environment's variables. */
   readonly variables?: readonly string[];
-  /** Whether a coordination directory holds a job; left out: none does. */
+  /**
+   * Returns whether a coordination directory holds a job. If omitted, no job is assumed to exist.
+   */
   readonly holdsJob?: (dir: string) => boolean;
 }
 
-/** For a flag that has a default in the flag table. */
+/** Unwraps the value of a flag that has a default, and should therefore always be defined. */
 const present = <T>(value: T | undefined, what: string): T =>
   value === undefined ? refuseUsage(`${what} is missing`) : value;
 
@@ -75,13 +80,13 @@ interface Membership {
   readonly rank: number | null;
   readonly size: number;
   readonly run: string;
-  /** Masters that share this host's processors. */
+  /** The number of masters that share this host's CPUs. */
   readonly onHost: number;
 }
 
 /**
- * The batch job's id. Tasks that are started one by one are each a step of their own, so only this
- * id is common to them.
+ * The batch job's ID. Tasks that are launched separately each get their own job step, so this is
+ * the only ID that they share.
  */
 const jobOf = (launched: Launched): string | null =>
   launched.kind === 'task' ? launched.job : launched.run;
@@ -110,7 +115,7 @@ export const membershipOfMaster = (values: FlagValues, launched: Launched): Memb
     return refuseUsage(
       'how many masters are there? Pass --size N, or start this with srun, mpirun or a similar launcher',
     );
-  // A launcher whose size differs from --size describes another run.
+  // If the launcher's size differs from --size, its rank and run ID do not apply to this run.
   const fits = task !== null && task.size === size ? task : null;
   const rank = rankGiven ?? fits?.rank ?? null;
   if (rank !== null && rank >= size)
@@ -137,7 +142,10 @@ const membershipOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): M
   return { localMasters: masters, rank, size: masters, run, onHost: masters };
 };
 
-/** The command that an agent's job records, so that only other agents can share the job. */
+/**
+ * The placeholder command recorded for an agent's job. It ensures that only other agents can join
+ * the job.
+ */
 export const AGENT_COMMAND = ['agent', '{}', '{out}'] as const;
 /** Limits the sum of one client's pending claims and held items. */
 const AGENT_WORKERS = 64;
@@ -187,7 +195,10 @@ const tableOptionsOf = (values: FlagValues): TableOptions => {
   };
 };
 
-/** `combinations` are the `:::` arguments. With `--header`, lines alone are a group too. */
+/**
+ * `combinations` are the `:::` arguments. With `--header`, the lines of `--each-line` are treated
+ * as a group even if there is no `:::`.
+ */
 const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): ValuesSpec | null => {
   const { 'each-line': lines, table: file, null: endsWithNul = false } = values;
   const options = tableOptionsOf(values);
@@ -244,7 +255,10 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
   };
 };
 
-/** A command line without any input option continues the last selection of the job that is there. */
+/**
+ * Validates a command line without input options, which resumes the last selection of an existing
+ * job.
+ */
 const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
   const narrows = (['include', 'exclude', 'watch'] as const).some(
     (name) => (values[name] ?? false) !== false,
@@ -258,14 +272,17 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
     refuseUsage(`--rerun ${values.rerun} needs the inputs: pass the input options too`);
 };
 
-/** Several paths stay as they were typed, because the names of their inputs begin with them. */
+/**
+ * A single path is resolved to an absolute one. Multiple paths are left as typed, because they
+ * become the prefixes of the item names.
+ */
 const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
   const [first = null] = inputs;
   if (inputs.length > 1) return inputs;
   return first === null || first === '-' ? first : resolve(directory, first);
 };
 
-/** The options of the host that say which files are inputs, and how they are read. */
+/** Builds the host options that determine which files are inputs, and how they are read. */
 export const fileOptionsOf = (
   inputs: readonly string[],
   values: FlagValues,
@@ -282,7 +299,10 @@ export const fileOptionsOf = (
 export const workersPerMaster = (processors: number, mastersOnHost: number): number =>
   Math.min(WORKERS_MAX, Math.max(1, Math.floor(processors / mastersOnHost)));
 
-/** Only options that depend on several flags or on the host are named here. */
+/**
+ * Only options that depend on several flags or on the host are set explicitly here. The rest come
+ * from the flag table.
+ */
 const masterOptionsOf = (
   parsed: Parsed,
   words: readonly string[],
@@ -325,7 +345,9 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
     [...typed].filter((name) => FLAGS[name].notForwarded !== true),
   );
 
-/** If neither its options nor a launcher give an agent a size or a rank, it joins whoever is there. */
+/**
+ * Enables `--join` for an agent that gets no size or rank from either its options or a launcher.
+ */
 export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
   const { values } = parsed;
   const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
@@ -401,7 +423,8 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     results: values.results ?? 'files',
     maxOutFiles: present(values['max-out-files'], '--max-out-files'),
     ...(values['max-out-bytes'] === undefined ? {} : { maxOutBytes: values['max-out-bytes'] }),
-    // A program that starts an agent waits for its end, whatever environment it has inherited.
+    // An agent ignores an inherited FLOCKSTEP_WATCH, because the program that started it expects it
+    // to finish.
     watch: isAgent ? parsed.typed.has('watch') : (values.watch ?? false),
     clusterKey:
       values['cluster-key'] === undefined ? null : resolve(host.directory, values['cluster-key']),

@@ -1,4 +1,4 @@
-/** The flags that make a job a step of a pipeline. */
+/** Parses the flags that turn a job into a pipeline step. */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { StepOptions } from '../../jobs/pipelines/step.ts';
 import { isUnnamed, nameOfPath } from '../../base/records/shared-names.ts';
@@ -7,7 +7,7 @@ import { isExploring } from './unused.ts';
 import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
 import { PATH_NAME } from './values.ts';
 
-/** The limits of the schema. */
+/** Limits imposed by the schema of the stored step record. */
 const JOBS_MAX = 64;
 const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;
@@ -55,7 +55,10 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
   return { from, gathers: true, groupBy, allowsFailed };
 };
 
-/** Undefined without --from, --with and --name. Throws E_USAGE. */
+/**
+ * Returns undefined if none of --from, --with and --name is given. Throws E_USAGE if they are used
+ * incorrectly.
+ */
 export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions | undefined => {
   const options = fromOptionsOf(parsed);
   const shared = sharedOf(parsed);

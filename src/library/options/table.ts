@@ -6,9 +6,12 @@ import { COLUMNS_HELP } from '../../display/text/result-columns.ts';
 import { AGENT_FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
 import { ANY_SUBMIT_PROGRAM, ANY_SYSTEM } from '../../jobs/batch/systems/enclosing.ts';
 
-/** A text that several commands share. Help prints it with each; the reference prints it once. */
+/**
+ * A help section that several commands share. `--help` prints it for each command, and the
+ * reference prints it once.
+ */
 export interface Topic {
-  /** The word that follows --help. */
+  /** The name that selects this topic in `--help SUBJECT`. */
   readonly subject?: string;
   readonly title: string;
   readonly paragraphs: readonly string[];
@@ -24,7 +27,7 @@ export interface CommandSpec {
   readonly maxOperands: number;
   /** Every argument from the first operand on belongs to the user's command. */
   readonly takesCommand?: true;
-  /** Describes the operands in the message about too few or too many. */
+  /** Describes the expected operands, for the error message when their number is wrong. */
   readonly wants: string;
   readonly summary: string;
   /** One line below the usage line of short help, which explains the operands. */
@@ -32,11 +35,14 @@ export interface CommandSpec {
   readonly description: readonly string[];
   readonly topics?: readonly Topic[];
   readonly flags: readonly FlagName[];
-  /** The flags that short help shows, each with a short text. Left out: all flags. */
+  /**
+   * The flags that short help shows, each with a brief description. If omitted, all flags are
+   * shown.
+   */
   readonly basics?: Partial<Readonly<Record<FlagName, string>>>;
-  /** Flags that have another meaning, and no default, for this command. */
+  /** Help texts for flags that have a different meaning, and no default, for this command. */
   readonly meanings?: Partial<Readonly<Record<FlagName, string>>>;
-  /** A flag that only flockstep itself gives to this command. */
+  /** A flag to omit from this command's help, because only flockstep itself passes it. */
   readonly hides?: FlagName;
   /** The schema of what --json prints. */
   readonly schema?: string;

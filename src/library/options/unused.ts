@@ -1,7 +1,7 @@
 /**
- * Finds the typed options that cannot act on their command line. They are no error, because the
- * command still does what the rest of the line asks. Options from the environment are left out:
- * they are meant for whichever command can use them.
+ * Warns about command-line options that have no effect in combination with the other options. They
+ * are not errors, because the rest of the command line still works. Options from the environment
+ * are ignored, because they apply only to the commands that can use them.
  */
 import { statSync } from 'node:fs';
 import { accepts } from '../../base/records/items/accepted-ends.ts';
@@ -11,13 +11,13 @@ import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
 
 interface Line extends Parsed {
-  /** Whether each --input is a directory, or else a list. */
+  /** For each --input, true if it is a directory and false if it is a list. */
   readonly areDirectories: readonly boolean[];
 }
 
 interface Rule {
   readonly flags: readonly FlagName[];
-  /** Continues "has no effect". */
+  /** The text that follows "has no effect" in the warning. */
   readonly why: string;
   readonly holds: (values: FlagValues, line: Line) => boolean;
 }
@@ -31,7 +31,10 @@ const readsLines = (values: FlagValues, { areDirectories, operands }: Line): boo
   values['each-line'] !== undefined ||
   operands.some((word) => word.startsWith('::::') && beginOfSources([word]) === 0);
 
-/** Files that a command leaves, and those that an agent publishes, become items too. */
+/**
+ * Whether any items are files: from --input, produced by a command (feedback or exploration), or
+ * published by an agent.
+ */
 const hasFileItems = (values: FlagValues, line: Line): boolean =>
   values.input !== undefined ||
   values.feedback === true ||
@@ -98,7 +101,7 @@ const RULES: readonly Rule[] = [
   {
     flags: ['progress'],
     why: 'with --quiet',
-    // The masters of `submit` do not get its --quiet.
+    // `submit` does not pass --quiet on to its masters, so --progress still applies to them.
     holds: ({ quiet, progress }, { command }) =>
       quiet === true && (progress === 'live' || progress === 'lines') && command.name !== 'submit',
   },
@@ -122,7 +125,10 @@ const RULES: readonly Rule[] = [
   { flags: ['unfinished'], why: 'without --retire', holds: ({ retire }) => retire !== true },
 ];
 
-/** A user may expect these to add up. For any other option, a later value is an override. */
+/**
+ * Options that a user might expect to accumulate when repeated, so a warning explains that only the
+ * last counts. Repeating any other option is assumed to be a deliberate override.
+ */
 const SEEM_TO_ADD_UP: readonly FlagName[] = [
   'each-line',
   'table',
@@ -139,11 +145,17 @@ const SEEM_TO_ADD_UP: readonly FlagName[] = [
   'master',
 ];
 
-/** A path that cannot be looked at is refused later, and needs no warning besides. */
+/**
+ * An inaccessible path counts as a directory. It causes an error later, so a warning would be
+ * redundant.
+ */
 const mayBeDirectory = (path: string): boolean =>
   unlessFailing(() => statSync(path).isDirectory()) ?? true;
 
-/** A line for each cause. With --quiet, only the one about --quiet itself. */
+/**
+ * Returns one warning per reason. With --quiet, returns only the warning that --progress has no
+ * effect.
+ */
 export const unusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
   const { values, typed, repeated } = parsed;
   const areDirectories = [values.input ?? []].flat().map((it) => it !== '-' && isDirectory(it));

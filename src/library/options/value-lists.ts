@@ -1,4 +1,7 @@
-/** The kinds of flag values that are lists: of growing limits, of delays, and of causes. */
+/**
+ * Parsers for flags that take comma-separated lists: increasing limits, retry delays and failure
+ * causes.
+ */
 import { FAILURE_CAUSES, type FailureCause } from '../../base/records/items/item.ts';
 import { integer, type ValueKind } from './values.ts';
 
@@ -11,7 +14,10 @@ const listOf = <T>(text: string, read: (word: string) => T | undefined): T[] | u
   return values.every((value) => value !== undefined) ? values : undefined;
 };
 
-/** "1,5G" has a decimal comma, and so has "1,5" where a spreadsheet wrote it. */
+/**
+ * Parses a list of amounts, rejecting text whose comma may be a decimal separator. "1,5G" is always
+ * rejected. With `needsUnits`, so is "1,5", which a spreadsheet may have written.
+ */
 const amountsIn = (
   text: string,
   kind: ValueKind<number>,
@@ -23,11 +29,11 @@ const amountsIn = (
   return isClear && words.length <= VALUES_MAX ? listOf(text, kind.read) : undefined;
 };
 
-/** 0 is no limit, and so larger than any other. */
+/** 0 means no limit, so it counts as larger than any other value. */
 const isGrowing = (values: readonly number[]): boolean =>
   values.every((value, at) => at === 0 || (values[at - 1] || Infinity) < (value || Infinity));
 
-/** One value, or a list of growing values such as `example`. */
+/** Accepts either one value or a list of increasing values, such as `example`. */
 export const orGrowing = (
   kind: ValueKind<number>,
   { example, needsUnits }: { readonly example: string; readonly needsUnits: boolean },

@@ -1,8 +1,8 @@
 /**
  * The kinds of flag values, each with its parser and its description.
  *
- * A value that parses is within range for all code below the command line; nothing is clamped.
- * Whether a path exists is checked when the master opens its directories.
+ * Out-of-range values are rejected, never clamped, so other code can rely on any value that parses.
+ * Whether a path exists is checked later, when the master opens its directories.
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
@@ -12,11 +12,13 @@ export interface ValueKind<T> {
   readonly placeholder: string;
   /** What is accepted, as a noun phrase: "a whole number from 1 to 256". */
   readonly accepts: string;
-  /** The same in short, for the reference; left out if the placeholder says enough. */
+  /**
+   * A short form of `accepts` for the reference. Omitted if the placeholder is self-explanatory.
+   */
   readonly range?: string;
   /** Undefined when the text is not acceptable. */
   readonly read: (text: string) => T | undefined;
-  /** Present if the value is a path. It matches what stands before the path. */
+  /** Present if the value is a path. Matches any prefix that precedes the path, such as `NAME=`. */
   readonly beforePath?: RegExp;
   /** The closed set of values, for shell completion. */
   readonly words?: readonly string[];
@@ -65,7 +67,10 @@ export const fraction = (min: number, max: number): ValueKind<number> => ({
 
 const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** The forms of sbatch's --time that have a separator, as days, hours, minutes and seconds. */
+/**
+ * The formats of sbatch's --time that contain `:` or `-`. Each pattern captures days, hours,
+ * minutes and seconds.
+ */
 const CLOCK_TIMES = [
   /^(\d{1,3})-(\d\d?)(?::([0-5]?\d)(?::([0-5]?\d))?)?$/,
   /^()(\d{1,4}):([0-5]?\d):([0-5]?\d)$/,
@@ -113,7 +118,10 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 const BYTES_MAX = 2 ** 40;
 
-/** G, GB and GiB are the same unit, as G and GB are for sbatch. A fraction needs a unit. */
+/**
+ * G, GB and GiB all mean the same binary unit, just as G and GB do in sbatch. A fractional size
+ * requires a unit.
+ */
 const SIZE = /^(?:([1-9]\d{0,12})(?: ?b)?|((?:0|[1-9]\d{0,12})(?:\.\d{1,9})?) ?([kmgt])i?b?)$/i;
 
 export const bytes = (): ValueKind<number> => ({
@@ -127,8 +135,8 @@ export const bytes = (): ValueKind<number> => ({
 });
 
 /**
- * A notice if `value`, or a size in its list, has no unit and would be a possible size in the
- * megabytes that sbatch assumes. Otherwise null.
+ * Returns a warning if a size in `value` has no unit and would also be valid as megabytes, and null
+ * otherwise. flockstep reads a bare number as bytes, whereas sbatch reads it as megabytes.
  */
 export const bareMemoryNotice = (source: string, value: string): string | null => {
   const bare = value
@@ -154,7 +162,7 @@ export interface Column {
   readonly column: string;
 }
 
-/** One value, or those that the attempts of an item take in turn. */
+/** One value, or a list of values for an item's successive attempts. */
 export type Amount = number | readonly number[];
 
 export const isColumn = (value: Amount | Column | undefined): value is Column =>
@@ -168,7 +176,9 @@ export const plainValues = (value: Amount | Column | undefined): number[] =>
 export const plainValue = (value: Amount | Column | undefined): number | undefined =>
   plainValues(value)[0];
 
-/** A value for all items, or `{name}` for the column whose cells give each item its own. */
+/**
+ * Accepts either one value for all items, or `{name}` to read each item's value from that column.
+ */
 export const orColumn = <T extends Amount>(
   kind: ValueKind<T>,
   cell = kind,

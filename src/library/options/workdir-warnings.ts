@@ -1,4 +1,7 @@
-/** Finds the paths of a line that `--workdir` makes lead elsewhere than the user may expect. */
+/**
+ * Warns about relative paths on the command line that, because of `--workdir`, may not resolve
+ * where the user expects.
+ */
 import { isAbsolute, resolve } from 'node:path';
 import { shellLine } from '../../base/template/expansion.ts';
 import { scriptsIn } from '../../base/template/shell/invocation.ts';
@@ -20,12 +23,13 @@ const ofArguments = (command: readonly string[]): string[] => {
   ];
 };
 
-/** In a script, `$PWD` is already the other directory, so the advice differs. */
+/** Inside a shell script, `$PWD` is already the --workdir, so suggest `--with` instead. */
 const ofScripts = (command: readonly string[], shared: readonly string[]): string[] => {
   const words = scriptsIn(command).flatMap(
     ({ index }) => command[index]?.replaceAll(/>+\s*\S+/g, ' ').split(/[\s;&|<()]+/) ?? [],
   );
-  // A script that also names the file by another path is likely to copy it.
+  // If the script also refers to the file by another path, it probably copies the file into the
+  // --workdir, so do not warn.
   const isCopied = (word: string): boolean => {
     const name = word.replace(/^\.\//, '');
     return [...words, ...shared].some(
@@ -51,8 +55,9 @@ const ofValues = (combinations: readonly string[], hasHeader: boolean): string[]
 };
 
 /**
- * Finds a --makes path without a placeholder that was probably meant for the --workdir. Such a path is
- * taken for a log that all items share, so no item would fail for not making it.
+ * Finds a --makes path without a placeholder that was probably meant to be relative to --workdir.
+ * Such a path is treated as a log shared by all items, so no item would fail for not creating it,
+ * and the mistake would go unnoticed.
  */
 const ofDeclared = (makes: readonly string[], workdir: string, mark: string): string[] => {
   const path = makes.find(

@@ -1,4 +1,4 @@
-/** Tells of the files that have appeared among the inputs while the commands of a run were at work. */
+/** Warns about files that appeared among the inputs while a run's commands were executing. */
 import type { AppearedFiles, InputPort } from '../../base/ports/inputs.ts';
 import { type Log, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
@@ -11,7 +11,7 @@ export const appearedText = (
   { placeholder }: Pick<CommandSource, 'placeholder'>,
 ): string => {
   const [files, them] = count === 1 ? [first, 'it'] : [`${first} and ${count - 1} more`, 'them'];
-  // With -I, braces have no meaning.
+  // The suggested `--makes` value uses braces, which -I disables.
   const value = declaration === null || placeholder !== undefined ? [] : [declaration];
   return printable(
     escapeRawBytes(
@@ -26,7 +26,7 @@ export const warnOfAppeared = async (
   options: Pick<CommandSource, 'placeholder'>,
   log: Log,
 ): Promise<void> => {
-  // The items are done, so an input directory that is gone by now is no fault.
+  // The items are already done, so it is not an error if an input directory has since been removed.
   const appeared = await inputs.findAppeared?.().catch(onFailure(null));
   if (appeared) log.warn(DESPITE_QUIET, appearedText(appeared, options));
 };

@@ -1,9 +1,10 @@
 /**
- * Finds out what each command has run on, for its attempt's record: programs that differ from those
- * of the revision, the files that it names, and whether its input has changed meanwhile.
+ * Records what each attempt depended on: the files that its command names, whether its input
+ * changed while it ran, and any programs that differ from those stored with the revision (the
+ * current version of the job's command).
  *
- * Guarantee: the files are looked at after the command has ended. Quick commands share one look
- * at the programs, for which their results wait, as they would for their transaction.
+ * Files are always checked after the command exits. Short commands share a single check of the
+ * programs, so their results wait briefly, as they do for a batched ledger write.
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -23,9 +24,12 @@ export interface DependenciesContext {
   readonly port: DependenciesPort;
   /** The programs of the current revision. */
   readonly programs: () => readonly Program[];
-  /** Durably tells later runs that attempts of this job have dependencies, or may be in doubt. */
+  /**
+   * Writes a durable marker for later runs, indicating that some attempts have recorded
+   * dependencies, or paths that may be in doubt.
+   */
   readonly mark: (kind: Need) => Promise<void>;
-  /** Says whether a declared path that exists holds the result of another item. */
+  /** Checks whether an existing `--makes` path holds another item's result. */
   readonly conflictOf?: (lease: Lease, isOver: () => boolean) => ConflictOf;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
@@ -55,7 +59,7 @@ export class DependencyRecorder {
   private isLookDue = false;
   private readonly marked: Partial<Record<Need, Promise<void>>> = {};
   private readonly reportedPrograms = new Set<string>();
-  /** The digests with which the first command ran after `--setup`. */
+  /** The program digests seen by the first command after `--setup`. */
   private afterSetup: readonly Program[] | undefined;
   private changedInputs = 0;
 
@@ -81,8 +85,8 @@ export class DependencyRecorder {
       const inputCheck = corpus.hasChanged?.(opened);
       await this.nextLook(mayWait);
       const paths = (await named?.paths(hasFailed)) ?? [];
-      // A failed attempt stores `paths` even if it is empty. Without that key it would look like an
-      // attempt that predates `--makes`, whose values all count as absent paths.
+      // A failed attempt stores `paths` even if it is empty. Otherwise it would look like a record
+      // from before `--makes` existed, in which every value counts as a missing path.
       const hasPaths =
         paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
       const programs = this.differing(await programsRun());
@@ -127,7 +131,8 @@ export class DependencyRecorder {
 
   private differing(run: readonly Program[]): Program[] {
     const recorded = this.dependencies.programs();
-    // The revision may be recorded before the setup, which can provide and rebuild programs.
+    // The revision may have been recorded before `--setup` ran, and the setup can add or rebuild
+    // programs.
     const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
       this.afterSetup ??= run.filter(

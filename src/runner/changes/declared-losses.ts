@@ -1,9 +1,10 @@
 /**
- * Finds the done items whose declared paths (`--makes`) are missing or have changed.
+ * Finds done items whose declared paths (`--makes`) are missing or have changed.
  *
- * The last revision says what is declared. An attempt that ran before a declaration has no record of its
- * path. It is lost if the path is missing, has been written since the revision that declared it, or a later
- * attempt has had the same path.
+ * The declarations come from the latest revision, that is, the latest version of the job's command.
+ * An attempt that ran before a path was declared has no record of that path. Its result counts as
+ * lost if the path is missing, was modified after the declaration, or was also the output path of a
+ * later attempt.
  */
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
@@ -22,7 +23,7 @@ import type { Loss, LostAttempts } from '../../base/ports/store.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
-/** The results whose paths are compared at the same time. */
+/** How many results are checked concurrently. */
 const BATCH = 32;
 
 type Ports = Parameters<typeof visitEndings>[0];
@@ -31,7 +32,10 @@ interface Judged extends WriterSources {
   readonly faultOf: FaultOfMade;
   /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
   readonly isExpandable: boolean;
-  /** The path on this host of the record of the first later revision that declares `template`. */
+  /**
+   * The path, on this host, of the record of the first revision from `revision` onwards that
+   * declares `template`.
+   */
   readonly declarationAfter: (revision: number, template: string) => string;
 }
 
@@ -48,7 +52,10 @@ const lossAt = (path: string, fault: keyof typeof FAULT_TEXTS): Loss => ({
   ...((fault === 'edited' || fault === 'other-version') && { change: fault }),
 });
 
-/** The gravest loss decides whether the result can be accepted. */
+/**
+ * Merges the losses of one item. The most serious determines `change`, and thus whether the user
+ * may accept the output as it is.
+ */
 const combined = (losses: readonly Loss[]): Loss => {
   const changes = losses.map(({ change }) => change);
   const change = changes.includes('other-version') ? 'other-version' : 'edited';
@@ -68,19 +75,20 @@ class Judge {
     this.writers = new OutputWriters(job);
   }
 
-  /** Null unless the attempt has lost the path of this template. */
+  /** Checks the attempt's output for one `--makes` template. Returns null if it is not lost. */
   async lossOf(ending: Ending, revision: number, template: string): Promise<Loss | null> {
     const { item, result } = ending;
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
     const fault = made && (await faultOf(made));
-    // A command that was ended at a limit need not have made its paths.
+    // A command killed at a time or memory limit is not required to have created its paths.
     if (fault === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
       return null;
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
-    // The attempt may have recorded the path relative to another working directory than the current one.
+    // Try the current expansions too, because the attempt may have recorded the path relative to a
+    // different working directory.
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;
@@ -97,8 +105,9 @@ class Judge {
   }
 
   /**
-   * An attempt that has declared a whole directory has no other record of the inputs in it. So the directory
-   * is still compared after the line has come to declare only some of its files.
+   * Checks a directory that the attempt declared as a whole, if `--makes` now declares only some
+   * files in it. The directory must still be compared, because the attempt has no other record of
+   * the inputs inside it.
    */
   async changeOfNarrowed(ending: Ending, templates: readonly string[]): Promise<Loss | null> {
     const { item, result } = ending;
@@ -123,16 +132,21 @@ class Judge {
 
 export interface DeclaredSearch {
   readonly epoch: string;
-  /** All revisions of the job. The last one has the present declarations. */
+  /** All revisions of the job. The last one has the current declarations. */
   readonly revisions: readonly RevisionRequest[];
   readonly faultOf: FaultOfMade;
   /** Resolves a path from the directory in which the job runs. */
   readonly absolute: (name: string) => string;
-  /** For each shard, the last transaction whose endings count. Default: all that were read. */
+  /**
+   * For each shard, the last transaction whose finished attempts are checked. Defaults to the last
+   * one read.
+   */
   readonly until?: readonly number[];
 }
 
-/** Adds these losses to those of the store. */
+/**
+ * Returns `stored`, the losses found in the result store, merged with the losses of declared paths.
+ */
 export const withDeclaredLosses = async (
   stored: LostAttempts,
   ports: Ports,

@@ -1,6 +1,7 @@
 /**
- * Keeps an item from overwriting the declared path of a done item. host/inputs/paths/path-owners.ts compares the
- * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
+ * Prevents an item from overwriting the `--makes` path of a done item.
+ * host/inputs/paths/path-owners.ts checks the items of one run against each other before any
+ * starts, but cannot account for earlier runs or for the final value of `{#}`.
  */
 import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
@@ -25,14 +26,14 @@ type Claimant = Identity & Partial<Pick<ItemState, 'attempts' | 'interruptions' 
 
 interface Owner extends Identity {
   readonly token: number;
-  /** Absolute. */
+  /** An absolute path. */
   readonly path: string;
   readonly startedAt: number;
   readonly made: Omit<MadePath, 'template'>;
 }
 
 interface LastAttempt {
-  /** Several, if `--touch --only` has copied the attempt to new versions of its input. */
+  /** Has several entries if `--touch --only` copied the attempt to new versions of its input. */
   readonly items: readonly string[];
   readonly startedAt: number;
   readonly hasOutput: boolean;
@@ -43,11 +44,14 @@ export interface OwnersContext {
   readonly revisions: readonly RevisionRequest[];
   readonly faultOfMade: FaultOfMade;
   readonly absolute: (name: string) => string;
-  /** Resolves to the shards, read as far as this master knows them to go. */
+  /** Returns the shard states, updated to the latest positions known to this master. */
   readonly readStates: () => Promise<readonly ShardState[]>;
 }
 
-/** Whether both are versions of one input: two contents of a file, or equal values with another `--with`. */
+/**
+ * Whether both items are versions of one input: the same file with different contents, or the same
+ * values with different `--with` data.
+ */
 const isSameInput = (one: Identity, other: Identity): boolean =>
   one.origin !== undefined && other.origin !== undefined
     ? one.origin === other.origin
@@ -56,7 +60,10 @@ const isSameInput = (one: Identity, other: Identity): boolean =>
 const valuesText = ({ parameters }: Identity): string =>
   JSON.stringify(valuesOf(parameters).filter((value) => !('origin' in value)));
 
-/** A corrected row of a table is a new item, and cannot be told from the row of another table. */
+/**
+ * Whether one item may be an edited version of the other's table row. This is a guess: an edited
+ * row is a new item, indistinguishable from a row of another table.
+ */
 const mayBeSameRow = (one: Identity, other: Identity): boolean => {
   const hasColumns = valuesOf(one.parameters).some(
     (value) => !('origin' in value) && !/^\d+$/.test(value.name),
@@ -71,9 +78,12 @@ export class DeclaredOwners {
   private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
   /** For each absolute path, the last successful attempt that declared it. */
   private readonly owners = new Map<string, Owner>();
-  /** For each directory above such a path, one attempt that has written below it. */
+  /** For each ancestor directory of those paths, one attempt that wrote below it. */
   private readonly above = new Map<string, Owner>();
-  /** For each absolute path, the last attempt that declared it, whatever has become of its item. */
+  /**
+   * For each absolute path, the last attempt that declared it, regardless of the item's current
+   * state.
+   */
   private readonly attempted = new Map<string, LastAttempt>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
@@ -85,10 +95,14 @@ export class DeclaredOwners {
     this.declaredBy = declaredByAttempts(context.revisions);
   }
 
-  /** `awaitListing` resolves once the run has reopened all items that it repeats. */
+  /**
+   * Returns the conflict check for an item. `awaitListing` must resolve once all items to be rerun
+   * are pending again.
+   */
   conflictsOf(item: Claimant, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
     return async ({ template, path }) => {
-      // The scan has compared all other paths of this run, so only these need its latest results.
+      // Only paths with `{#}` need this run's latest results. The input scan has already checked
+      // the others against each other.
       const isNumbered = template.includes('{#}');
       await (isNumbered || this.reading === undefined ? this.read() : this.reading);
       const absolute = this.context.absolute(path);
@@ -103,7 +117,8 @@ export class DeclaredOwners {
       const wasAttempted = pathsUpFrom(absolute).some((at) => this.attempted.has(at));
       const overwrite = (made: string, creator: string): Awaited<ReturnType<ConflictOf>> => {
         const last = this.attempted.get(absolute);
-        // An item that runs again is not among the owners, although the file is its own.
+        // An item that is being rerun is absent from `owners`, but needs no notice to overwrite its
+        // own file.
         if (last?.hasOutput === true && last.items.includes(item.item)) return { wasAttempted };
         const notice = `${made} (--makes) is overwritten; it was created for ${creator}`;
         return { wasAttempted, notice: printable(notice) };
@@ -113,7 +128,8 @@ export class DeclaredOwners {
         if (holding === null) continue;
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
         const made = owner.path === absolute ? path : owner.made.name;
-        // With --name, a row of another table has the name of the item that it replaces.
+        // With --name, a row from a different table can have the same name as the item that it
+        // replaces.
         if (isSameInput(owner, item)) return overwrite(made, `other values of ${name}`);
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return overwrite(made, `${name}, which the inputs no longer include`);
@@ -132,7 +148,7 @@ export class DeclaredOwners {
 
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
     const { made = [], startedAt = 0 } = result;
-    // The attempt may have run before today's declarations.
+    // Also expand the current `--makes` templates, because the attempt may predate them.
     const declared = this.declaredBy?.(result, item).filter(({ kind }) => kind === 'own') ?? [];
     for (const name of [...made.map((each) => each.name), ...declared.map(({ path }) => path)]) {
       const path = this.context.absolute(name);
@@ -144,7 +160,10 @@ export class DeclaredOwners {
     }
   }
 
-  /** Null if the attempt's result is no longer at its path. */
+  /**
+   * Returns whether the owner is in the current selection, or null if its output is no longer at
+   * the path.
+   */
   private async holdingOf(
     { item, token, path, made }: Owner,
     { attempts = 0, interruptions = 0, losses = 0 }: Claimant,
@@ -153,7 +172,8 @@ export class DeclaredOwners {
     const state = shard?.items.get(item);
     if (state === undefined || !hasResult(state) || state.grants !== token) return null;
     const fault = await this.context.faultOfMade({ ...made, name: path });
-    // An earlier attempt has found the path free, so what is there now is that attempt's.
+    // On a retry, this item's earlier attempt already found the path free, so any changed content
+    // there came from that attempt.
     const isRetry = attempts > 1 || interruptions + losses > 0;
     if (fault === 'missing' || (fault !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';

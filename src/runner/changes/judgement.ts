@@ -1,4 +1,7 @@
-/** Decides which results of a job are outdated or lost. Runs, dry runs and all readers ask `judgeResults`. */
+/**
+ * Determines which results of a job are outdated or lost. Runs, dry runs and read-only commands all
+ * use `evaluateResults`.
+ */
 import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
@@ -24,7 +27,7 @@ type Ports = Parameters<typeof visitEndings>[0];
 export interface LossSearch extends Pick<Comparison, 'until'> {
   readonly epoch: string;
   readonly files: PathsNow;
-  /** All revisions of the job. The last one describes the current command line. */
+  /** All revisions (versions of the job's command). The last describes the current command line. */
   readonly revisions: readonly RevisionRequest[];
   /** If this is undefined, stored results are not checked for losses. */
   readonly store: Pick<StorePort, 'findLosses'> | undefined;
@@ -33,7 +36,10 @@ export interface LossSearch extends Pick<Comparison, 'until'> {
 }
 
 export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
-  /** Null for a job with rules of its own. Default: the limits of the last run. */
+  /**
+   * The limits to check finished attempts against. Defaults to those of the last run. Null skips
+   * the check, for jobs with their own success rules.
+   */
   readonly limits?: LineLimits | null;
 }
 

@@ -1,8 +1,9 @@
 /**
- * Remembers the limits of a job's runs, as the empty directories `rounds/limits.<ms>.<ends>.<time>.<memory>`.
+ * Records the `--accept-exit`, time and memory limits of a job's runs, as empty marker directories
+ * named `rounds/limits.<ms>.<ends>.<time>.<memory>`.
  *
- * A reader takes today's limits from the latest. And while a job has had only one set of limits, no run
- * needs to read its endings to judge them.
+ * Readers take the current limits from the newest marker. If the limits have never changed, a run
+ * can skip checking finished attempts against them.
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -11,7 +12,10 @@ import { listNames, type ReadPorts } from '../../base/async/record-reader.ts';
 
 const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const OF_NO_LIMITS = '0.0.0';
-/** `<ends>` has a bit for each of these, because a list could be too long for a name. */
+/**
+ * `<ends>` encodes `--accept-exit` as a bit mask over these values, because a list could be too
+ * long for a file name.
+ */
 const ENDS = [...ACCEPTED_WORDS, ...Array.from({ length: 255 }, (_, at) => at + 1)];
 
 const textOf = ({ acceptExit, timeout, memory }: LineLimits): string => {
@@ -30,7 +34,10 @@ const limitsIn = (text: string): LineLimits => {
   return { acceptExit, timeout, memory };
 };
 
-/** `ms` is 0 for the limits of the job's first run. A job without limits needs no mark. */
+/**
+ * Returns the newest marker. `ms` is 0 for the limits of the job's first run. A job without limits
+ * has no marker.
+ */
 const latestOf = (names: readonly string[]): { ms: number; text: string } =>
   names
     .map((name) => NAME.exec(name))
@@ -38,7 +45,10 @@ const latestOf = (names: readonly string[]): { ms: number; text: string } =>
     .map(([, ms, text = '']) => ({ ms: Number(ms), text }))
     .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: OF_NO_LIMITS };
 
-/** Root calls this before it opens the revision of a run. */
+/**
+ * Records the limits if they have changed. The root master calls this before it records the run's
+ * command.
+ */
 export const markLimits = async (
   { directory, clock }: ReadPorts,
   epoch: string,
@@ -51,7 +61,10 @@ export const markLimits = async (
   await directory.makeDirectory(layout.limitsMark(epoch, `${ms}.${text}`));
 };
 
-/** The current limits and their start, or null if they have never changed. `today` defaults to the last run's. */
+/**
+ * Returns the current limits and the time when they took effect, or null if they have never
+ * changed. `current` defaults to the last run's limits.
+ */
 export const changedLimits = async (
   { directory }: Pick<ReadPorts, 'directory'>,
   epoch: string,

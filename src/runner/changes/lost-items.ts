@@ -5,7 +5,10 @@ import { isSelected } from '../ledger/rules/selection.ts';
 import { attemptsDigest } from '../ledger/rules/state-digest.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
 
-/** Omits items that finish during the pass, so that it ends beside a quick job. */
+/**
+ * Omits items that finish during the iteration, so that it terminates even while a fast job keeps
+ * finishing more.
+ */
 function* doneItems(states: readonly ShardState[]): ItemEntries {
   const counts = states.map(({ items }) => items.done.count);
   for (const [shard, { items }] of states.entries())

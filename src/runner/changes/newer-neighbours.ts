@@ -1,4 +1,7 @@
-/** Names the files beside a script that are newer than the results which `--rerun changed` keeps. */
+/**
+ * Warns about files next to a script that are newer than the results kept by `--rerun changed`. The
+ * script may read them, but they are not checked for changes.
+ */
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import { visitEndings } from './verdicts.ts';
@@ -6,7 +9,9 @@ import type { Neighbour } from '../../base/ports/inputs.ts';
 import { fewNames } from '../../base/strings/words.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 
-/** The time of a command's last write may be this much after the end that its record gives. */
+/**
+ * The mtime of a command's last write may be this much later than the command's recorded end time.
+ */
 const MARGIN_MS = 100;
 
 /**

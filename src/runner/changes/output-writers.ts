@@ -1,4 +1,7 @@
-/** Finds out whether a declared path that has changed was edited, or written by another item's command. */
+/**
+ * Determines whether a changed `--makes` path was edited by the user or written by another item's
+ * command.
+ */
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import type { FoundEnding } from '../ledger/ended-items.ts';
@@ -10,12 +13,18 @@ type Writer = Pick<AttemptResult, 'name' | 'startedAt'>;
 export interface WriterSources {
   readonly visit: (visit: (found: FoundEnding) => void) => Promise<void>;
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
-  /** The item whose command was last started on the path. Unlike the ledger, this covers killed attempts. */
+  /**
+   * The most recent item to start a command that writes the path. Unlike the ledger, this includes
+   * killed attempts.
+   */
   readonly recordedWriter: (path: string) => Promise<string | undefined>;
 }
 
 interface Attempts {
-  /** The last attempt that declared each path, which may have run without `--makes`. */
+  /**
+   * For each path, the last attempt whose item maps to it under the current `--makes`, even if the
+   * attempt ran without that option.
+   */
   readonly last: Map<string, { readonly item: string; readonly startedAt: number }>;
   readonly done: Map<string, Writer>;
 }
@@ -40,7 +49,8 @@ export class OutputWriters {
     const { last, done } = await (this.attempts ??= this.read());
     const others = [await this.sources.recordedWriter(path), last.get(path)?.item]
       .flatMap((writer) => (writer === undefined || writer === item ? [] : [done.get(writer)]))
-      // `--touch --only` copies an attempt to the new version of its input.
+      // Ignore copies of this same attempt, which `--touch --only` creates for a new version of the
+      // input.
       .filter((other) => other?.name !== result.name || other?.startedAt !== result.startedAt);
     if (others.length === 0) return 'edited';
     return others.every((other) => other?.name === result.name) ? 'other-version' : 'overwritten';

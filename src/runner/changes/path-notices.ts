@@ -1,6 +1,7 @@
 /**
- * Names the paths for which the results that a run keeps do not vouch. An input that cannot be compared is
- * always named, and output only if something has changed it since the last attempt of the job.
+ * Finds paths to warn about when a run reuses results, because changing them would not mark those
+ * results as outdated. Inputs that cannot be compared are always reported. Undeclared output is
+ * reported only if it changed after the job's last attempt.
  */
 import type {
   DependenciesPort,
@@ -18,7 +19,10 @@ import { parentOf } from '../../base/strings/paths.ts';
 import { fewNames } from '../../base/strings/words.ts';
 import type { JobPaths } from './rules/job-paths.ts';
 
-/** All paths are examined for this many items. For further items, only the targets of redirections are. */
+/**
+ * The number of items for which all paths are examined. For the remaining items, only redirection
+ * targets are examined.
+ */
 const ITEMS_EXAMINED = 10;
 
 /** `view` is the first view of the run, or null for a dry run. */
@@ -32,11 +36,11 @@ export const timeMarksOf = (
   run: view === null ? null : directory.hostPath(layout.view(view)),
 });
 
-/** The paths that the command line names for its first items. */
+/** The paths in the commands of the job's first few items. */
 export interface Sample {
   readonly paths: readonly FoundPath[];
   readonly targets: readonly Target[];
-  /** All of those items are done, so their output should exist. */
+  /** All the sampled items are done, so their output should exist. */
   readonly expectsAll: boolean;
 }
 
@@ -57,7 +61,10 @@ export interface ExaminedPaths {
   readonly changed: readonly string[];
 }
 
-/** `tool -o out/{}` writes `out/a.bam`, which looks like an input that is found by its beginning. */
+/**
+ * Whether the path is only a prefix of output files. `tool -o out/{}` may write `out/a.bam`, in
+ * which case `out/a` could be mistaken for a prefix of input files.
+ */
 const isPrefixOfOutput = async (
   { place, kind, similar = [] }: FoundPath,
   outputs: OutputChanges,
@@ -89,7 +96,8 @@ export const examinePaths = async (
     [...new Map(undeclared.map((target) => [target.name, target])).values()].map(
       async ({ name, isNamedAgain }) => {
         const change = await outputs.changeOf(name);
-        // A script that names its target again may have renamed or removed it.
+        // If the script mentions the target a second time, it may have renamed or removed the file
+        // itself.
         if (change === 'changed' || (change === 'removed' && !isNamedAgain && expectsAll))
           changed.push(name);
       },

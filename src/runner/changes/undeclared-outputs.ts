@@ -1,6 +1,7 @@
 /**
- * Tells of kept results whose commands may have written outside the job, when the line has no
- * `--makes`: a file that a command has created is gone, or an input has an earlier content again.
+ * Warns about reused results whose commands may have written outside the output directory without
+ * `--makes`. It covers two cases: a file that a command created is missing, or an input has
+ * reverted to earlier content.
  */
 import type { Ending } from '../ledger/endings.ts';
 import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
@@ -22,13 +23,15 @@ const firstOf = (names: Iterable<string>): string | null => {
 const isWritten = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
 
-/** A command that has left nothing in the job or at a declared path has most likely written somewhere else. */
+/**
+ * A command that stored no output and created no declared path most likely wrote somewhere else.
+ */
 export const hasUndeclaredOutput = (
   { paths = [], made = [] }: AttemptResult,
   { record }: ItemState,
 ): boolean => (record === '' && made.length === 0) || paths.some(isWritten);
 
-/** Looks at the paths that attempts have written. */
+/** Checks the current state of the paths that attempts wrote. */
 export class WrittenPaths {
   /** The written paths that have changed since the last attempt of the job. */
   readonly changed: string[] = [];
@@ -74,7 +77,7 @@ const visitMentioning = async (
   if (mentioning.length > 0) await visitEnded(ports, states, visit, () => ({ mentioning }));
 };
 
-/** The finished items that the run has not named, such as the other contents of its inputs. */
+/** The items outside the current selection, such as other versions of its inputs. */
 const unselectedIn = (states: readonly ShardState[]): Set<string> => {
   const keys = new Set<string>();
   for (const { items, selection, earlier, setAside } of states) {
@@ -88,7 +91,10 @@ const unselectedIn = (states: readonly ShardState[]): Set<string> => {
 
 const identityOf = ({ origin, name }: AttemptResult): string | undefined => origin ?? name;
 
-/** A notice about kept results whose input has since run with another content. Null if there are none. */
+/**
+ * Returns a notice about reused results whose input was later processed with different content, or
+ * null if there are none.
+ */
 export const restoredText = async (
   ports: ReadPorts,
   states: readonly ShardState[],
@@ -106,7 +112,7 @@ export const restoredText = async (
   const names: string[] = [];
   await visitMentioning(ports, states, [...startsOfOthers.keys()], ({ ending, state }) => {
     const { name = ending.item, paths = [], startedAt = Infinity } = ending.result;
-    // A command that has left nothing in the job has most likely written somewhere else.
+    // A command that stored no output most likely wrote somewhere else.
     const writesOutside = state?.record === '' || paths.some(isWritten);
     const isFollowed = (startsOfOthers.get(identityOf(ending.result) ?? '') ?? 0) > startedAt;
     if (writesOutside && isFollowed && isKept(states, ending)) names.push(name);

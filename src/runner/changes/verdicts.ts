@@ -1,8 +1,10 @@
 /**
- * Compares the dependencies that attempts have recorded with the present ones (rules/path-rule.ts).
+ * Decides which items are outdated, by comparing the programs and paths that their attempts
+ * recorded with the current ones (rules/path-rule.ts).
  *
- * The dependencies are in the endings, which are long to read. So a master makes a mark before it stores
- * the first attempt with dependencies, and a job without the mark is not read.
+ * These dependencies are in the ledger's completion records (`endings`), which are slow to read. A
+ * master therefore creates a marker before it first stores an attempt with dependencies, and jobs
+ * without the marker can skip the read.
  */
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathsNow } from '../../base/ports/inputs.ts';
@@ -34,23 +36,34 @@ import { forEachConcurrently } from '../../base/async/concurrency.ts';
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
 export interface Comparison extends PathsNow {
-  /** All revisions of the job. The last one has the present command and programs. */
+  /**
+   * All revisions (versions of the job's command). The last has the current command and programs.
+   */
   readonly revisions: readonly RevisionRequest[];
   /** The programs after `--setup`. Default: those of the last revision, completed by `withLastSetup`. */
   readonly programs?: readonly Program[] | undefined;
-  /** For each shard, the last transaction whose endings count. Default: all that were read. */
+  /**
+   * For each shard, the last transaction whose completion records are compared. Defaults to the
+   * last one read.
+   */
   readonly until?: readonly number[];
-  /** Gets each attempt that is read. */
+  /** Called for each attempt that is read. */
   readonly onAttempt?:
     ((found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
 }
 
-/** `doubts` says that a path has changed while a command ran, or was too large. */
+/**
+ * The `doubts` marker means that some path changed while a command ran, or was too large to
+ * compare.
+ */
 export type Mark = 'dependencies' | 'doubts';
-/** `patterns` says that the record of a directory leaves out the output of all items. */
+/**
+ * The `patterns` marker means that some directory's record uses patterns to exclude the output of
+ * all items.
+ */
 export type Need = Mark | 'patterns';
 
-/** The results whose files are compared at the same time. */
+/** How many results are compared concurrently. */
 const BATCH = 32;
 
 export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
@@ -77,7 +90,7 @@ export const isMarked = async (
   return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
 };
 
-/** `visit` may get an ending twice. */
+/** `visit` may be called twice for the same completion record. */
 export const visitEndings = async (
   ports: Ports,
   states: readonly ShardState[],
@@ -113,7 +126,7 @@ const dropsDeclaration = (revisions: readonly RevisionRequest[]): boolean =>
     .flatMap(({ declared }) => declared?.makes ?? [])
     .some((template) => revisions.at(-1)?.declared?.makes.includes(template) !== true);
 
-/** The paths that an attempt has made under a `--makes` which the current command line no longer covers. */
+/** The paths that an attempt created under `--makes` but that are no longer declared. */
 const noLongerDeclared = (
   { made = [] }: AttemptResult,
   declared: readonly string[],
@@ -124,8 +137,8 @@ const noLongerDeclared = (
     .filter((name) => !declared.some((path) => isAtOrBelow(path, absolute(name))));
 
 /**
- * Whether an item has started and has not ended. One that is set aside counts too, because a run
- * compares the paths before it selects its items.
+ * Whether any item has started but not finished. This includes set-aside items, because a run
+ * compares paths before it selects its items.
  */
 export const hasUnfinished = ({ items }: ShardState): boolean => {
   for (const [, { phase, grants }] of items.started())
@@ -134,8 +147,9 @@ export const hasUnfinished = ({ items }: ShardState): boolean => {
 };
 
 /**
- * Adds the programs from `--setup` that made the newest results of the selection, unless another
- * version ran during the same period, because the setup may give each host its own build.
+ * Adds the `--setup` programs that produced the newest results in the selection. They are omitted
+ * if a different version was in use at the same time, since the setup may produce a separate build
+ * on each host.
  */
 const withLastSetup = async (
   ofRevision: readonly Program[],
@@ -161,7 +175,10 @@ const withLastSetup = async (
   return [...ofRevision.filter((each) => !isFromSetup(each)), ...added];
 };
 
-/** The results of an earlier command are outdated anyway, but whoever accepts them must see what else changed. */
+/**
+ * Tracks edited files for the results of earlier commands. Those results are outdated anyway, but a
+ * user who wants to accept them needs to see what else changed.
+ */
 class OtherCommands {
   private readonly rule: PathRule;
   private readonly now: PathsNow;
@@ -201,14 +218,17 @@ class OtherCommands {
 
 export interface ComparedResults {
   readonly paths: JobPaths;
-  /** Has only the items whose state does not follow from their revision alone. */
+  /** Contains only the items whose state cannot be derived from their revision alone. */
   readonly verdicts: Map<string, RerunVerdict>;
 }
 
 const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts): boolean =>
   [edited, doubted, unlisted, gone].flat().length > 0;
 
-/** A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not. */
+/**
+ * Whether `recorded` lists every program in `present`. If `--setup` finished before the revision
+ * was stored, its programs are listed in the revision instead of in the attempts.
+ */
 const covers = (recorded: readonly Program[], present: readonly Program[]): boolean =>
   present.every(({ name }) => recorded.some((each) => each.name === name));
 

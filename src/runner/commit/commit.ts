@@ -1,41 +1,44 @@
 /**
- * The commit path: takes a command that has ended to a durable result. The other files of this folder
- * are its storage, which runs on real and on simulated files (base/ports/output-files.ts).
+ * The commit path, which turns a finished command into a durable result. The other files in this
+ * directory implement its storage, on real or simulated files (base/ports/output-files.ts). A stage
+ * is an attempt's private staging directory, and a record is the JSON description of its result.
  *
- * A success with output or files:
+ * A success with output or files takes these steps:
  *
- *   step                                          a crash after it leaves
- *   1 seal: sync the staged files, link them      a leased item, which runs again, and whole contents
- *     into files/, and sync those names           that no record names, which `gc --replaced` frees
- *   2 commit: the ledger accepts the record       a committing item; any master repeats 3 to 7
- *   3 publish the record                          the same; the record may be visible
- *   4 adopt: with --feedback, files become items  the same
- *   5 sync records' names and tables, for many    the same
- *   6 finish: the ledger marks the item done      a done item, and a stage that `gc` removes
- *   7 discard the stage
+ * 1. Seal: sync the staged files, link them into files/, and sync the new names. After a crash, the
+ *    item is still leased and runs again; `gc --replaced` frees the complete but unreferenced
+ *    files.
+ * 2. Commit: the ledger accepts the record. After a crash between here and step 6, the item is
+ *    `committing`, and any master can repeat steps 3 to 7.
+ * 3. Publish the record. From now on it may be visible.
+ * 4. Adopt: with --feedback, the files become items.
+ * 5. Sync the records' names and the result tables, for many items at once.
+ * 6. Finish: the ledger marks the item done. After a crash, `gc` removes the leftover stage.
+ * 7. Discard the stage.
  *
- * So no step after the first needs the stage, and its names are never synced. The exception is a record
- * that is too large for the ledger, which step 1 stages durably. Early builds of 0.1.0 stored the contents
- * in step 3, so a master that repeats this step takes a missing content from the stage.
+ * Only step 1 needs the stage, so its directory entries are never synced. The exception is a record
+ * too large for the ledger, which step 1 stages durably. Early builds of 0.1.0 stored the files in
+ * step 3, so a master that repeats that step takes any missing file from the stage.
  *
- * A failure, or a success that left nothing, is one transaction that no master repeats. Therefore the
- * output directory changes first:
+ * A failure, or a success without output, is a single ledger transaction that is never replayed.
+ * The output directory is therefore updated first:
  *
- *   1 supersede: remove earlier records, durably  a leased item, which runs again
- *   2 of a failure: seal, publish and sync        the same; the next attempt replaces the record
- *   3 the ledger marks the item done or failed    an ended item, and a stage that `gc` removes
- *   4 discard the stage
+ * 1. Supersede: durably remove earlier records. After a crash, the item is still leased and runs
+ *    again.
+ * 2. For a failure, seal, publish and sync. After a crash, the next attempt replaces the record.
+ * 3. The ledger marks the item done or failed. After a crash, `gc` removes the leftover stage.
+ * 4. Discard the stage.
  *
- * The record of a failure names the files of its attempt, which are never adopted. A failure that
- * will be tried again takes only steps 3 and 4. A line of a table cannot be removed, so an item that
- * may have one gets a newer record even if its command left nothing.
+ * A failure record lists the attempt's files, but they never become items. A failure that will be
+ * retried takes only steps 3 and 4. Lines cannot be removed from a result table, so an item that
+ * may have such a line gets a newer record even if it produced no output.
  *
- * `--touch` repeats the record of a done item under a new token. The contents are stored already, so step 1
- * only checks them, and step 2 reopens, claims and commits the item in one transaction.
+ * `--touch` republishes a done item's record under a new token. The files are already stored, so
+ * step 1 only verifies them, and step 2 reopens, claims and commits the item in one transaction.
  *
- * Guarantee: an item has ended in the ledger only when the output directory says the same after a
- * loss of power. No data is relied on after its fsync has failed: a record is written to a new file,
- * and a command whose output was lost runs again.
+ * Guarantee: the ledger marks an item finished only once the matching state of the output directory
+ * would survive a power loss. Data is never trusted after a failed fsync: a record is rewritten to
+ * a new file, and a command whose output was lost runs again.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
@@ -69,14 +72,23 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { changedOutput, isChangedOutput, lostOutputErrno, lostSpool } from './stage-errors.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
-/** A larger record is kept in the stage, because it would make the ledger long for every reader. */
+/**
+ * Larger records stay in the stage, because storing them in the ledger would slow down every
+ * reader.
+ */
 const INLINE_BYTES_MAX = 16 * 1024;
-/** Published items stay `committing` until step 6, so these bound what a successor must repeat. */
+/**
+ * Published items stay `committing` until step 6, so these limits bound the work to be repeated
+ * after a crash.
+ */
 const UNFINISHED_MAX = 1_024;
 const UNFINISHED_MS_MAX = 20_000;
 /** The poll interval for the record of a committing item that this host does not see yet. */
 const REPLAY_PAUSE_MS = 100;
-/** Stages that are discarded together share the search for those of earlier attempts. */
+/**
+ * Stages are discarded in batches, which share the directory listings that find earlier attempts'
+ * stages.
+ */
 const DISCARDS_TOGETHER = 256;
 
 type LeaseName = Pick<Lease, 'item' | 'token'>;
@@ -88,7 +100,7 @@ export type Decision =
 /** What the ledger records of a failure, in addition to its reason. */
 interface FailureDetails {
   readonly final: boolean;
-  /** Replaces `maxAttempts`. */
+  /** Overrides `maxAttempts`. */
   readonly limit?: number;
   readonly said?: string;
   readonly result?: AttemptResult;
@@ -114,7 +126,10 @@ export interface CommitContext {
   readonly corpus: ResultPort;
   readonly ledger: CommitLedger;
   readonly clock: Clock;
-  /** Waits until this master may make a result visible. Rejects if it never may again. */
+  /**
+   * Waits until a valid lock proof allows this master to publish results. Rejects if that can no
+   * longer happen.
+   */
   readonly awaitValidProof: () => Promise<void>;
   readonly adopt: (item: string, files: readonly OutputFile[]) => Promise<void>;
 }
@@ -190,7 +205,7 @@ export class CommitPath {
     return this.unfinished >= UNFINISHED_MAX || waitedMs >= UNFINISHED_MS_MAX;
   }
 
-  /** Steps 1 to 4 of a success, or all steps if it left nothing. */
+  /** Performs steps 1 to 4 of a success, or all steps if there was no output. */
   async success(attempt: Attempt, files: readonly OutputFile[]): Promise<SuccessOutcome> {
     const { corpus, ledger, awaitValidProof, adopt } = this.#context;
     const { lease, summary } = attempt;
@@ -207,7 +222,10 @@ export class CommitPath {
     return this.#publish(lease, sealed, decision, () => adopt(item, files));
   }
 
-  /** Stores an attempt in which no command ran. `earlier` is the record that it repeats. Null on success. */
+  /**
+   * Stores an attempt in which no command ran (`--touch`), reusing the output of the record
+   * `earlier`. Returns an error message, or null on success.
+   */
   async accept(
     lease: Lease & ItemInput,
     summary: AttemptResult,
@@ -225,7 +243,8 @@ export class CommitPath {
         token,
         result: summary,
       });
-      // Until the ledger has accepted the item, it needs the record of its failure.
+      // Remove the failure record only now: it is needed for as long as the ledger lists the item
+      // as failed.
       if (hasFailed && decision.ok) await corpus.supersede?.(item, token);
       return why(decision);
     }
@@ -306,7 +325,7 @@ export class CommitPath {
     const { corpus, ledger, options } = this.#context;
     const { item, token, attempts } = attempt.lease;
     const isLast = details.final || attempts >= (details.limit ?? options.maxAttempts);
-    // An item that fails before its command has started keeps the record of a retained result.
+    // If a rerun fails before its command starts, leave the previous result's record in place.
     const keepsResult = details.result === undefined && ledger.item(item)?.retains === true;
     const publishes = isLast && !keepsResult;
     if (publishes && !(await this.publishFailure(attempt, reason, files))) return { lost: true };
@@ -323,8 +342,8 @@ export class CommitPath {
   }
 
   /**
-   * Steps 1 and 2 of a failure. Called on its own if the ledger has decided that the item fails.
-   * Resolves to false if the disk has lost `files`, so that the command must run again.
+   * Steps 1 and 2 of a failure. Called directly if the ledger itself failed the item. Resolves to
+   * false if `files` were lost to a disk error, in which case the command must run again.
    */
   async publishFailure(
     attempt: Attempt,
@@ -439,7 +458,7 @@ export class CommitPath {
   async #getsRecord({ lease, needsRecord }: Attempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;
-    // A rerun restarts the count of attempts at 1, but not that of tokens.
+    // A rerun resets the attempt count to 1, while tokens keep increasing.
     const wasGrantedBefore =
       lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
     return withRetry(

@@ -1,9 +1,9 @@
 /**
- * Stores files under names derived from their digest.
+ * A content-addressed store: each file's name is derived from its digest.
  *
- * Guarantee: a content appears under its name atomically, with its data synced and its digest
+ * Guarantee: a file appears under its name atomically, with its data synced and its digest
  * verified. The name is durable after the next sync of `directories`. Several processes may store
- * the same content. A file with any other content under that name is replaced.
+ * the same content concurrently. An existing file with the wrong content is replaced.
  */
 import { FlockstepError, type DeclaredDetails } from '../../base/errors/errors.ts';
 import type {
@@ -35,8 +35,8 @@ export class ContentStore {
   }
 
   /**
-   * Makes `source`, whose data is synced, visible under `target` as well. `known` is what the caller
-   * has read from `source`, if the file is unchanged since.
+   * Links or copies `source`, which must already be synced, to `target`. If the caller has already
+   * hashed `source` and it is unchanged, passing `known` avoids reading it again.
    */
   async place(
     source: FilePath,
@@ -45,7 +45,8 @@ export class ContentStore {
     known: ContentFacts | null = null,
   ): Promise<void> {
     await this.#directories.make(parentOf(target));
-    // If the source can be linked at once, the link itself finds out whether the name is taken.
+    // If the source can be linked directly, skip the existence check: the link fails if the name is
+    // taken.
     let found =
       known?.links === 1 ? 'absent' : await this.#checkExisting(source, target, content, 0);
     if (found === 'absent') {
@@ -67,8 +68,8 @@ export class ContentStore {
   }
 
   /**
-   * Syncs a file that this call did not write, because format 2 stored the long output of
-   * failed commands unsynced.
+   * Verifies an existing file. It is also synced, because format 2 stored the long output of failed
+   * commands without syncing it.
    */
   async #checkExisting(
     source: FilePath,
@@ -76,7 +77,8 @@ export class ContentStore {
     content: ContentName,
     timeoutMs: number,
   ): Promise<Found> {
-    // A cached name may lead to a file that `gc` has removed, and that an export still holds.
+    // Refresh the name cache. A stale entry may point to a file that `gc` removed but that an
+    // export still links to.
     await this.#files.renewNames?.(parentOf(target));
     let stored: Attributes | undefined;
     const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
@@ -91,7 +93,10 @@ export class ContentStore {
     return this.#syncFailed.has(target) ? 'unreliable' : 'durable';
   }
 
-  /** A client may go on for a while to report a name as absent that it has just made itself. */
+  /**
+   * Waits for a file that this process just created. Some clients briefly keep reporting it as
+   * absent.
+   */
   async #awaitOwn(target: string, content: ContentName): Promise<Found> {
     return (await this.#files.exists(target))
       ? 'durable'
@@ -150,7 +155,10 @@ export class ContentStore {
     return copy;
   }
 
-  /** This host's user or credentials may be the cause, so the other masters can go on. */
+  /**
+   * Reported as an error of this master only, because the cause may be this host's user or
+   * credentials.
+   */
   #unreadable(target: string, { text, errno }: ContentRefusal): FlockstepError {
     const path = this.#files.hostPath(target);
     return new FlockstepError('E_STORE', `${path} ${text}`, { details: { path, errno } });

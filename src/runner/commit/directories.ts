@@ -20,8 +20,8 @@ export class Directories {
   }
 
   /**
-   * Makes a directory once, until `forget` is called. Each component is checked, so no link is
-   * followed.
+   * Creates a directory, caching the result until `forget` is called. Each component is checked, so
+   * symbolic links are never followed.
    */
   make(path: string): Promise<void> {
     const known = this.#made.get(path);
@@ -29,12 +29,15 @@ export class Directories {
     const making = this.#make(path);
     this.#made.set(path, making);
     const forget = (): void => void this.#made.delete(path);
-    // The caller gets the error.
+    // This handler only clears the cache entry. The caller still receives the rejection.
     making.catch(forget);
     return making;
   }
 
-  /** Makes directories anew when they are next needed, because someone has removed them. */
+  /**
+   * Clears the cache, so that directories removed by another process are recreated when next
+   * needed.
+   */
   forget(): void {
     this.#made.clear();
   }

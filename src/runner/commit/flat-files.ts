@@ -1,9 +1,10 @@
 /**
- * Copies stored contents to a flat directory of the output, for tools that read one. A link would let
- * a program that rewrites its input change the stored file.
+ * Copies stored files into a flat output directory such as `corpus/`, for tools that expect one.
+ * They are not hard-linked, because a tool that rewrites its input would then corrupt the stored
+ * file.
  *
- * Guarantee: a name appears with its whole content, and is durable when the call resolves.
- * Repeating the call changes nothing.
+ * Guarantee: each file appears atomically, and is durable when the call resolves. The call is
+ * idempotent.
  */
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import type { ExposedFile } from '../../base/ports/results.ts';
@@ -31,7 +32,8 @@ export class FlatFiles {
     const target = `${file.folder}/${file.name ?? file.sha256}`;
     await this.#directories.make(file.folder);
     if (!(await this.#files.exists(target))) {
-      // Made beside the source, because a tool may read every name in the flat directory.
+      // Create the temporary copy next to the source, because a tool may read every file in the
+      // flat directory.
       const makeCopy = (): Promise<string | null> =>
         this.#files.copyTemporary(parentOf(source), source, file);
       let copy = await makeCopy();

@@ -1,11 +1,14 @@
 /**
- * Remembers which files of one attempt are synced, and their digests, so that its master syncs and
- * reads each file once.
+ * Caches the sync state and digests of an attempt's files, so that each file is synced and read
+ * only once.
  *
- * `sync` discards both if the file's version has changed since. Nothing is stored, so a master
- * that finishes the attempt of another reads the files again. Not noticed, of a process that outlives
- * its command: a write from another host that this client's cache hides, and one that keeps the size
- * within one tick of the file system's clock or through a memory map on tmpfs.
+ * `sync` drops a cache entry if the file has changed. The cache is in memory only, so a master that
+ * takes over the attempt reads the files again.
+ *
+ * If a process outlives its command, some of its writes can go undetected:
+ * - writes from another host that this client's cache hides
+ * - same-size writes within one tick of the file system's clock
+ * - same-size writes through a memory map on tmpfs
  */
 import type {
   Attributes,
@@ -20,7 +23,9 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
-/** Syncs are served in order, so the results of other workers wait for at most this many. */
+/**
+ * Syncs are served in order, so this bounds how many can queue ahead of another worker's result.
+ */
 const SYNCS_AT_ONCE = 32;
 
 /** Latin-1 keeps every byte of a name. */
@@ -34,7 +39,10 @@ interface HashedFile {
 export class HashedFiles {
   private readonly files: OutputFiles;
   private readonly synced = new Map<string, SyncedFile & { readonly path: FilePath }>();
-  /** A second fsync may report success without writing anything, so each failure is repeated. */
+  /**
+   * Failed syncs are remembered and rethrown, because a second fsync may report success without
+   * writing anything.
+   */
   private readonly failedSyncs = new Map<string, FlockstepError>();
 
   constructor(files: OutputFiles) {
@@ -55,7 +63,7 @@ export class HashedFiles {
     return errors;
   }
 
-  /** The content that the file had at the last `sync`, or later. */
+  /** Returns the digest of the file's content as of the last `sync` or later. */
   async hash(path: FilePath): Promise<HashedFile> {
     const key = keyOf(path);
     const file = this.synced.get(key);

@@ -1,8 +1,9 @@
 /**
- * Lists and hashes what a command has left in {out}, and checks it against the limits.
+ * Lists and hashes the files that a command left in {out}, and checks them against the limits.
  *
- * Guarantee: no symbolic link is followed, and a refusal loses no readable file. The files are
- * returned with the refusal or, if they are too many for that, stay in a directory that it names.
+ * Guarantee: symbolic links are never followed, and no readable file is lost when the output is
+ * rejected. The files are returned along with the error or, if there are too many, are moved to a
+ * directory that the error names.
  */
 import type { FilePath, OutputFiles, TreeEntry } from '../../base/ports/output-files.ts';
 import type { Inventory, OutputDirectory, OutputFile } from '../../base/ports/results.ts';
@@ -30,7 +31,7 @@ export interface StagedAttempt {
   readonly token: number;
   readonly out: string;
   readonly hashed: HashedFiles;
-  /** Makes the directory for the targets of links, and returns its path. */
+  /** Creates the directory in which symbolic link targets are staged, and returns its path. */
   readonly makeLinks: () => Promise<string>;
 }
 
@@ -62,7 +63,10 @@ const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): st
   return large === undefined ? null : about(large.name, what);
 };
 
-/** Stages a link's target as a regular file, which is then sealed and published like any other. */
+/**
+ * Writes a symbolic link's target path to a regular file, which is then stored like any other
+ * output.
+ */
 const stageLink = async (
   files: OutputFiles,
   path: FilePath,
@@ -100,7 +104,10 @@ const contentOf = async (
   return { sha256: content.sha256, bytes: content.bytes, ...attributes };
 };
 
-/** Moves {out} out of the stage as a whole, because there is no bound on the time to store each file. */
+/**
+ * Moves {out} out of the staging directory with one rename, because storing each file could take
+ * arbitrarily long.
+ */
 const keepUnlisted = async (
   files: OutputFiles,
   attempt: StagedAttempt,
@@ -124,7 +131,7 @@ export const takeInventory = async (
   const entriesMax = Math.max(budgets.outputFilesMax, OUTPUT_FILES_MAX_DEFAULT);
   const tooMany = `left more than ${entriesMax} files and directories in {out} (--max-out-files)`;
   if (!(await files.isDirectory(out))) {
-    // This call is repeated if `keepUnlisted` fails, possibly after its move.
+    // This may be a retry after `keepUnlisted` moved the directory and then failed.
     if (await files.isDirectory(outputLayout.unlisted(attempt.item, attempt)))
       return keepUnlisted(files, attempt, tooMany);
     return { refused: 'the {out} directory was removed or replaced' };
@@ -145,8 +152,8 @@ export const takeInventory = async (
       attempt,
       `the names in {out} exceed ${RESULT_NAMES_BYTES_MAX} bytes`,
     );
-  // A write through a memory map changes a file's times only if the page is clean, so the sync comes before
-  // the hash. Errors of the sync are reported later, when the stage is sealed.
+  // Sync before hashing, because a write through a memory map updates the file's times only if the
+  // page is clean. Sync errors are reported later, when the files are stored.
   const regular = entries.filter(({ kind }) => kind === 'file');
   await attempt.hashed.sync(regular.map((entry) => pathOfFile(out, nameOf(entry))));
   const found = await mapConcurrently(entries, files.lanes?.() ?? 1, async (entry) => {

@@ -1,13 +1,13 @@
 /**
- * Stores each record in a file: `results/<2 hex>/<item>.json` or `failures/<2 hex>/<item>.json`.
+ * Stores each record in its own file: `results/<2 hex>/<item>.json` or
+ * `failures/<2 hex>/<item>.json`.
  *
  * Guarantee: an older attempt does not replace a newer one, and a replaced result moves to
  * `history/`. A record's data is synced when `put` resolves, and its name after the next sync of
  * `directories`.
  *
- * Not guaranteed: that a reader never sees part of a record that is being written. Also, a master
- * that is suspended between its check and its rename may replace a newer record, which `verify`
- * reports.
+ * Limits: a reader may see a partially written record. Also, a master that stalls between its check
+ * and its rename may replace a newer record; `verify` reports this.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
@@ -27,7 +27,7 @@ export class ResultFiles {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #epoch: string;
-  /** Whether the folder existed at the start, and so may hold records of another job. */
+  /** Whether each directory existed at startup, and so may hold records of another job. */
   readonly #existed: Readonly<Record<Folder, Promise<boolean>>>;
 
   constructor(files: OutputFiles, directories: Directories, epoch: string) {
@@ -71,7 +71,10 @@ export class ResultFiles {
     return this.#readPresent(outputLayout.result(item));
   }
 
-  /** A cached name may lead to a record that another master has moved to `history/`. */
+  /**
+   * Refreshes the name cache before reading, because a stale entry may point to a record that
+   * another master has moved to `history/`.
+   */
   async #readPresent(path: string): Promise<Uint8Array | null> {
     await this.#files.renewNames?.(parentOf(path));
     return this.#files.read(path, RESULT_BYTES_MAX);
@@ -79,7 +82,7 @@ export class ResultFiles {
 
   /**
    * Removes the item's record if it belongs to an attempt before `token` or to another job. Returns
-   * true if `directories` must be synced for that.
+   * true if `directories` must then be synced.
    */
   async removeEarlier(folder: Folder, item: string, token: number): Promise<boolean> {
     // Saves a file system request in the common case.
@@ -88,8 +91,8 @@ export class ResultFiles {
     const visible = await (token === 1
       ? this.#files.read(path, RESULT_BYTES_MAX)
       : this.#readPresent(path));
-    // With a later token the directory is synced anyway: an earlier attempt may have removed the
-    // name and died before its sync.
+    // For later tokens, sync the directory even if the file is absent: an earlier attempt may have
+    // removed it and died before syncing.
     if (visible === null && token === 1) return false;
     const before = this.#open(path, item, visible);
     if (before !== null && !this.#isEarlier(before, token)) return false;
@@ -111,7 +114,10 @@ export class ResultFiles {
     this.#directories.noteName(target);
   }
 
-  /** Returns null unless the bytes are a complete record of this item, as for a truncated file. */
+  /**
+   * Parses a record. Returns null if it is incomplete (for example, truncated) or belongs to
+   * another item.
+   */
   #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
     const opened = bytes === null ? null : openResult(bytes);
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;

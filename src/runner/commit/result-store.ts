@@ -1,10 +1,10 @@
 /**
- * The output directory as the commit path uses it, over real or simulated files. commit.ts gives
- * the order of the calls.
+ * Implements the commit path's operations on the output directory, over real or simulated files.
+ * commit.ts describes the order of the calls. A stage is an attempt's private staging directory.
  *
- * Guarantee: any master may repeat any call after an error or a crash, with the same outcome. A
- * record is not committed or visible before the contents that it names. Not guaranteed: that every
- * content in `files/` belongs to a record.
+ * Guarantee: every call is idempotent, so any master may repeat it after an error or crash. A
+ * record is never committed or visible before the files that it references. However, `files/` may
+ * contain files that no record references.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -46,17 +46,20 @@ import { SerialQueue } from '../../base/async/queues.ts';
 export interface ResultStoreOptions {
   readonly epoch: string;
   readonly budgets: OutputBudgets;
-  /** A file for each record, or a few growing files. */
+  /** 'files' stores each record in its own file; 'table' appends records to a few shared files. */
   readonly results: 'files' | 'table';
-  /** Takes the long output of attempts that have no record. */
+  /** Saves the long output streams of attempts that have no record. */
   readonly keepStream?: StreamKeeper;
-  /** Called when the record of a success has become visible, also by a repeated call. */
+  /** Called when a successful result becomes visible, and again if its publication is repeated. */
   readonly onPublished?: ((recordSha256: string, result: Result) => void) | undefined;
 }
 
 const LINES_PER_TURN = 256;
 
-/** `value` is present if this master has built the record, and has checked it then. */
+/**
+ * Parses and verifies a record, unless this master built it and passes the already validated
+ * `value`.
+ */
 const openUnlessBuilt = (record: Uint8Array, value?: Result): ReturnType<typeof openResult> =>
   value === undefined ? openResult(record) : { ok: true, value, digest: value.digest };
 
@@ -66,7 +69,10 @@ export class ResultStore implements ResultPort {
   readonly #stages: StageLayout;
   readonly #stage: Stage;
   readonly #directories: Directories;
-  /** Separate from `#directories`, so that a commit waits only for the sync of its contents' names. */
+  /**
+   * Separate from `#directories`, so that a commit waits only for the directories under `files/` to
+   * be synced.
+   */
   readonly #contentNames: Directories;
   readonly #contents: ContentStore;
   readonly #records: ResultFiles;
@@ -179,12 +185,13 @@ export class ResultStore implements ResultPort {
   }
 
   async settle(): Promise<void> {
-    // A repeated publication may have stored contents.
+    // Repeating another master's publication may have added files to `files/`.
     await this.#contentNames.sync();
     if (isFaultInjected('table-synced-last'))
       return this.#directories.sync().then(() => this.#tables?.results.sync());
     if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();
-    // Synced after the table, which moves to a new file if its last sync has failed.
+    // Sync the directories last, because the table switches to a new file if its previous sync
+    // failed.
     await this.#directories.sync();
   }
 
@@ -250,12 +257,17 @@ export class ResultStore implements ResultPort {
     return this.#stage.discard(item, token, needsRoom ? undefined : this.#options.keepStream);
   }
 
-  /** The path on this host at which a step is about to make the directory `{}` of an attempt. */
+  /**
+   * The path, on this host, at which a pipeline step will create the attempt's input directory
+   * (`{}`).
+   */
   protected inputDirectory(item: string, token: number): string {
     return this.#stage.input(item, token);
   }
 
-  /** Notes files, relative to the stage, that a step has put there. */
+  /**
+   * Registers files that a pipeline step placed in the stage. `names` are relative to the stage.
+   */
   protected noteStaged(item: string, token: number, names: readonly string[]): void {
     this.#stage.noteMade(item, token, names);
   }
@@ -274,7 +286,7 @@ export class ResultStore implements ResultPort {
     return found;
   }
 
-  /** Publishes a record, after the contents that it names. */
+  /** Publishes a record, after storing the files that it references. */
   async #put(
     folder: Folder,
     result: Result,
@@ -289,10 +301,11 @@ export class ResultStore implements ResultPort {
     if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
-    // Only the record of a failure may leave out long output that is in the stage.
+    // A failure record may omit long output that is still in the stage, which must then be saved
+    // separately.
     if (hasContents || folder === 'results') this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(folder, result, record);
-    // An earlier run may have written a file for each record.
+    // Remove any record file left by an earlier run that did not use `--results table`.
     await this.#records.removeEarlier(folder, item, token);
     await this.#tables[folder].append(record);
     return 'published';
@@ -320,7 +333,8 @@ export class ResultStore implements ResultPort {
   }
 
   /**
-   * A sealed result has no second copy, so the ledger's decision cannot be carried out without it.
+   * The error for a damaged staged record. There is no other copy, so the committed result cannot
+   * be published.
    */
   #damaged(sealed: string, reason: string): FlockstepError {
     const path = this.#files.hostPath(sealed);

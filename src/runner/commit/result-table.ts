@@ -1,11 +1,11 @@
 /**
- * Stores records as lines of a few growing files (`--results table`): `<folder>/<job>-<16
- * hex>.jsonl`.
+ * Appends records as lines to a few shared files (`--results table`):
+ * `<directory>/<job>-<16 hex>.jsonl`.
  *
- * Guarantee: when `sync` resolves, every line whose `append` had resolved before the call is in a file
- * whose fsync has never failed. That file's name is durable after the next sync of `directories`. Not
- * guaranteed: that each line is complete or unique, because a record is written again after a crash or
- * an error.
+ * Guarantee: when `sync` resolves, every line whose `append` had resolved before the call is in a
+ * file whose fsync has never failed. That file's name is durable after the next sync of
+ * `directories`. Files may also contain partial or duplicate lines, because records are rewritten
+ * after a crash or error.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.ts';
@@ -14,11 +14,11 @@ import type { Directories } from './directories.ts';
 import type { Folder } from './result-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 
-/** Readers load a table whole, so a longer one continues in a new file. */
+/** Readers load a whole table into memory, so a new file is started beyond this size. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024;
-/** Bounds the memory of lines that are kept until they are synced. */
+/** Limits the memory used by lines that are retained until they are synced. */
 const UNSYNCED_BYTES_MAX = 32 * 1024 * 1024;
-/** A longer line is written alone, so that no write is much larger than one record may be. */
+/** Longer lines are not batched, so that no write is much larger than the maximum record size. */
 const JOINED_LINE_BYTES_MAX = 64 * 1024;
 
 export class ResultTable {
@@ -28,8 +28,8 @@ export class ResultTable {
   readonly #epoch: string;
   readonly #queue = new SerialQueue();
   /**
-   * The lines that wait share a write. Their attempts then end in one turn of the master, which tells
-   * the others with one write of its register.
+   * Waiting lines share one write. Their attempts then finish in the same iteration of the master's
+   * loop, so one state update notifies the other masters of all of them.
    */
   readonly #lines = new Batcher<Uint8Array>((_, lines) => this.#write(Buffer.concat(lines)));
   /** Invariant: an open file holds all of `#unsynced`. */
@@ -76,7 +76,10 @@ export class ResultTable {
     if (this.#fileBytes > TABLE_BYTES_MAX) this.#close();
   }
 
-  /** After any error the file is abandoned, and the next call writes the kept lines to a new one. */
+  /**
+   * After any error the file is abandoned, and the next call rewrites the unsynced lines to a new
+   * file.
+   */
   async #withFile(use: (file: AppendOnlyFile) => Promise<void>): Promise<void> {
     try {
       await use(this.#file ?? (await this.#open()));

@@ -31,7 +31,9 @@ export const lostOutputErrno = (error: unknown): string | null =>
 
 const SHOWN_END_CHARACTERS = 100;
 
-/** Leaves out the middle of a long path, so that a reason of bounded length still names its cause. */
+/**
+ * Elides the middle of a long path, so that the cause still fits in a length-limited error message.
+ */
 export const shortened = (path: string): string =>
   path.length <= 3 * SHOWN_END_CHARACTERS
     ? path

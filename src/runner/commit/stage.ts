@@ -1,9 +1,9 @@
 /**
- * The private files of one attempt: its {out} directory, its long output, and a result record that is
- * too large for the ledger.
+ * Manages stages. A stage is an attempt's private directory, which holds its {out} directory, its
+ * long output streams, and its result record if that is too large for the ledger.
  *
- * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
- * stage is durable, except that of a record after `keepRecord`.
+ * Guarantee: `seal` passes on only files that are synced and match the digests in the record.
+ * Directory entries in a stage are not durable, except for a record written by `keepRecord`.
  */
 import { storeErrnoOf, isProgrammingError } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
@@ -32,7 +32,10 @@ import { Batcher, limitTo } from '../../base/async/queues.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { groupBy } from '../../base/records/collections.ts';
 
-/** How often a stage is made while someone removes it or the directories above it. */
+/**
+ * How many times to try creating a stage if another process keeps removing it or its parent
+ * directories.
+ */
 const CREATIONS_MAX = 5;
 const REMOVALS_AT_ONCE = 16;
 
@@ -44,21 +47,27 @@ interface StagedFile {
   readonly bytes: number;
 }
 
-/** What this master knows of a stage, until it discards it. */
+/** In-memory state for a stage, held until the stage is discarded. */
 interface KnownStage {
   readonly hashed: HashedFiles;
-  /** The paths in it that flockstep has made for the command. */
+  /** The paths that flockstep created in the stage for the command. */
   readonly made: string[];
-  /** This master has put its contents into `files/`. */
+  /** This master has stored the staged files in `files/`. */
   isSealed: boolean;
-  /** A visible record names its long output, if it has any. */
+  /** A published record references the stage's long output streams, if there are any. */
   isPublished: boolean;
 }
 
-/** Gets the path on this host of a stream, which may be absent, before its stage is removed. */
+/**
+ * Saves an output stream before its stage is removed. `path` is a path on this host, and may not
+ * exist.
+ */
 export type StreamKeeper = (path: string, name: string) => Promise<void>;
 
-/** Ignores a lasting failure to remove a file, which is left to `gc`. A momentary one is retried. */
+/**
+ * Ignores a permanent error in removing a file, leaving the file to `gc`. Transient errors are
+ * rethrown, to be retried.
+ */
 const ignoreLasting = (error: unknown): void => {
   const errno = storeErrnoOf(error);
   if (errno === '' || isMomentary(errno)) throw error;
@@ -79,7 +88,7 @@ export class Stage {
     this.#directories = new Directories(files);
   }
 
-  /** Makes an empty {out} directory and returns its path on this host. */
+  /** Creates an empty {out} directory and returns its path on this host. */
   async create(item: string, token: number): Promise<string> {
     const attempt = this.#layout.attempt(item, token);
     const out = this.#layout.out(item, token);
@@ -119,7 +128,8 @@ export class Stage {
   }
 
   notePublished(item: string, token: number): void {
-    // An attempt without a stage is never discarded, so it must get no entry.
+    // Do not create an entry here. For an attempt without a stage, `discard` is never called, so
+    // the entry would leak.
     const known = this.#known.get(this.#layout.attempt(item, token));
     if (known !== undefined) known.isPublished = true;
   }
@@ -137,18 +147,21 @@ export class Stage {
   }
 
   /**
-   * Whether nobody has removed the stage since it was made.
+   * Returns false if the stage has been removed since its creation.
    *
-   * This checks a mark file and not the inode number, which a new directory may get again and which FUSE
-   * may change. The mark lies beside {out}, because a command may replace {out} itself. Each attempt has
-   * its own mark: `rm -r` might reach a shared mark long after it had removed the files of a running
-   * command.
+   * This checks a marker file rather than the inode number, which a new directory may reuse and
+   * FUSE may change. The marker is next to {out}, because a command may replace {out} itself. Each
+   * attempt has its own marker, because `rm -r` might reach a shared one long after removing a
+   * running command's files.
    */
   isIntact(item: string, token: number): Promise<boolean> {
     return this.#files.stillExists(markIn(this.#layout.attempt(item, token)));
   }
 
-  /** Runs `step` when the parent of `attempt` exists, which a user or `gc` may have removed. */
+  /**
+   * Ensures that the parent of `attempt` exists, then runs `step`. Retries if a user or `gc`
+   * removes the parent.
+   */
   async #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
     for (let creations = 1; ; creations++)
       try {
@@ -160,7 +173,7 @@ export class Stage {
       }
   }
 
-  /** Runs `step` when the attempt has its directory. */
+  /** Ensures that the attempt's directory exists, then runs `step`. */
   #inAttempt(item: string, token: number, step: () => Promise<void>): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
     return this.#inShard(attempt, async () => {
@@ -169,7 +182,7 @@ export class Stage {
     });
   }
 
-  /** Durably moves the stage of an attempt from where an earlier release has put it. */
+  /** Durably moves a stage from the location used by an earlier release to the current one. */
   async upgrade(item: string, token: number): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
     const earlier = earlierStageLayouts(this.#layout.owner).map((each) =>
@@ -194,7 +207,7 @@ export class Stage {
     const { hashed } = this.#knownOf(item, token);
     const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
       const path = this.#layout.stream(item, token, stream);
-      // `seal` reports a failed sync.
+      // Sync errors are ignored here, because `seal` reports them.
       await hashed.sync([path]);
       const { content } = await hashed.hash(path);
       return content.kind === 'content' ? { sha256: content.sha256, bytes: content.bytes } : null;
@@ -202,7 +215,7 @@ export class Stage {
     return { stdout: await digestOf('stdout'), stderr: await digestOf('stderr') };
   }
 
-  /** Syncs and checks the contents that a result names, and gives each to `store`. */
+  /** Syncs and verifies the files that a result references, and passes each to `store`. */
   async seal(
     result: Result,
     store: (file: StagedFile, known: ContentFacts) => Promise<void>,
@@ -210,14 +223,15 @@ export class Stage {
     const known = this.#knownOf(result.item, result.token);
     const sealFile = async (file: StagedFile): Promise<void> => {
       try {
-        // A file whose fsync fails is not saved by copying it: the kernel may have dropped the pages
-        // that it could not write, even before the file was first hashed.
+        // Copying cannot rescue a file whose fsync failed: the kernel may have dropped the
+        // unwritten pages, even before the file was first hashed.
         const [error] = await known.hashed.sync([file.path]);
         if (error !== undefined) throw isFailedSync(error) ? lostOutput(error) : error;
-        // Checked after the sync, so that the durable bytes are the ones that the record names.
+        // Verify after the sync, so that the durable bytes are known to match the record.
         await store(file, await this.#verify(file, known.hashed));
       } catch (error) {
-        // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
+        // These errors also occur if the file was removed, made unreadable, or replaced by a pipe
+        // or socket. In that case, report changed output rather than a disk error.
         const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
         if (CHANGED_FILE_ERRNOS.has(errno))
           await this.#verify(file, new HashedFiles(this.#files)).catch((second: unknown) => {
@@ -234,7 +248,10 @@ export class Stage {
     known.isSealed = true;
   }
 
-  /** The contents of a result that another master has sealed, with the paths that they had in its stage. */
+  /**
+   * The staged files of a result that may still need storing. Empty if this master has already
+   * sealed the stage.
+   */
   unsealedOf(result: Result): StagedFile[] {
     return this.#knownOf(result.item, result.token).isSealed ? [] : stagedOf(result);
   }
@@ -258,9 +275,9 @@ export class Stage {
   }
 
   /**
-   * Removes the stage of an attempt and of all earlier attempts of the item. Tokens only grow, so
-   * the masters of those are gone or fenced. What cannot be removed is left to `gc`, such as a name
-   * that an NFS client keeps for an open file, or a file of another user.
+   * Removes the stages of this attempt and all earlier attempts of the item. Tokens only increase,
+   * so the masters of earlier attempts are dead or can no longer commit. Anything that cannot be
+   * removed, such as an NFS `.nfsXXXX` file or another user's file, is left to `gc`.
    */
   async discard(item: string, token: number, keep?: StreamKeeper): Promise<void> {
     const attempt = this.#layout.attempt(item, token);

@@ -1,4 +1,4 @@
-/** Reads back what any master has published, past the absences that this host has cached. */
+/** Reads results published by any master, even if this host has cached them as nonexistent. */
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import type { OutputFile, StoredResults } from '../../base/ports/results.ts';
 import { contentDigest } from '../../base/records/content.ts';
@@ -49,7 +49,11 @@ export class StoredResultFiles implements StoredResults {
     });
   }
 
-  /** Lists from the top down, because the cached absence may be that of a directory. */
+  /**
+   * Calls `read`. On a miss, lists each directory along the path to invalidate negative cache
+   * entries, and tries again. It starts at the top because a directory may itself be cached as
+   * nonexistent.
+   */
   async #find<T>(path: string, read: () => Promise<T | null>): Promise<T | null> {
     const found = await read();
     if (found !== null) return found;

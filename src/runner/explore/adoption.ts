@@ -1,15 +1,19 @@
 /**
- * Makes items of the files that the coverage log keeps.
+ * Adds the inputs that an exploration has kept (recorded in the coverage log) to the ledger as
+ * items.
  *
- * To add an item, a master must have read the log of its shard. If all masters added all their
- * children, each would read every transaction of the job. So a busy master adds only those of its
- * own shards and defers the others, and root adds whatever it reads in the coverage log. That
- * takes up to seconds. So a master without an item of the first rank also adds a child with a new
- * edge, if it has little to read of that shard. This bounds the reads for each such child, however
- * many masters there are, and its worker never waits for a long log.
+ * To add an item, a master must first read the log of the item's shard. If every master added all
+ * its own children, each would read every transaction in the job. A busy master therefore adds only
+ * the children in its own shards and defers the rest, while the root master adds everything that
+ * appears in the coverage log.
  *
- * Guarantee: a master adds what it has deferred before it is idle or leaves, so the end of a job
- * never depends on root's reading. If it is lost, root reads its entries in the next view.
+ * That can take seconds. So a master with no top-priority item also adds a child that reaches a new
+ * edge, provided that it is nearly up to date with the child's shard. This bounds the reads per
+ * child for any number of masters, and no worker waits for a long log to be read.
+ *
+ * Guarantee: a master adds its deferred items before it goes idle or leaves, so job completion
+ * never depends on how far the root master has read. If a master is lost, the root master reads its
+ * entries in the next view.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
@@ -46,7 +50,7 @@ export class Adoption {
     return this.#deferred.length > 0;
   }
 
-  /** Adds the items, or brings them into the selection, in whichever shard. */
+  /** Adds or reselects all the items now, regardless of which master owns their shards. */
   addAll(inputs: readonly KeptInput[]): Promise<void> {
     return this.#add(itemsOf(inputs));
   }
@@ -71,7 +75,10 @@ export class Adoption {
     return this.hasDeferred && this.#isUrgent ? this.#add(this.#deferred.splice(0)) : null;
   }
 
-  /** A worker that has nothing to run must not wait until root has read the log. */
+  /**
+   * Whether items must be added immediately. An idle worker must not have to wait for the root
+   * master to read the log.
+   */
   get #isUrgent(): boolean {
     const { owners, claims } = this.#context.ledger;
     return !this.mayDefer || owners.hasIdleWorkers || !claims.has('any');

@@ -1,6 +1,6 @@
 /**
- * Checks the coverage log for `verify`: every entry from the first on, where a master reads one
- * segment. The first fault hides what follows it.
+ * Checks an exploration's coverage log for `verify`. Unlike a master, which reads only the latest
+ * segment, this replays every entry. It stops at the first error.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Finding } from '../../base/records/inspection.ts';
@@ -27,7 +27,7 @@ export interface CoverageAudit {
 /** Returns the entry, the reason why it is invalid, or null if it is absent. */
 type Open = (path: string) => CoverageEntry | string | null;
 
-/** Why `entry` cannot follow the entries that made `map`, or ''. */
+/** Returns why `entry` cannot follow the entries already applied to `map`, or '' if it is valid. */
 const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
@@ -46,7 +46,7 @@ const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
   if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
 };
 
-/** Null unless the job explores. */
+/** Returns null if the job is not an exploration. */
 export const auditCoverage = (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,

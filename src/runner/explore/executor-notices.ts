@@ -1,4 +1,7 @@
-/** Warns of executions that have ended early without failing, which the summary would not show. */
+/**
+ * Warns about executor runs that ended early but do not count as failures, and so would not appear
+ * in the summary.
+ */
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { printable } from '../../base/strings/words.ts';
 

@@ -1,9 +1,10 @@
 /**
- * One master's part in an exploration. It has the children of each execution measured on this host
- * and passes them to keeper.ts, follows the coverage log, and says when the campaign ends.
+ * One master's part in an exploration. It measures the coverage of each execution's children on
+ * this host, passes them to corpus-writer.ts, follows the coverage log (the shared record of kept
+ * inputs), and decides when the campaign ends.
  *
- * Every kept file belongs to every later run, whichever seeds that names: its features are in the
- * map, so no execution would find it again.
+ * Every kept file is selected in all later runs, whatever their seeds. Its coverage is already in
+ * the map, so it would never be rediscovered.
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { LocalFile, MeasuredFile, Unmeasured } from '../../base/ports/children.ts';
@@ -23,16 +24,23 @@ import { isUnstarted, lacksInstruction, withStartError } from './rules/unstarted
 import { Sanitizing } from './sanitizing.ts';
 import { Seeds, type SeedsContext } from './seeds.ts';
 
-/** How often a master reads the log for its figures. Root also adds items and watches the plateau. */
+/**
+ * How often a master polls the coverage log for statistics. The root master polls faster, because
+ * it also adds items and checks `--plateau`.
+ */
 const POLL_MS = { root: 500, other: 5_000 };
 /**
- * Discarded children are counted in a master's next entry. If it has none, it writes one for them:
- * together, the masters write one such entry in this interval, which grows with their run time.
+ * Discarded children are normally counted in a master's next log entry. A master with nothing else
+ * to log writes an entry just for these counts. Across all masters, about one such entry is written
+ * per interval, and the interval grows with the run time.
  */
 const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
-/** The files that are selected or measured again in one step. */
+/** The batch size for reselecting or remeasuring files. */
 const FILES_AT_ONCE = 1024;
-/** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
+/**
+ * Executors reuse the same child names for every input, so each name is prefixed with this many
+ * characters of the child's digest.
+ */
 const ID_CHARACTERS = 12;
 const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, which suggests that it needs a newer CPU';
 /** The exit statuses of a script whose program has died of ABRT, BUS, FPE or SEGV. */
@@ -50,7 +58,7 @@ export interface Execution {
   readonly result: CommandResult;
   /** The executor itself was ended by a crash signal. */
   readonly hasCrashed: boolean;
-  /** The exit statuses that `--accept-exit` names one by one. */
+  /** The exit statuses that `--accept-exit` lists explicitly. */
   readonly listedStatuses: readonly number[];
 }
 
@@ -68,7 +76,10 @@ const crashOf = (
   return hasCrashed ? { finding: { kind: 'crash', signal: signal ?? '' } } : null;
 };
 
-/** After a signal to stop, a program may exit with any status, or crash in its handler. */
+/**
+ * Whether the executor was signalled to stop. Its outcome is then meaningless: it may exit with any
+ * status, or crash in its signal handler.
+ */
 const isCutShort = ({ isStopped, interruptedBy }: CommandResult): boolean =>
   isStopped === true || interruptedBy !== undefined;
 
@@ -88,17 +99,17 @@ export class Explorer {
   readonly #startedAtMs: number;
   #members: ReadonlySet<string> | null = null;
   #isRoot = false;
-  /** Root has made items of the files of all entries up to this number. */
+  /** The root master has added the files of all log entries up to this number as items. */
   #adoptedUpTo = 0;
   #hasEntered = false;
   #isAdopting = false;
   #isDraining = false;
   readonly #aborted = new AbortController();
-  /** The time of `abortAfter` has passed. */
+  /** The deadline set by `abortAfter` has passed. */
   #isOutOfTime = false;
   #polling: Promise<void> | null = null;
   #polledAtMs = Number.NEGATIVE_INFINITY;
-  /** The size of the map, and since when this master has known it. */
+  /** The amount of coverage in the map, and when this master first saw that amount. */
   #growth = { features: -1, atMs: 0 };
   #batches = 0;
 
@@ -119,7 +130,10 @@ export class Explorer {
     this.#startedAtMs = context.clock.now();
   }
 
-  /** The number of the last entry that this master has read. `entriesOf` yields the kept files. */
+  /**
+   * The number of the last log entry that this master has read. Use `readCoverageEntries` to get
+   * the kept files.
+   */
   get position(): number {
     return this.#keeper.map.number;
   }
@@ -130,8 +144,8 @@ export class Explorer {
   }
 
   /**
-   * False while root still selects the kept files or measures them again, so that its counts are too
-   * low.
+   * False while the root master is still reselecting or remeasuring the kept files, because its
+   * counts are too low until then.
    */
   get hasFigures(): boolean {
     return this.isOpen && (!this.#isRoot || this.#hasEntered);
@@ -146,12 +160,16 @@ export class Explorer {
     return places < open.length ? { ...campaign, places } : campaign;
   }
 
-  /** Call this in each proved view, once the ledger is fenced. `members` are in rank order. */
+  /**
+   * Call this in each new view, after the lock proof and once the ledger rejects writes from
+   * earlier views. `members` are in rank order.
+   */
   async enterView(members: readonly string[]): Promise<void> {
     this.#members = new Set(members);
     this.#isRoot = members[0] === this.#context.incarnation;
     this.#keeper.adoption.mayDefer = !this.#isRoot && !this.#isDraining;
-    // A listing may lack the last entry of a lost master. Root's own entry comes after it.
+    // A stale listing may omit a lost master's last entry. The root master therefore appends an
+    // entry, which forces it to read all preceding ones.
     const { coverage: build } = this.#context.explore;
     await (this.#isRoot
       ? this.#keeper.mark(build === null ? {} : { build })
@@ -185,8 +203,9 @@ export class Explorer {
   }
 
   /**
-   * Runs all findings on a new build, and otherwise those without a bug or a verdict on this build.
-   * They come before the corpus, because their crashes say where each bug lies now.
+   * Reruns stored findings: all of them for a new build, and otherwise those not yet assigned to a
+   * bug or examined with this build. This precedes remeasuring the corpus, because the crashes
+   * establish each bug's current source location.
    */
   async #examineFindings(isNewBuild: boolean, last: number): Promise<boolean> {
     const { epoch, explore } = this.#context;
@@ -228,7 +247,7 @@ export class Explorer {
     return this.#adoptNewer().finally(() => (this.#isAdopting = false));
   }
 
-  /** Leaves out a file that someone has removed. */
+  /** Locates the kept files on this host, skipping any that have been removed. */
   async #filesOf(inputs: readonly KeptInput[]): Promise<(LocalFile & { content: string })[]> {
     const files = [];
     for (const { content, name, finding } of inputs) {
@@ -252,8 +271,9 @@ export class Explorer {
   }
 
   /**
-   * Keeps the children of an execution that has ended, however it ended. Resolves to its result, or
-   * to a failure if the executor did not start or they could not be measured.
+   * Measures the children of a finished execution, whatever its outcome, and keeps the new ones.
+   * Resolves to the execution's result, or to a failure if the executor did not start or the
+   * children could not be measured.
    */
   async judge(execution: Execution): Promise<CommandResult> {
     const { children, explore } = this.#context;
@@ -281,12 +301,12 @@ export class Explorer {
     const { children, explore } = this.#context;
     const keeper = this.#keeper;
     if (!keeper.isOpen) await keeper.refresh();
-    // If there is a coverage build, only its crashes count, because a symbolic executor has crashes of
-    // its own.
+    // If there is a coverage build, only its crashes are findings, because a symbolic executor can
+    // crash for reasons unrelated to the target.
     const crash =
       explore.coverage === null && !isCutShort(result) ? crashOf(result, hasCrashed) : null;
     const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
-    // A failing seed has been counted, even if it was not kept.
+    // A seed that crashes or hangs has already been counted, even if it was not kept.
     const isNew =
       lease.rank !== RANKS.failingSeed && !keeper.map.hasContent(lease.content ?? lease.item);
     const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
@@ -299,8 +319,9 @@ export class Explorer {
         failed: `the executor did not start (exit status ${result.exitStatus})`,
         isOfHost: true,
       };
-    // SIGILL may mean that this host lacks an instruction, or that the target has hit a trap. A trap
-    // would also crash the coverage build, so the host is blamed only if that build runs well.
+    // SIGILL may mean that this host's CPU lacks an instruction, or that the target hit a trap. A
+    // trap would also crash the coverage build, so blame the host only if that build runs the input
+    // successfully.
     const runsWell =
       explore.coverage !== null &&
       lease.rank !== RANKS.failingSeed &&
@@ -329,8 +350,8 @@ export class Explorer {
   }
 
   /**
-   * Judges files from outside like children, and counts those that are kept as imports. Resolves to
-   * false if they could not be measured.
+   * Evaluates external files in the same way as children, and counts the kept ones as imports.
+   * Resolves to false if they could not be measured.
    */
   offer(files: readonly LocalFile[]): Promise<boolean> {
     return this.#take(files, 'import');
@@ -346,7 +367,8 @@ export class Explorer {
     if (!keeper.isOpen) await keeper.refresh();
     const name = `${source}-${++this.#batches}`;
     const { map } = keeper;
-    // A fuzzer may have crashed on a content that has run well before.
+    // A fuzzer may report a crash for content that previously ran successfully, so such files are
+    // skipped only if they already belong to a bug.
     const hasSuspected = files.some(({ suspected }) => suspected !== undefined);
     const isKnown = (id: string): boolean =>
       source === 'import' && (hasSuspected ? map.bugOf(id) !== undefined : map.hasContent(id));
@@ -385,13 +407,14 @@ export class Explorer {
       const failure = await this.#sanitizing.keep(batch, candidates);
       if (failure !== null) return failure;
     }
-    // A dropped master may have linked an entry after root's, which has now discarded a file here.
+    // An evicted master may have appended an entry after the root master's, causing a file here to
+    // be discarded as already covered. Ensure that the files of that entry become items.
     if (this.#members !== null) await this.#keeper.finishOthers(this.#members);
     if (this.end !== null) this.#context.stop();
     return null;
   }
 
-  /** Why the campaign ends before its work does, or null. */
+  /** The reason for stopping the campaign while work remains, or null. */
   get end(): FlockstepError | null {
     const { end, totals, totalsAtEnd } = this.#keeper.map;
     if (end === undefined || end.view < this.#firstView) return null;
@@ -422,7 +445,8 @@ export class Explorer {
     await keeper.refresh();
     const now = clock.now();
     const { features } = keeper.map.totals;
-    // The time counts neither in a pause nor before the first measurement, which may take long.
+    // The plateau timer does not run during a pause, or before the first measurement, which can be
+    // slow.
     const isSearching =
       !isPaused && !this.seeds.holdsClaims && (features > 0 || keeper.map.totals.kept > 0);
     if (features !== this.#growth.features || !isSearching) this.#growth = { features, atMs: now };
@@ -439,21 +463,24 @@ export class Explorer {
     if (this.end !== null) stop();
   }
 
-  /** The master starts nothing more. */
+  /** Stops starting new work. */
   drain(): void {
     this.#isDraining = true;
     this.#keeper.adoption.mayDefer = false;
     this.seeds.stop();
   }
 
-  /** Also ends the running measurements. */
+  /** Like `drain`, but also kills the running measurements. */
   abort(): void {
     this.drain();
     this.#aborted.abort();
     this.#context.children.abort();
   }
 
-  /** Leaves this long to measure the children of the executions that the master is ending. */
+  /**
+   * Aborts after `delayMs`, which leaves time to measure the children of the executions being
+   * stopped.
+   */
   abortAfter(delayMs: number): void {
     const { clock, fatal } = this.#context;
     const { signal } = this.#aborted;

@@ -1,4 +1,4 @@
-/** Chooses the stored findings that root judges again when a run begins. */
+/** Chooses the stored findings that the root master re-examines at the start of a run. */
 import type { LocalFile } from '../../base/ports/children.ts';
 import { isCoarse } from '../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageEntry, KeptInput } from '../../base/records/exploration/entry.ts';
@@ -16,10 +16,10 @@ interface Run {
 }
 
 /**
- * Chooses the findings to run again. With `isNewBuild` these are all, including fixed ones, whose return
- * only a sanitizer build may detect. Otherwise they are those that format 4 has left without a
- * bug, and the crashes that this build has not examined yet. The inputs of a coarse bug are examined once
- * more.
+ * With `isNewBuild`, returns all findings. That includes fixed ones, because a regression may be
+ * visible only to the sanitizer build. Otherwise it returns the findings that format 4 stored
+ * without a bug, and the crashes not yet examined with this build. Inputs of a bug with an
+ * imprecise cause (`isCoarse`) get one extra examination.
  */
 export const formerFindings = async (
   entries: AsyncIterable<CoverageEntry>,
@@ -55,7 +55,9 @@ export const formerFindings = async (
   );
 };
 
-/** Without a coverage build nothing can run them, so they are grouped by what is stored. */
+/**
+ * Without a coverage build, findings cannot be rerun, so they are grouped by their stored details.
+ */
 export const unmeasuredFindings = (
   former: readonly FormerFinding[],
   files: readonly (LocalFile & Pick<KeptInput, 'content'>)[],

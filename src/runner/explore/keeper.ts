@@ -1,19 +1,22 @@
 /**
- * Takes measured files to the coverage log, and from there into the ledger.
+ * Adds measured files to an exploration's corpus: first to the coverage log (log.ts), then to the
+ * ledger. A feature is one bit of the coverage map.
  *
- *   step                                        a crash after it leaves
- *   1 judge by this master's copy of the map    nothing; most files end here
- *   2 read the newest entries, and judge again  nothing
- *   3 store the kept files and reports, durably files that no record names
- *   4 link an entry with files and features     an entry whose files are no items yet
- *   5 add the items, and link the flat names    a leased parent, which runs again
+ * 1. Evaluate the files against this master's copy of the map. Most are discarded here.
+ * 2. Read the newest log entries, and evaluate again. A crash up to here has no effect.
+ * 3. Durably store the kept files and crash reports. A crash leaves unreferenced files.
+ * 4. Append a log entry with the files and their features. A crash leaves an entry whose files are
+ *    not items yet.
+ * 5. Add the items, and publish the files in directories such as `corpus/`. A crash leaves the
+ *    parent input leased, so it runs again.
  *
- * A master that loses the number in step 4 repeats 2 to 4. It finishes step 5 before it writes its
- * next entry, so only its last entry can be unfinished. Once it has left the view, the others
- * repeat step 5 for that entry. adoption.ts says who adds the items of other masters' shards.
+ * If another master takes the entry number first in step 4, steps 2 to 4 are repeated. A master
+ * finishes step 5 before writing its next entry, so only its last entry can be incomplete. Once it
+ * has left the view, the others repeat step 5 for that entry. adoption.ts explains which master
+ * adds items in other masters' shards.
  *
- * Guarantee: every feature in the map belongs to a stored file that is or becomes an item, and no
- * two entries claim the same feature or finding as new.
+ * Guarantee: every feature in the map belongs to a stored file that is or will become an item, and
+ * no two entries claim the same feature or finding as new.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
@@ -34,7 +37,10 @@ import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';
 import type { CoverageMap } from './rules/coverage-map.ts';
 import { Discards, judge, type Candidate, type Policy } from './rules/judge.ts';
 
-/** By default the reserve lasts for two rounds of all workers, but has at least this many items. */
+/**
+ * The reserve is the number of pending items below which children that merely combine known
+ * features in a new way are kept too. It defaults to two items per worker, but at least this many.
+ */
 const RESERVE_MIN = 64;
 
 export interface KeeperContext extends AdoptionContext {
@@ -81,7 +87,10 @@ export class Keeper {
   );
   /** The entries of other masters for which this master has done step 5. */
   readonly #finished = new Set<number>();
-  /** Set once a commit has failed: a later entry would hide that its step 5 is missing. */
+  /**
+   * Set once a commit fails. No more entries may be written, because recovery repeats step 5 only
+   * for the last one.
+   */
   #failure: { readonly error: unknown } | null = null;
 
   constructor(context: KeeperContext) {
@@ -105,8 +114,8 @@ export class Keeper {
   }
 
   /**
-   * The candidates that would join the corpus now, and the files of the corpus that are measured again.
-   * A later map never admits another candidate, except to fill the reserve.
+   * The candidates that would join the corpus now, plus the corpus files being remeasured. A newer
+   * map never admits additional candidates, except to fill the reserve.
    */
   async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
     const choose = (): LocalCandidate[] => {
@@ -125,7 +134,9 @@ export class Keeper {
     return choose();
   }
 
-  /** All steps. When this resolves, the kept files are durable, and will become items. */
+  /**
+   * Performs all five steps. When this resolves, the kept files are durable and will become items.
+   */
   async keep(candidates: readonly LocalCandidate[]): Promise<void> {
     const { entry, discards } = judge(this.map, candidates, this.#policy());
     if (entry.inputs.length + entry.features.length > 0 || this.map.program !== this.#program)
@@ -133,7 +144,10 @@ export class Keeper {
     this.discards.add(discards);
   }
 
-  /** Writes an entry without files. It reports the discarded children, and proves where the log ends. */
+  /**
+   * Appends an entry without files. This records the discard counts, and guarantees that all
+   * earlier entries have been read.
+   */
   mark(marks: Marks = {}): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#failure !== null) throw this.#failure.error;
@@ -157,9 +171,10 @@ export class Keeper {
   #policy(): Policy {
     const { explore, ledger, workers } = this.#context;
     const reserve = explore.reserve ?? Math.max(RESERVE_MIN, 2 * workers * ledger.owners.masters);
-    // The counts of other masters may be old, and must not end a campaign that has nothing to run.
+    // Counts from other masters may be stale, so also refill when nothing can be claimed. Otherwise
+    // the campaign could end prematurely.
     const isLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
-    // The reserve is refilled whole or not at all, so that refilling it takes few entries.
+    // Refill the whole reserve at once, so that it takes few log entries.
     return { keep: explore.keep, reserveRoom: isLow ? reserve : 0 };
   }
 
@@ -191,7 +206,8 @@ export class Keeper {
       const contents = inputs.flatMap(contentsOf);
       const hasUnstored = contents.some((content) => unstored.has(content));
       await Promise.all(contents.map((content) => this.#store(content, unstored)));
-      // Others write while the files are synced, and a listing costs far less than a refused entry.
+      // Other masters may have appended entries while the files were being synced. Refreshing is
+      // much cheaper than a failed append.
       if (hasUnstored && ledger.owners.masters > 1) {
         await this.#refreshForProgram();
         continue;
@@ -205,7 +221,10 @@ export class Keeper {
     }
   }
 
-  /** An entry for this program empties a map that another program has filled. */
+  /**
+   * Reads the newest entries. If the map belongs to a different coverage build, appends an entry
+   * for this build, which resets the map.
+   */
   async #refreshForProgram(): Promise<void> {
     await this.#log.refresh();
     while (this.map.program !== this.#program) {
@@ -214,7 +233,9 @@ export class Keeper {
     }
   }
 
-  /** The entry also counts `own`, and what was discarded before. */
+  /**
+   * Appends an entry whose counts include the discards in `own` and all previously unreported ones.
+   */
   async #append(
     entry: Omit<NewEntry, 'incarnation' | 'at' | 'program'>,
     own = new Discards(),

@@ -1,11 +1,13 @@
 /**
- * The coverage log: numbered, create-once entries, each with kept files and their features. It is
- * one log for the whole job, apart from the sharded ledger, so that one link decides novelty and a
- * master follows the map without reading the claims and results of the others.
+ * The coverage log of an exploration: a sequence of numbered, immutable entries, each listing kept
+ * files and their new coverage. The job has a single log, separate from the sharded ledger. One
+ * atomic link therefore decides which master found new coverage first, and masters can follow the
+ * map without reading each other's claims and results.
  *
- * The first entry of a segment also holds the state before it, so a master that starts reads one
- * segment at most. No entry is ever removed. The directory of a segment is created before the entry
- * that precedes it, so no reader looks up an absent name [P-2].
+ * Entries are grouped into directories called segments. A segment's first entry includes a snapshot
+ * of the preceding state, so a starting master reads at most one segment. Entries are never
+ * removed. Each segment's directory is created before the last entry of the previous segment, so
+ * readers never look up a missing name, which their client could cache [P-2].
  */
 import { pacer } from '../../base/async/pacer.ts';
 import {
@@ -41,7 +43,7 @@ const highestIn = async (ports: ReadPorts, epoch: string, segment: number): Prom
     TRANSACTION_NAME,
   );
 
-/** The highest number that listings show, or 0. */
+/** The highest entry number visible in directory listings, or 0. */
 const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
   const names = await listNames(ports.directory, layout.coverage(epoch));
   const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
@@ -76,7 +78,7 @@ export const readEntry = async (
   return entry;
 };
 
-/** Yields the entries in order. Without `last`, up to the last one that listings show. */
+/** Yields the entries in order. `last` defaults to the newest visible entry. */
 export async function* entriesOf(
   ports: ReadPorts,
   epoch: string,
@@ -115,7 +117,10 @@ export class CoverageLog {
     return this.#isOpen;
   }
 
-  /** Reads what fresh listings show. They may be stale, so only `append` proves where the log ends. */
+  /**
+   * Reads all newly visible entries. Listings may be stale, so only a successful `append` proves
+   * that the end of the log was reached.
+   */
   async refresh(): Promise<void> {
     if (!this.#isOpen) return this.#open();
     for (;;) {
@@ -143,8 +148,9 @@ export class CoverageLog {
   }
 
   /**
-   * Durably links an entry that was made for the current map. Returns false if another master has
-   * taken its number; the map is then newer, and the caller must decide again.
+   * Durably appends an entry that was computed from the current map. Returns false if another
+   * master took the entry number first. The map has then been updated, and the caller must
+   * recompute the entry.
    */
   async append(entry: NewEntry): Promise<boolean> {
     const { directory } = this.#ports;

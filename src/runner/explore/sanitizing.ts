@@ -1,9 +1,10 @@
 /**
- * Gives the sanitizer build each file that is about to join the corpus.
+ * Runs the sanitizer build on each file that is about to join the corpus.
  *
- * Guarantee: the build has seen a file before the log keeps it, and the entry that keeps the file
- * also holds what the build has found. So no crash of a master leaves a kept file unseen, and no
- * later run shows it to the same build again. Masters that race for one content may each run it.
+ * Guarantee: a file is checked before it is added to the coverage log, and the same log entry
+ * records the outcome. A master crash therefore never leaves a kept file unchecked, and later runs
+ * do not recheck it with the same build. Masters that find the same file concurrently may each
+ * check it.
  */
 import type { ChildrenPort, Unmeasured } from '../../base/ports/children.ts';
 import { deferred } from '../../base/async/queues.ts';
@@ -12,7 +13,10 @@ import type { Keeper, LocalCandidate } from './keeper.ts';
 export class Sanitizing {
   readonly #keeper: Keeper;
   readonly #children: ChildrenPort;
-  /** The contents that another batch of this master is about to keep, and the end of that batch. */
+  /**
+   * Maps the digest of each file that a batch on this master is processing to a promise for that
+   * batch's completion.
+   */
   readonly #busy = new Map<string, Promise<void>>();
 
   constructor(keeper: Keeper, children: ChildrenPort) {
@@ -20,7 +24,10 @@ export class Sanitizing {
     this.#children = children;
   }
 
-  /** Like `Keeper.keep`, for the files of `batch`. Keeps none of them if the build cannot run. */
+  /**
+   * Like `CorpusWriter.keep`, for the files of `batch`. Keeps none of them if the sanitizer build
+   * cannot run.
+   */
   async keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
     const keeper = this.#keeper;
     const chosen = await keeper.chosenForCorpus(candidates);
@@ -34,8 +41,8 @@ export class Sanitizing {
       const found =
         unseen.length === 0 ? undefined : await this.#children.sanitize?.(batch, unseen);
       if (found !== undefined && 'failed' in found) return found;
-      // Leave out the files that were not chosen. The reserve may have room for one by now, and would
-      // then keep a file that the sanitizer build has not seen.
+      // Drop the files that were not chosen. If the queue has run low in the meantime, one of them
+      // could otherwise be kept without a sanitizer check.
       const isChosen = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
         !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);

@@ -1,18 +1,19 @@
 /**
- * Measures seeds with the coverage build, ahead of their executions. A seed is an item without a
- * rank, however it was added. The owner of its shard takes it through these steps, in a batch:
+ * Measures seeds with the coverage build before they are executed. Any item without a `rank` (its
+ * scheduling priority, where 0 runs first) counts as a seed, however it was added. The master that
+ * owns a shard processes its seeds in batches:
  *
- *   step                                          a crash after it leaves
- *   1 measure it on this host                     nothing
- *   2 keep it if it is new or a finding           a seed that the shard's next owner measures again
- *   3 store its rank in the ledger                a seed that no later batch takes
+ * 1. Measure each seed on this host. A crash here has no effect.
+ * 2. Keep it if it has new coverage or is a finding. After a crash, the shard's next owner measures
+ *    it again.
+ * 3. Store its rank in the ledger, so that no later batch picks it up.
  *
- * A seed that cannot be measured here keeps no rank. It then runs among the first, and is measured
- * with its children. So is a seed that a worker claims before step 1.
+ * A seed that cannot be measured here, or that a worker claims before step 1, stays unranked. It
+ * runs with top priority, and is measured together with its children.
  *
- * At the start of a run no master claims items until root has seen that all seeds have a rank, so a
- * crashing seed is reported before the first execution. If measuring is slow, each master measures as
- * many batches at once as it has workers.
+ * At the start of a run, no master claims items until the root master sees that all seeds are
+ * ranked, so a crashing seed is reported before the first execution. If measuring is slow, each
+ * master runs one batch per worker concurrently.
  */
 import { hasReadOwnShards } from '../ledger/rules/shard-owners.ts';
 import { positionOf } from '../ledger/rules/order.ts';
@@ -31,9 +32,15 @@ import { RANKS } from './rules/judge.ts';
 
 /** For this long, batches run one at a time, so that the smallest of equivalent seeds is the one kept. */
 const IN_ORDER_MS = 10_000;
-/** How long the workers wait for a listing or a report while no master has a seed to measure. */
+/**
+ * The longest time that claims are held back, waiting for the input scan or a peer's report, while
+ * no master has seeds to measure.
+ */
 const IDLE_MS_MAX = 60_000;
-/** Batches grow from `first` files until one takes `ms`, so that a slow target yields results too. */
+/**
+ * Batches start with `first` files and grow until one takes `ms`, so that even a slow target yields
+ * early results.
+ */
 const BATCH = { first: 16, growth: 4, ms: 2_000, bytes: 64 * 1024 * 1024 };
 /** Once the workers run, the ledger changes too often to search it after each transaction. */
 const SEARCH_PAUSE_MS = 250;
@@ -46,7 +53,7 @@ export interface SeedsContext extends Pick<
   'explore' | 'ledger' | 'clock' | 'corpus' | 'workers'
 > {
   readonly children: ChildrenPort;
-  /** For root: whether the inputs that the run began with are all in the ledger. */
+  /** Used by the root master: whether all of the run's initial inputs are in the ledger. */
   readonly isListed: () => boolean;
   readonly warn: (text: string) => void;
 }
@@ -60,16 +67,25 @@ interface SeedKeeping {
 }
 
 export class Seeds {
-  /** True while this master claims no items. Once false, it stays false. */
+  /**
+   * True while this master holds back its claims, waiting for seeds to be measured. Once false, it
+   * stays false.
+   */
   holdsClaims: boolean;
   readonly #context: SeedsContext;
   readonly #keeping: SeedKeeping;
   /** The seeds of the last search that no batch has taken yet. */
   #waiting: NewItem[] = [];
   readonly #unmeasurable = new Set<string>();
-  /** The contents that have the first rank. Another name for one of them adds nothing. */
+  /**
+   * The digests of the seeds that have top priority. A duplicate under another name does not get it
+   * again.
+   */
   readonly #first = new Set<string>();
-  /** The view and the positions of the last search that found nothing. Null while seeds may wait. */
+  /**
+   * The view and log positions at the last search, if it found no seeds. Null if there may be seeds
+   * to measure.
+   */
   #searched: { readonly state: string; readonly atMs: number } | null = null;
   #waitingSinceMs: number | null = null;
   #idleSinceMs: number | null = null;
@@ -100,13 +116,16 @@ export class Seeds {
     return this.#isRoot ? this.holdsClaims : this.#hasWork;
   }
 
-  /** For root: whether any master has seeds to measure. */
+  /** Used by the root master: whether any master has seeds to measure. */
   get areUnmeasured(): boolean {
     const { owners } = this.#context.ledger;
     return this.#hasWork || owners.reports.some((each, rank) => rank > 0 && each?.measuring);
   }
 
-  /** Call this often. Starts a batch if `mayStart` and seeds wait, and otherwise returns null. */
+  /**
+   * Call this often. Starts measuring if `mayStart` is true and seeds are waiting. Otherwise
+   * returns null.
+   */
   measureIfDue(mayStart: boolean): Promise<void> | null {
     if (this.#context.explore.coverage === null || this.#isStopped) return null;
     if (!mayStart) {
@@ -141,7 +160,8 @@ export class Seeds {
     if (clock.now() - (this.#idleSinceMs ??= clock.now()) >= IDLE_MS_MAX) return false;
     if (!this.#isRoot) return (reports[0] ?? null) === null;
     if (!isListed()) return true;
-    // An owner knows of the seeds that others have added only once it has read them.
+    // Wait until each owner has caught up with its shards, which may contain seeds added by other
+    // masters.
     const known = ledger.owners.knownPositions();
     return Array.from({ length: size }, (_, rank) => rank).some((rank) => {
       const positions = rank === 0 ? ledger.positions() : (reports[rank]?.positions ?? []);
@@ -177,7 +197,8 @@ export class Seeds {
       for (const index of [leased, pending])
         for (const item of index) {
           const state = items.get(item);
-          // Pending items come by rank, and one without a rank counts as rank 0.
+          // Pending items are ordered by rank, and unranked ones count as rank 0, so no seed
+          // follows a higher rank.
           const isPastSeeds = index === pending && (state?.rank ?? 0) > 0;
           if (isPastSeeds || found.length >= SEARCH_SEEDS_MAX) break;
           const isLeftOut = this.#unmeasurable.has(item) || taken.has(item);
@@ -253,7 +274,10 @@ export class Seeds {
     return [];
   }
 
-  /** Ends the running batches, which may hold many seeds that hang. The next run measures them. */
+  /**
+   * Aborts the running batches rather than waiting for them, because many of their seeds may hang.
+   * The next run measures them.
+   */
   stop(): void {
     this.#isStopped = true;
     for (const name of this.#running.keys()) this.#context.children.abort(name);

@@ -1,8 +1,11 @@
 /**
- * Chooses which items a master claims next, and from which shards.
+ * Chooses which items a master claims next, and from which shards. A master claims from its
+ * preferred shards first, and helps with others when those are empty. An item's `rank` is its
+ * priority, where 0 runs first. A "large view" has more than MASTERS_INLINE_MAX masters.
  *
- * An item that must run alone is claimed only with the filter `alone`, which the caller uses when
- * it holds no other lease. An item that appears claimable may be gone by the time of the claim.
+ * An item suspected of killing its master must run alone. It is claimed only with the filter
+ * `alone`, which the caller uses when it holds no other lease. An item that appears claimable may
+ * be gone by the time of the claim.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -28,18 +31,25 @@ import type { ShardLog } from './shard/shard.ts';
 import type { LedgerOptions, LedgerView } from './types.ts';
 
 /**
- * `alone` claims items that must run alone. `trial` claims items that have an attempt left after
- * this one. `too-large` claims items that no host can hold, in order to fail them. `retry` claims
- * only items that have failed before, and so lets them overtake the others.
+ * Which items to claim:
+ * - `alone`: items that must run alone
+ * - `trial`: items that will have an attempt left after this one
+ * - `too-large`: items that fit on no host, which are claimed in order to fail them
+ * - `retry`: only items that have failed before, which lets them overtake the others
  */
 export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large' | 'retry';
 
-/** Restricts claims by the needs of items (runner/scheduler/admission.ts). */
+/**
+ * Restricts claims according to the items' resource requirements (runner/scheduler/admission.ts).
+ */
 export interface ClaimLimits {
   /** Whether this master could run the item if it ran nothing else. */
   canHold(item: ItemState, key: string): boolean;
   isTooLarge(item: ItemState): boolean;
-  /** Returns a test that accepts the items of one claim while there is room for them. */
+  /**
+   * Returns a stateful predicate for one claim, which accepts items until the free resources are
+   * used up.
+   */
   newBudget(): (item: ItemState) => boolean;
 }
 
@@ -59,11 +69,12 @@ const NEAR_TRANSACTIONS = 64;
 const WORKING_MS = 5_000;
 const SEARCH_PAUSE_FACTOR = 20;
 const LONG_SEARCH_MS = 5;
-/** The interval at which a master that claims retries first looks for those of other masters. */
+/** How often a master that prioritizes retries polls other masters' shards for them. */
 const RETRY_POLL_MS = 1_000;
 /**
- * Another master takes a retry only when one of its commands ends. A faulty host must not use up the
- * item's attempts before that, so it waits this many times as long as its attempt took.
+ * A master waits this multiple of a failed attempt's duration before retrying the item itself.
+ * Other masters can take the retry only when one of their commands finishes, and a faulty host must
+ * not use up the item's attempts in the meantime.
  */
 const RETRY_WAIT_DURATIONS = 10;
 
@@ -81,14 +92,14 @@ export class Claims {
   limits: ClaimLimits | null = null;
   /** See `WorkerPool.wants`. */
   wants: ((item: string) => boolean) | null = null;
-  /** Until when a search without a result is not repeated. */
+  /** For each filter, the time before which an unsuccessful search is not repeated. */
   private readonly noneUntilMs = new Map<ClaimFilter, number>();
   private readonly context: ClaimContext;
   /** In a large view, the shard in which this master claims while its preferred ones have no item. */
   private helped: ShardLog | null = null;
-  /** Since when this master has waited for its turn to help in another shard. */
+  /** When this master started waiting for its turn to help with another shard. */
   private waitingSinceMs: number | null = null;
-  /** The shards to which this master has moved since its last lease. */
+  /** How many times this master has switched shards since it last obtained a lease. */
   private misses = 0;
   readonly retries = new OpenRetries();
   private retriesPolledAtMs = Number.NEGATIVE_INFINITY;
@@ -118,8 +129,8 @@ export class Claims {
   }
 
   /**
-   * Counts this master's failure at once. Failures that wait to be published and written would
-   * otherwise count in a row, although successes lay between them.
+   * Records a failure on this master immediately. If failures were counted only when written, a
+   * delayed batch of them would look consecutive even with successes in between.
    */
   recordFailure(
     name: string,
@@ -132,7 +143,7 @@ export class Claims {
     this.health.recordFailure(this.context.incarnation, failure, result.durationMs, isOfHost);
   }
 
-  /** Counts this master's success at once, because it ends a run of failures. */
+  /** Records a success on this master immediately, because it ends a streak of failures. */
   recordSuccess(): void {
     this.health.recordSuccess(this.context.incarnation);
   }
@@ -156,7 +167,7 @@ export class Claims {
     return filter === 'retry' ? this.retries.narrow(isWanted) : isWanted;
   }
 
-  /** The masters of a large view do not look for each other's retries. */
+  /** Zero in a large view, where masters do not poll for each other's retries. */
   private get retryWaitDurations(): number {
     return this.isLargeView ? 0 : RETRY_WAIT_DURATIONS;
   }
@@ -171,8 +182,8 @@ export class Claims {
         ? [...this.shardsToPoll(), ...this.shardsKnownToHold(isWanted)]
         : this.candidateShards(isWanted);
     if (logs.length > 0) return true;
-    // Every pending item may be too large, wait or be unwanted, and passing over them all is too slow
-    // to repeat for each question.
+    // The search may have scanned every pending item, if all are too large, delayed or unwanted.
+    // Cache the negative result, because that is too slow to repeat on every call.
     const searchedMs = this.context.clock.now() - now;
     const isSelective = this.wants !== null || this.context.scope !== undefined;
     const isLong = isSelective && searchedMs > LONG_SEARCH_MS;
@@ -190,8 +201,8 @@ export class Claims {
   }
 
   /**
-   * The logs in which another master may have left a retry to this one (rules/host-health.ts), if
-   * they are cheap to read.
+   * The shards with a few unread transactions, which may contain retries that another master has
+   * left to its peers (rules/host-health.ts).
    */
   private shardsToPoll(): ShardLog[] {
     const { owners, clock } = this.context;
@@ -208,7 +219,10 @@ export class Claims {
     return this.shardsKnownToHold(isWanted);
   }
 
-  /** Whether this master holds the item, or only waits for the time at which it may claim it. */
+  /**
+   * Whether this master holds the item's lease, or is only waiting for a delay to expire before
+   * claiming it.
+   */
   isHeldOrDeferred(item: string, state: ItemState): boolean {
     const { incarnation, members, clock } = this.context;
     if (state.phase !== 'pending') return state.phase === 'leased' && state.owner === incarnation;
@@ -219,7 +233,10 @@ export class Claims {
     );
   }
 
-  /** Whether a preferred shard has an item of rank 0, which no item of another shard precedes. */
+  /**
+   * Whether a preferred shard has a top-priority item (rank 0), so that no other shard can offer a
+   * better one.
+   */
   hasFirstRank(): boolean {
     const { owners } = this.context;
     const isWanted = this.choiceOf('any');
@@ -251,7 +268,10 @@ export class Claims {
     return logs.filter((log) => this.mayHold(log, isWanted));
   }
 
-  /** At most one shard, because each costs the reading of its log (rules/helping.ts). */
+  /**
+   * Returns at most one shard, because helping with a shard requires reading its log
+   * (rules/helping.ts).
+   */
   private shardsToHelp(isWanted: Choice): ShardLog[] {
     const { owners, clock } = this.context;
     if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
@@ -301,7 +321,7 @@ export class Claims {
     const isWanted = this.choiceOf(filter);
     const logs = owners.inOrder;
     const leases: Lease[] = [];
-    // A failed claim updates the state, so each turn chooses from newer information.
+    // A failed claim updates the local state, so each iteration works with newer information.
     for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
       const submitted: Promise<Outcome>[] = [];
       const found = await (filter === 'retry'
@@ -327,8 +347,8 @@ export class Claims {
 
   /**
    * The preferred shards that have a claimable item or, if there are none, enough other shards for
-   * `count` items. Other shards are refreshed first: a claim on a stale state would be synced and
-   * refused while the shard's owner waits for the lock.
+   * `count` items. Other shards are refreshed first. A claim based on stale state would be written,
+   * synced and then rejected, while holding a lock that the shard's owner needs.
    */
   private async shardsWithItems(count: number, isWanted: Choice): Promise<ShardLog[]> {
     const logs = this.candidateShards(isWanted);
@@ -367,9 +387,9 @@ export class Claims {
   }
 
   /**
-   * Another shard with an item of rank 0, if the preferred ones have none. Its owner may learn of
-   * the item only seconds later. The choice rests on what this master has read anyway, so it follows
-   * no further log.
+   * If the preferred shards have no top-priority item, finds another shard that does, because its
+   * owner may not notice the item for seconds. Candidates come from state that this master has
+   * already read, so no additional log is followed.
    */
   private async betterThan(preferred: readonly ShardLog[], isWanted: Choice): Promise<ShardLog[]> {
     const hasFirstRank = (log: ShardLog): boolean => this.startsWithFirstRank(log, isWanted);
@@ -397,8 +417,8 @@ export class Claims {
   }
 
   /**
-   * Puts logs that are nearly up to date first. The sort is stable, so masters begin the rest at
-   * different shards.
+   * Puts nearly up-to-date logs first. The sort is stable, so each master still tries the remaining
+   * shards in its own order.
    */
   private nearestFirst(logs: readonly ShardLog[]): ShardLog[] {
     const isFar = (log: ShardLog): boolean => this.unread(log) > NEAR_TRANSACTIONS;

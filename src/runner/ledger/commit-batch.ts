@@ -1,7 +1,8 @@
 /**
- * Delays results so that they share a transaction, which saves syncs when items are short.
+ * Delays results so that they share a ledger transaction, which saves syncs when commands are
+ * short.
  *
- * The work layer sets the delay, and flushes the batch when a worker is idle. Regardless of the
+ * The scheduler sets the delay, and flushes the batch when a worker is idle. Regardless of the
  * delay, requests that arrive during a write share the next transaction.
  */
 import type { Clock } from '../../base/ports/clock.ts';
@@ -16,7 +17,8 @@ export const isBatchable = (
   request: Request,
   { batchesFailures: failuresWait = false }: Pick<LedgerOptions, 'batchesFailures'>,
 ): boolean => {
-  // A worker waits for the children of an exploration, which have ranks.
+  // Never delay an exploration's children (the items with a `rank`), because a worker waits for
+  // them.
   if (request.kind === 'add')
     return request.items.every(({ adopted, rank }) => adopted && rank === undefined);
   if (request.kind === 'fail') return failuresWait;

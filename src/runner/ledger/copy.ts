@@ -52,8 +52,9 @@ export const ledgerCopy = (
   const writer = { incarnation: DRY_RUN_ID, view, members: [DRY_RUN_ID], selection };
   for (const state of states) {
     applyRequest(state, writer, { kind: 'fence' });
-    // A run finishes the commits of killed masters first, so that `--rerun` applies to them. The other
-    // commits stay, because only they hold the names of the files that are not published yet.
+    // Like a real run, first finish the interrupted commits of outdated items, so that `--rerun`
+    // applies to them. Leave the other commits unfinished, because they hold the only list of their
+    // unpublished files.
     for (const item of Array.from(state.committing)) {
       const known = state.items.get(item);
       if (known !== undefined && isOutdated(item, known, rule))
@@ -70,8 +71,8 @@ export const ledgerCopy = (
 };
 
 /**
- * Call this before `ledgerCopy`. The returned function gives the states as they are by then, but at their
- * stored positions, so that their endings can be read.
+ * Call this before `ledgerCopy`. The returned function yields the modified states with their
+ * original log positions, so that their completion records can still be read from disk.
  */
 export const storedPositionsOf = (states: readonly ShardState[]): (() => ShardState[]) => {
   const positions = states.map(({ number, last }) => ({ number, last }));

@@ -1,4 +1,7 @@
-/** The shards of a job that began without items, and so without a ledger [P-320]. */
+/**
+ * A job that starts without items defers creating its ledger. This module creates the shards later,
+ * and detects whether they exist yet [P-320].
+ */
 import { STORED_REQUEST, type Job } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -23,8 +26,9 @@ const wasOpened = (directory: SharedDirectory, { incarnation }: Job): boolean =>
 };
 
 /**
- * True if the shards are not all there yet. They precede the entry that opens the ledger and the first
- * transaction. After either, a missing shard is late or lost, and a reader must not take it for empty.
+ * True if the shards have not all been created yet. They are created before the first transaction,
+ * and before the request log entry that opens the ledger. Once either exists, a missing shard is
+ * lost or not yet visible, and must not be treated as empty.
  */
 export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise<boolean> => {
   if (!isLedgerDeferred(job)) return false;
@@ -38,8 +42,9 @@ export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise
 };
 
 /**
- * Creates the missing shards. Each is renamed into place with its first segment, which fails if
- * the shard exists. With mkdir, a stalled master could bring back a retired segment [P-132].
+ * Creates the missing shards. Each is renamed into place together with its first segment (a
+ * directory of transactions), which fails if the shard exists. With mkdir, a stalled master could
+ * recreate a segment that compaction had removed [P-132].
  */
 export const createShards = async (
   { directory, random }: Pick<LedgerPorts, 'directory' | 'random'>,
@@ -47,7 +52,7 @@ export const createShards = async (
 ): Promise<void> => {
   // A purge or a copy may have dropped the empty directory.
   await directory.makeDirectory(layout.ledger(job.epoch));
-  // Members that get here together begin at different shards, and so share the work.
+  // Start at a random shard, so that concurrent members share the work.
   const first = Number.parseInt(random.hex(1), 16) % job.shards;
   for (let count = 0; count < job.shards; count++) {
     const shard = (first + count) % job.shards;
@@ -56,11 +61,13 @@ export const createShards = async (
     const segment = segmentName(1, job.incarnation);
     await directory.makeDirectory(`${draft}/${segment}`);
     if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
-    // After a lost reply, the draft's cached name may lead to the shard. The server resolves a rename.
+    // If the rename succeeded but its reply was lost, the draft's cached name may point to the live
+    // shard. Rename it before deleting, because renames are resolved by the server.
     await directory.move(draft, `${draft}-unused`);
     await directory.removeDirectory(`${draft}-unused/${segment}`);
     await directory.removeDirectory(`${draft}-unused`);
   }
-  // This syncs the names of all shards, also those of a master that died just after its rename.
+  // This syncs the parent directory, making all shards durable, including any whose creator died
+  // just after its rename.
   await directory.makeDirectory(layout.shard(job.epoch, first));
 };

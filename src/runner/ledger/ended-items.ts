@@ -1,6 +1,7 @@
 /**
- * Searches a shard for ended items. The state of a done item has little more than its key, so its name
- * and its attempt come from its ending. To follow items as they end, use follower.ts.
+ * Searches a shard for finished items. The in-memory state of a done item is little more than its
+ * key, so its name and attempt come from its completion record (`ending`). To follow items as they
+ * finish, use follower.ts.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
@@ -11,22 +12,25 @@ import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { prefetchTransactions, trimCache } from './shard/prefetch.ts';
 
-/** By default, the search covers all transactions that the shard's state has. */
+/** By default, the search covers all transactions applied to the shard's state. */
 interface EndedQuery extends Partial<EndingsQuery> {
-  /** Filters the endings before the item's state is decoded, which is expensive. */
+  /** Filters completion records before the item's state is decoded, which is expensive. */
   readonly isWanted?: (ending: Ending) => boolean;
 }
 
 export interface FoundEnding {
   readonly ending: Ending;
-  /** The item's present state, or null if the item has had a later attempt. */
+  /** The item's current state, or null if the item has had a later attempt. */
   readonly state: ItemState | null;
 }
 
-/** Searching the endings for more texts than this costs more than parsing them. */
+/**
+ * With more search strings than this, parsing every completion record is cheaper than prefiltering
+ * the text.
+ */
 export const MENTIONS_MAX = 32;
 
-/** Yields newer segments first, and some endings perhaps twice. */
+/** Yields newer parts of the log first, and may yield a record twice. */
 export function* searchEnded(
   directory: SharedDirectory,
   shard: ShardState,
@@ -56,8 +60,8 @@ export async function* fetchEnded(
 }
 
 /**
- * Searches several shards, with retries and without delaying the heartbeat. `visit` may get an ending
- * twice. Damaged files are skipped.
+ * Searches several shards, with retries and without delaying the heartbeat. `visit` may be called
+ * twice for a record. Damaged files are skipped.
  */
 export const visitEnded = async (
   { directory, clock }: ReadPorts,

@@ -1,6 +1,7 @@
 /**
- * Decodes a file of endings in small parts, because it may hold a hundred thousand of them, and
- * parses only those that are wanted. The digest is checked first, on the bytes.
+ * Decodes a file of completion records (`endings`), which describe finished attempts. A file may
+ * hold a hundred thousand records, so it is decoded in small chunks and only the wanted records are
+ * parsed. The digest is checked first, on the raw bytes.
  */
 import { hasValidDigest, openRecord } from '../../base/records/envelope.ts';
 import { ENDINGS, type Endings } from '../../base/records/record-kinds.ts';
@@ -9,11 +10,14 @@ import { parseJson } from '../../base/strings/json.ts';
 type Part = { readonly endings: Endings['endings'] } | { readonly reason: string };
 
 const PART_BYTES = 64 * 1024;
-/** A quote inside a JSON string is escaped, so only the structure of the record has these texts. */
+/** These delimiters cannot occur inside a JSON string, where their quotes would be escaped. */
 const [LIST, NEXT, END] = ['"endings":[', ',{"item":"', '],"digest":"'];
 const BETWEEN = /,(?=\{"item":")/;
 
-/** Yields the endings in parts, and stops after a damaged one. `isWanted` gets the JSON of one or more endings. */
+/**
+ * Yields the records in chunks, and stops after a damaged chunk. `isWanted` receives the JSON text
+ * of one or more records.
+ */
 export function* partsOfEndings(
   bytes: Buffer,
   isWanted?: (json: string) => boolean,

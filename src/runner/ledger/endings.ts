@@ -1,11 +1,12 @@
 /**
- * How items ended according to the ledger: exit status, time, host and attempts. For an item
- * without output or files, this is the only record.
+ * Reads and archives completion records (stored as `endings`): the exit status, time, host and
+ * attempts of each finished item. For an item without output or files, this is the only record.
  *
- * Before a segment is retired, the endings in its transactions are saved to one file. A damaged or
- * missing transaction is reported (E_RECORD), and its segment is not retired.
+ * A shard's transactions are grouped into directories called segments. Before compaction retires
+ * (removes) a segment, its completion records are saved to one file. A damaged or missing
+ * transaction is reported as E_RECORD, and its segment is not retired.
  *
- * Releases that wrote version 1 of the transactions retired segments without saving their endings.
+ * Releases that wrote version 1 transactions retired segments without saving these records.
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -48,7 +49,7 @@ interface Segment {
   readonly last?: number;
 }
 
-/** The endings in one file of the ledger, or why that file cannot be used. */
+/** The completion records in one ledger file, or why that file cannot be used. */
 type Reading = { readonly endings: readonly Ending[] } | { readonly damage: Finding };
 
 const RETIRED = /^retired-/;
@@ -83,18 +84,19 @@ export const endingsOf = ({
     }
   });
 
-/** Which endings a reader wants. */
+/** Selects the completion records to read. */
 export interface EndingsQuery {
-  /** The search covers the transactions beyond `after`, and up to `until`. */
+  /** The search covers the transactions numbered `after` + 1 through `until`. */
   readonly after: number;
   readonly until: number;
-  /** If given, only failures, and the endings in which a value has one of these texts. */
+  /** If given, returns only failures and records that contain one of these strings. */
   readonly mentioning?: readonly string[] | undefined;
   /** Transactions that the reader has read already. */
   readonly isKnown?: (number: number) => boolean;
   /**
-   * How much is checked of a transaction whose bytes show no wanted ending. Default: nothing. The
-   * digest reveals any damage. Only a parse reveals a record that was invalid when it was sealed.
+   * How to verify a transaction that a byte search shows to be irrelevant. By default, it is
+   * skipped unchecked. 'digest' detects any corruption. 'everything' also parses it, which detects
+   * a record that was invalid when written.
    */
   readonly checks?: 'digest' | 'everything';
   /** Receives the error of a damaged file, which is then skipped. */
@@ -103,22 +105,28 @@ export interface EndingsQuery {
 
 const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
 
-/** Tests the JSON of an ending against `EndingsQuery.mentioning`. */
+/** Tests the JSON text of a completion record against `CompletionsQuery.mentioning`. */
 export const mentionsAny = (mentioning: readonly string[]): ((json: string) => boolean) => {
   const texts = ['"reason":', ...mentioning.map(escaped)];
   return (json) => texts.some((text) => json.includes(text));
 };
 
-/** A roll is the last operation, and only the counts and the digest follow it. */
+/**
+ * A `roll` operation, which closes a segment, lies within this many bytes of the end of its
+ * transaction, because only the counts and digest follow it.
+ */
 const ROLL_BYTES_MAX = 1024;
 
-/** Whether the bytes of a transaction show that it has no wanted ending, and closes no segment. */
+/**
+ * Whether a byte search shows that a transaction has no wanted record and does not close its
+ * segment.
+ */
 const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
   const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
   if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
-  // A search is several times as fast if the first letter is rare.
+  // Try 'Status' first, because a search is several times faster if its first letter is rare.
   if (!bytes.includes('Status') || !bytes.includes('exitStatus')) return true;
-  // A transaction holds a sealed result as a string, so its texts are escaped twice.
+  // An inline result is JSON stored inside a JSON string, so its text is escaped twice.
   const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);
   return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));
 };
@@ -128,7 +136,7 @@ const maySkip = (bytes: Buffer, query: EndingsQuery): boolean =>
   isIrrelevant(bytes, query) &&
   (query.checks === undefined || hasValidDigest(bytes));
 
-/** The bytes of a file, or why there are none. */
+/** Returns the file's bytes, or the reason why it cannot be read. */
 const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer | string => {
   try {
     const bytes = directory.readFresh(path, bytesMax);
@@ -153,8 +161,8 @@ function* readEndingsFile(
 }
 
 /**
- * Reads the wanted transactions of a segment, up to the one that closes it. It counts instead of
- * trusting the listing, so that it detects a missing transaction.
+ * Reads the wanted transactions of a segment, up to the one that closes it. It iterates by number
+ * rather than over the listing, in order to detect missing transactions.
  */
 function* readSegment(
   directory: Readable,
@@ -179,11 +187,14 @@ function* readSegment(
   }
 }
 
-/** The first transaction of the segment whose endings the file holds; 0 for any other name. */
+/**
+ * For the name of a completions file, returns the first transaction number of its segment. Returns
+ * 0 for any other name.
+ */
 const endingsStart = (name: string): number =>
   Number(/^endings-([1-9][0-9]{0,15})\.json$/.exec(name)?.[1] ?? 0);
 
-/** Reads the segments of a shard, and then the files of endings, each kind with the newest first. */
+/** Reads a shard's segments and then its completions files, each newest first. */
 function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Generator<Reading> {
   const folder = layout.shard(shard.epoch, shard.shard);
   const newestFirst = (startOf: (name: string) => number): { name: string; start: number }[] =>
@@ -192,19 +203,19 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
       .filter(({ start }) => start > 0 && start <= query.until)
       .toSorted((a, b) => b.start - a.start);
   const damaged = new Map<string, Reading>();
-  /** The first transaction of the segment that holds the first wanted one, once that is known. */
+  /** The start of the oldest segment that needs reading, or 0 until that is known. */
   let oldest = 0;
   for (const { name, start } of newestFirst((each) => segmentStart(each.replace(RETIRED, '')))) {
     if (start < oldest) break;
     for (const reading of readSegment(directory, { path: `${folder}/${name}`, start }, query)) {
       if (start <= query.after + 1) oldest = start;
       if ('endings' in reading) yield reading;
-      // Damage in a retired segment is expected: the segment is being removed, and its endings are
+      // Damage in a retired segment is expected: it is being removed, and its records are already
       // saved.
       else if (!RETIRED.test(name)) damaged.set(name, reading);
     }
   }
-  // List again, because a segment that was retired during the read has its endings file by now.
+  // List again, because a segment that was retired during the read now has a completions file.
   for (const { name, start } of newestFirst((each) => segmentStart(each) || endingsStart(each))) {
     const reading = damaged.get(name);
     if (reading !== undefined) yield reading;
@@ -254,8 +265,8 @@ const damageError = (directory: Readable, { path, text }: Finding): FlockstepErr
 };
 
 /**
- * Yields the wanted endings, newer segments first and some perhaps twice. Throws E_RECORD for a
- * damaged file, unless the query has `onDamage`.
+ * Yields the wanted completion records, newer segments first and possibly with duplicates. Throws
+ * E_RECORD for a damaged file, unless the query has `onDamage`.
  */
 export function* endingsBetween(
   directory: Readable,
@@ -276,7 +287,7 @@ export function* endingsBetween(
       continue;
     }
     for (const ending of reading.endings) {
-      // Files of formats 2 to 4 lack the number.
+      // Formats 2 to 4 did not store the transaction number.
       const { transaction = until } = ending;
       if (transaction <= after || transaction > until) continue;
       if (isWanted?.(JSON.stringify(ending)) !== false) yield ending;
@@ -284,7 +295,7 @@ export function* endingsBetween(
   }
 }
 
-/** The files of a shard that hold endings and cannot be read. */
+/** Lists the files in a shard whose completion records cannot be read. */
 export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => {
   const findings: Finding[] = [];
   for (const reading of readShard(directory, shard, everythingUntil(lastCovered(directory, shard))))
@@ -293,8 +304,8 @@ export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => 
 };
 
 /**
- * Saves the endings of a closed segment, so that the segment may be retired. Resolves to false if
- * no transaction is visible in it. `pace` yields to timers.
+ * Saves the completion records of a closed segment, so that it can be retired. Resolves to false if
+ * no transaction is visible in it. `yieldIfDue` lets timers run.
  */
 export const saveEndings = async (
   directory: SharedDirectory,
@@ -312,7 +323,7 @@ export const saveEndings = async (
   )) {
     if ('damage' in reading) {
       const isRetired = !directory.listFresh(layout.shard(epoch, shard))?.includes(segment);
-      // Another master has saved the endings and retired the segment meanwhile.
+      // Another master has saved the records and retired the segment in the meantime.
       if (isRetired) return false;
       if (isFaultInjected('damaged-transaction-skipped')) return true;
       throw damageError(directory, reading.damage);
@@ -327,7 +338,7 @@ export const saveEndings = async (
   const options = { maxBytes: SNAPSHOT_BYTES_MAX };
   const written = await directory.createOnce(path, sealRecord(record), options);
   if (written.outcome === 'created') return true;
-  // Compare counts, not bytes, because another release encodes the same endings differently.
+  // Compare counts, not bytes, because another release may encode the same records differently.
   const kept = openRecord(written.bytes, ENDINGS);
   if (kept.ok && kept.value.endings.length >= endings.length) return true;
   const text = kept.ok ? 'lacks endings that its segment holds' : kept.reason;

@@ -1,13 +1,14 @@
 /**
- * Follows the items of a job as they end, from outside the job. It writes nothing and takes no lock.
+ * Follows a job's items as they finish, from outside the job. It writes nothing and takes no lock.
  *
- * Guarantee: a consumer that applies all changes in order knows the ended items as the ledger had
- * them at the last poll. The position names transactions and no master, so it outlasts compaction,
- * views and runs. After a stored position, a change may repeat what the consumer already knows.
+ * Guarantee: a consumer that applies all changes in order has the same finished items as the ledger
+ * at the last poll. The follower's position consists of transaction numbers, so it stays valid
+ * across compaction, views and runs. After resuming from a saved position, some changes may be
+ * repeated.
  *
- * The first poll loads each shard's newest snapshot. A later poll costs one listing for each shard,
- * a few requests for the job, and the new transactions. The ending of a restored result
- * (rules/retained.ts) is searched among the older ones.
+ * The first poll loads each shard's newest snapshot. Later polls cost one listing per shard, a few
+ * job-level reads, and the new transactions. If an abandoned rerun restores an old result
+ * (rules/retained.ts), older records are searched for its details.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';
@@ -26,24 +27,33 @@ import { fetchShortLogs } from './shard/prefetch.ts';
 
 /** Plain JSON, which another process can continue from. */
 export interface FollowPosition {
-  /** The digest of the job record, which no other job has. */
+  /** The digest of the job record, which identifies the job uniquely. */
   readonly job: string;
   readonly shards: readonly ShardPosition[];
 }
 
 interface FollowOptions {
   readonly from?: FollowPosition | undefined;
-  /** The first poll reports only the failed items, and the done ones with one of these texts in a value. */
+  /**
+   * Restricts the first poll to failed items, and done items whose record contains one of these
+   * strings.
+   */
   readonly mentioning?: readonly string[] | undefined;
   /** Given the number of shards, chooses the only one that is read. */
   readonly only?: (shards: number) => number;
-  /** Uses no deltas, so that every transaction after the newest snapshots is read. */
+  /**
+   * Reads every transaction after the newest snapshots, instead of skipping ahead with incremental
+   * snapshots (deltas).
+   */
   readonly replays?: boolean;
   /** Called for each transaction that is read, shard by shard and in order. */
   readonly applied?: LedgerReaderOptions['applied'];
 }
 
-/** A stale handle reads as an absent file, so a job must be absent several times to be removed. */
+/**
+ * A stale file handle looks like a missing file, so a job counts as removed only after several
+ * checks.
+ */
 const LOOKS_BEFORE_REMOVED = 3;
 const LOOK_PAUSE_MS = 100;
 
@@ -60,7 +70,7 @@ export class LedgerFollower {
   readonly #options: FollowOptions;
   #job: Job | null = null;
   #shards: readonly ShardFollower[] = [];
-  /** The rest of a shard's changes, if the consumer has left a poll early. */
+  /** A shard's remaining changes, if the consumer stopped iterating partway through a poll. */
   #unreported: Generator<ItemChange, void> | null = null;
   #isListing = true;
 
@@ -69,7 +79,10 @@ export class LedgerFollower {
     this.#options = options;
   }
 
-  /** Moves when all changes of a shard have been consumed. Undefined until the job has a ledger. */
+  /**
+   * Advances once all of a shard's changes have been consumed. Undefined until the job has a
+   * ledger.
+   */
   get position(): FollowPosition | undefined {
     if (this.#job === null) return this.#options.from;
     const { digest: job, shards: length } = this.#job;
@@ -83,8 +96,8 @@ export class LedgerFollower {
   }
 
   /**
-   * Whether the last run had not listed all its inputs at the last poll. A run begins with an empty
-   * selection, so an item outside it may still return while this is true.
+   * Whether the latest run's input scan was incomplete at the last poll. A run starts with an empty
+   * selection, so while this is true, an unselected item may still be selected again.
    */
   get isListing(): boolean {
     return this.#isListing;
@@ -96,8 +109,8 @@ export class LedgerFollower {
   }
 
   /**
-   * One poll; polls must not overlap. Yields nothing while the job has no ledger. Throws E_DIRECTORY,
-   * with `details.job` 'removed' or 'replaced', once the job that it has followed is gone.
+   * Polls once; polls must not overlap. Yields nothing while the job has no ledger. If the job is
+   * gone, throws E_DIRECTORY with `details.job` set to 'removed' or 'replaced'.
    */
   changes(): AsyncGenerator<ItemChange> {
     return this.#poll(async (shard) => {
@@ -166,7 +179,8 @@ export class LedgerFollower {
       }
       this.#isListing = isIncomplete || this.states().some((it) => it.selection > selection);
     } catch (error) {
-      // The removal of a job during the poll first shows as a damaged ledger.
+      // A job that was removed during the poll looks like a damaged ledger, so check for removal
+      // first.
       await this.#identify();
       throw error;
     }
@@ -188,7 +202,10 @@ export class LedgerFollower {
     );
   }
 
-  /** Calls `next` itself, because a `for` loop would close the generator if the consumer leaves. */
+  /**
+   * Calls `next` manually, because a `for` loop would close the generator if the consumer stops
+   * early.
+   */
   async *#report(): AsyncGenerator<ItemChange> {
     const { clock } = this.#ports;
     const pace = pacer(clock);

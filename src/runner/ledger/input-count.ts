@@ -1,7 +1,7 @@
 import { identityOf } from '../../base/records/items/item-input.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 
-/** Counts the inputs that any master has added since this master read the log. */
+/** Counts the inputs that any master has added since this master first read the ledger. */
 export class AddedInputs {
   isRead = false;
   private count = 0;
@@ -10,15 +10,15 @@ export class AddedInputs {
   /** The number of items from earlier runs. */
   before = 0;
 
-  /** Call this once the log is read. Later additions count as new. */
+  /** Call this once the ledger has been read. Later additions count as new. */
   begin(before: number): void {
     this.isRead = true;
     this.before = before;
   }
 
   /**
-   * Keeps identities only if the view has several masters, because a single master does not need
-   * them.
+   * Counts a transaction's additions. Their identities (paths or names) are recorded only if there
+   * are other masters, because a lone master does not need them.
    */
   note({ operations }: Pick<Transaction, 'operations'>, isAlone: boolean): void {
     if (!this.isRead) return;

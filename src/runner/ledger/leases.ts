@@ -23,13 +23,13 @@ import { isError } from '../../base/errors/is-error.ts';
 export interface HeldLease {
   readonly item: string;
   readonly state: ItemState;
-  /** The transaction that granted the lease; null if a snapshot or a delta has replaced it. */
+  /** The transaction that granted the lease, or null if it was skipped by loading a snapshot. */
   readonly since: { readonly view: number; readonly transaction: number } | null;
 }
 
 export interface LeaseSurvey {
   readonly states: readonly ShardState[];
-  /** Ordered by shard, then by grant as far as the records show it. */
+  /** Ordered by shard, then by grant order where that is known. */
   readonly held: readonly HeldLease[];
 }
 
@@ -63,7 +63,7 @@ export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseS
     [...leased, ...committing].flatMap((item) => {
       const state = items.get(item);
       if (state === undefined) return [];
-      // A delta may have skipped a later grant.
+      // Check the token, because loading an incremental snapshot may have skipped a later grant.
       const grant = grants?.get(item);
       return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
     }),
@@ -90,7 +90,8 @@ export const revokeLeases = async (
     try {
       return await tryRelease(options, ports, leases);
     } catch (error) {
-      // The state was so stale that its segment has been retired.
+      // These errors mean that the state was so stale that its part of the log has been compacted
+      // away.
       const isPassed =
         isFlockstepError(error) && (error.code === 'E_EVICTED' || error.code === 'E_CONTROL');
       if (!isPassed || attempt === ATTEMPTS_MAX) throw error;
@@ -98,7 +99,10 @@ export const revokeLeases = async (
   }
 };
 
-/** The shard logs of a writer that is no member of the job. For `view`, see `Writer.outside`. */
+/**
+ * Opens the shard logs for a writer that is not a member of the job. For `view`, see
+ * `Writer.outside`.
+ */
 export const outsideLogs = (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
@@ -141,7 +145,10 @@ const tryRelease = async (
   return outcomes.map(releasedOf);
 };
 
-/** The ledger's 'moved' is a successful transition; ours means that the lease has changed hands. */
+/**
+ * Note the two meanings of 'moved': a successful transition in a ledger outcome, but a lease that
+ * changed hands in `Released`.
+ */
 const releasedOf = (outcome: Outcome | undefined): Released => {
   if (outcome?.kind === 'moved') return 'released';
   const refusal = outcome?.kind === 'refused' ? outcome.refusal : 'unknown';

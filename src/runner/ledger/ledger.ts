@@ -1,12 +1,13 @@
 /**
- * A master's interface to the ledger of one epoch: which items exist, who holds each, and how each
- * ended.
+ * A master's interface to a job's ledger: which items exist, who holds each, and how each finished.
+ * Every shard is a log of transactions, and is owned by one master. Fencing a shard means writing a
+ * transaction in the current view, after which masters of earlier views cannot write to it.
  *
  * No token is granted twice, a request is durable when it resolves, and a refusal is returned as a
- * value. This holds even if the shard locks do not exclude (shard/shard.ts).
+ * value. This holds even if the shard locks are broken (shard/shard.ts).
  *
  * After the first failed file operation, every call rejects with that error. A transaction in
- * progress may or may not be in the log, and the next view finds out.
+ * progress may or may not have been written; recovery in the next view determines which.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
@@ -79,7 +80,10 @@ export class Ledger {
   #view: number;
   /** The last view in which this master fenced its own shards. */
   #fenced = 0;
-  /** The job, while its ledger is not open for this master. Requests wait meanwhile. */
+  /**
+   * The job record, while a deferred ledger (deferred.ts) has not been opened. Requests are queued
+   * until then.
+   */
   #unopened: Job | null = null;
   /** The last view in which this master has tried to open the ledger. */
   #openingView = 0;
@@ -181,7 +185,7 @@ export class Ledger {
     await this.#restoreRetained();
   }
 
-  /** Notes that the ledger is open, or opens it if a request waits. */
+  /** Checks whether a deferred ledger has been opened, and opens it if a request is waiting. */
   #openIfNeeded(): void {
     const { opener } = this.#options;
     if (this.#unopened === null) return;
@@ -204,7 +208,10 @@ export class Ledger {
     return this.#unopened === null || this.owners.knownPositions().some((number) => number > 0);
   }
 
-  /** This master must judge the retained results of all shards, even if their owners are late. */
+  /**
+   * Restores the results that an unfinished rerun retained (rules/retained.ts). It covers all
+   * shards, because this master must evaluate those results even if their owners are late.
+   */
   async #restoreRetained(): Promise<void> {
     const { selection } = this.selector;
     const due = this.#logs.filter(({ state }) => state.selection < selection && hasRetained(state));
@@ -238,20 +245,21 @@ export class Ledger {
   }
 
   /**
-   * Takes the work reports from the registers that this master reads, by rank; null where there is
-   * none.
+   * Applies the members' latest work reports. `reports` is indexed by rank, with null where this
+   * master has none.
    */
   updateReports(reports: readonly (WorkReport | null)[]): void {
     if (this.owners.updateReports(reports)) this.claims.updateHealth();
   }
 
   /**
-   * Fences this master's own shards in the current view. Linking the next number also proves where
-   * a log ends. A listing alone may be stale, and must not make a job appear finished.
+   * Fences this master's own shards in the current view. Appending a transaction also proves that
+   * the whole log has been read. A listing could be stale, and must not make a job appear finished.
    */
   async fence(): Promise<void> {
     const view = this.#view;
-    // Without a ledger, root's entry in the log of requests has fenced the earlier views [P-321].
+    // If there is no ledger yet, the root master's entry in the request log has already fenced
+    // earlier views [P-321].
     if (!this.needsFence) return this.owners.fenced();
     await Promise.all(this.owners.own.map((log) => this.#submit(log, { kind: 'fence' })));
     if (view !== this.#view) return;
@@ -277,7 +285,8 @@ export class Ledger {
   }
 
   /**
-   * Reads what fresh listings show. They may be stale, so this does not prove that a log has ended.
+   * Reads all newly visible transactions. Listings may be stale, so this does not prove that the
+   * end of a log was reached.
    */
   async refresh(): Promise<void> {
     this.#checkAlive();
@@ -287,8 +296,8 @@ export class Ledger {
 
   /**
    * Refreshes one of the shards in which this master holds leases, in rotation. Polling is needed
-   * because a process that revokes leases has no register. A shard that this master wrote within
-   * `freshMs` is skipped.
+   * because an outside process that revokes leases cannot notify the masters. Shards that this
+   * master wrote within `freshMs` are skipped.
    */
   async checkRevocations(freshMs = 0): Promise<void> {
     this.#checkAlive();
@@ -300,7 +309,9 @@ export class Ledger {
     if (holding.length > 0) await holding[this.#revocationChecks++ % holding.length]?.refresh();
   }
 
-  /** Reads the chosen shards up to their known positions, and as far as fresh listings show. */
+  /**
+   * Reads the chosen shards up to their known positions, and then any further visible transactions.
+   */
   async readShards(isChosen: (state: ShardState) => boolean): Promise<void> {
     this.#checkAlive();
     const known = this.owners.knownPositions();
@@ -337,9 +348,9 @@ export class Ledger {
   }
 
   /**
-   * Claims at most `count` items, in start order (rules/order.ts). The shards of other masters are
-   * used when this master's preferred shards have nothing to claim, or nothing of rank 0. `isBulk` says
-   * that the items are quick, so that one of several masters takes them from as few shards as possible.
+   * Claims at most `count` items, in start order (rules/order.ts). Other masters' shards are used
+   * when the preferred shards have no item, or no top-priority item. Pass `isBulk` for short
+   * commands, to claim from as few shards as possible when there are several masters.
    */
   async claim(count: number, filter: ClaimFilter = 'any', isBulk = false): Promise<Lease[]> {
     this.#checkAlive();
@@ -352,8 +363,9 @@ export class Ledger {
   }
 
   /**
-   * Commits the item to this attempt's result. Publish the result only after `ok`. `about` holds
-   * either the sealed result, if the ledger is to store it, or how the attempt ended.
+   * Commits the item to this attempt's result. Publish the result only if this returns `ok`.
+   * `about` holds either the serialized result record, if the ledger is to store it, or a summary
+   * of the attempt.
    */
   beginCommit(
     { item, token }: LeaseName,
@@ -363,7 +375,10 @@ export class Ledger {
     return this.#move({ kind: 'commit', item, token, record, ...about });
   }
 
-  /** Gives a finished or pending item an attempt that ends at once, as `complete` or `beginCommit` would end it. */
+  /**
+   * Records an attempt for a finished or pending item without running a command. It claims the item
+   * and completes or commits it in one transaction.
+   */
   accept(input: NewItem, ending: OperationOf<'complete' | 'commit'>): Promise<Moved> {
     const { item, token } = ending;
     const { revision } = this.#options;
@@ -384,7 +399,7 @@ export class Ledger {
     reason: string,
     options: Pick<OperationOf<'fail'>, 'said' | 'result' | 'exhausted'> & {
       readonly final?: boolean;
-      /** Replaces `maxAttempts`. */
+      /** Overrides `maxAttempts`. */
       readonly limit?: number;
       /** The wait before the next attempt. */
       readonly delayMs?: number;
@@ -414,12 +429,18 @@ export class Ledger {
     return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
   }
 
-  /** Returns an item whose command may have started to pending without using an attempt. */
+  /**
+   * Makes the item pending again without consuming an attempt. Use this if its command may have
+   * started.
+   */
   release({ item, token }: LeaseName, interrupted?: Interruption): Promise<Moved> {
     return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
   }
 
-  /** Like `release`, for an item that was not started, and so keeps a retained result. */
+  /**
+   * Like `release`, for an item whose command never started. Any result retained from before a
+   * rerun stays valid.
+   */
   releaseUnstarted({ item, token }: LeaseName): Promise<Moved> {
     const retains = this.item(item)?.retains === true;
     return this.#move({ kind: 'release', item, token, ...(retains && { unstarted: true }) });
@@ -463,7 +484,8 @@ export class Ledger {
 
   /**
    * Resolves when this master has no transaction in progress. Later requests wait until `thaw`. The
-   * ledger is frozen during a quiescence ballot, and while work is paused.
+   * ledger is frozen while the masters vote on whether the job is finished, and while work is
+   * paused.
    */
   async freeze(why: 'ballot' | 'view' = 'ballot'): Promise<void> {
     this.#freezes.add(why);
@@ -476,14 +498,14 @@ export class Ledger {
     this.wake();
   }
 
-  /** Writes the requests that have waited for `mayPublish`, if it is true again. */
+  /** Resumes writing queued requests. Call this when `mayPublish` may have become true again. */
   wake(): void {
     for (const log of this.#logs) log.wake();
   }
 
   /**
-   * The value that masters compare in a quiescence vote. Equal digests mean that they know of the
-   * same transactions.
+   * The value that masters compare when voting on whether the job is finished. Equal digests mean
+   * that they know of the same transactions.
    */
   digest(): string {
     return ledgerDigest(this.#options.epoch, this.owners.knownPositions());
@@ -502,7 +524,8 @@ export class Ledger {
   }
 
   /**
-   * Stops writing after a control failure. A transaction that is being linked may still succeed.
+   * Stops writing after a fatal coordination error. A transaction that is already being written may
+   * still succeed.
    */
   abandon(error: unknown): void {
     if (this.#end !== null) return;

@@ -17,7 +17,10 @@ import type { Transaction } from '../../base/records/record-kinds.ts';
 
 export type LeaseName = TakenLease;
 
-/** The most expired leases that are remembered. The stages of further ones are left to `gc`. */
+/**
+ * The maximum number of expired leases to remember. Beyond that, their staging directories are left
+ * to `gc`.
+ */
 const EXPIRED_MAX = 4_096;
 
 export class LostLeases {
@@ -28,7 +31,7 @@ export class LostLeases {
   /** The last cancelled token of each item. Such a lease also counts as revoked. */
   private readonly cancelled = new Map<string, number>();
   private readonly newlyCancelled: LeaseName[] = [];
-  /** Expired leases whose stages have not been swept, oldest first. */
+  /** Expired leases whose staging directories have not been removed yet, oldest first. */
   private readonly expired: (LeaseName & { readonly atMs: number })[] = [];
 
   constructor(incarnation: string, clock: Pick<Clock, 'now'>) {
@@ -39,7 +42,8 @@ export class LostLeases {
   /** Call this before each transaction is applied. */
   note(transaction: Transaction, state: ShardState): void {
     const revoked = revokedFrom(this.incarnation, transaction, state.items);
-    // Revocations are alone in their transaction.
+    // Revocations never share a transaction with other operations, so the first operation
+    // distinguishes them from cancellations.
     for (const lease of revoked) this.lose(lease, transaction.operations[0]?.kind !== 'revoke');
     const atMs = this.clock.now();
     for (const lease of expiringWith(transaction, state))

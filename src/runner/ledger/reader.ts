@@ -41,7 +41,10 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
   beforeApply: (transaction) => options.applied?.(transaction),
 });
 
-/** False if the job ended before it created its ledger. A job that has begun to work must have one. */
+/**
+ * False if the job stopped before creating its ledger. True for any job that has started work,
+ * because it must have one.
+ */
 export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean => {
   if (listEvenIfNew(directory, layout.shard(epoch, 0)) !== null) return true;
   const names = directory.listFresh(layout.state(epoch)) ?? [];
@@ -67,7 +70,7 @@ export const recoverEach = async (
   }
 };
 
-/** Reads each shard as far as fresh listings show it. */
+/** Reads each shard up to its last visible transaction. */
 export const recoverShards = async (
   shards: readonly Recoverable[],
   { epoch, origin }: LedgerReaderOptions,
@@ -89,7 +92,10 @@ export const readItem = async (
   return reader.state.items.get(item);
 };
 
-/** Like `readLedger` for a caller that needs only `options.applied`. It holds one shard at a time. */
+/**
+ * Like `readLedger`, for a caller that needs only the `options.applied` callback. Only one shard is
+ * in memory at a time.
+ */
 export const replayLedger = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,

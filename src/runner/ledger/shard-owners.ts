@@ -1,12 +1,13 @@
 /**
- * Tracks the shards that this master owns, and what the other members report about theirs. So a
- * master need not read a log in which it has no work.
+ * Tracks which shards this master owns, and what the other members report about theirs, so that a
+ * master need not read logs in which it has no work.
  *
- *   shard 0   owner: rank 0   rank 0 reads all of it, and its register reports how many items are open
- *   shard 1   owner: rank 1   rank 0 knows its position, and reads it only to claim items there
+ * For example, suppose that rank 0 owns shard 0 and rank 1 owns shard 1. Rank 0 reads all of shard
+ * 0, and publishes its item counts in its register (state file). For shard 1 it tracks only the
+ * latest transaction number, and reads the log only to claim items there.
  *
  * `knownPositions` covers every transaction that this master wrote, read or saw reported. Reports
- * may be stale, except when no master writes any more (coordinator/lifecycle/quiescence.ts).
+ * may be stale until all masters have stopped writing (coordinator/lifecycle/quiescence.ts).
  */
 import { hasPendingInScope, type ItemScope } from './rules/scope.ts';
 import {
@@ -42,17 +43,20 @@ const areAllMapCalls = (items: Iterable<string>): boolean => {
 
 export class ShardOwners {
   /**
-   * The latest listing of the inputs that is completely in the ledger. It stays valid in later
+   * The latest input listing that has been fully added to the ledger. It stays valid in later
    * views.
    */
   listing: ListingReport | undefined;
   private readonly scope: ItemScope | undefined;
-  /** For each shard, 1 if an item in the scope is pending, as of the transaction `number`. */
+  /**
+   * A per-shard cache: `size` is 1 if an `--only` item was pending as of transaction `number`, and
+   * otherwise 0.
+   */
   private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
   private readonly logs: readonly ShardLog[];
   /**
-   * See `sharedShard`. It stays when the rank changes, or the loss of one member would make all
-   * later ones read another log.
+   * See `sharedShard`. It is not recomputed when the rank changes. Otherwise losing one member
+   * would make every higher rank read a different log.
    */
   private readonly shared: number;
   rank = 0;
@@ -67,7 +71,8 @@ export class ShardOwners {
   viewReport: ViewReport | null = null;
   private readonly reportedPositions: number[];
   /**
-   * True once this master has fenced its own shards in this view, so that their states are current.
+   * True once this master has written to its own shards in this view (fenced them), which proves
+   * that their states are current.
    */
   private isFenced = false;
   private totals: LedgerCounts | null = null;
@@ -89,9 +94,9 @@ export class ShardOwners {
   }
 
   /**
-   * Call this during a view change. No member updates its report then, and in a large view the
-   * useless reads that stale hints cause would delay the proof. A master goes on in the shards in
-   * which it already works.
+   * Call this during a view change, to drop the hints about shards that this master is not already
+   * using. Reports are not updated during the change, and with many masters, the reads caused by
+   * stale hints would delay the lock proof.
    */
   forgetPending(): void {
     if (this.masters <= MASTERS_INLINE_MAX) return;
@@ -115,7 +120,9 @@ export class ShardOwners {
     return this.isOwn(shardOf(item, this.logs.length));
   }
 
-  /** A master claims first in its own shards or, if it owns none, in one of another member. */
+  /**
+   * A master claims from its own shards first. If it owns none, it shares one with another member.
+   */
   prefers(shard: number): boolean {
     return this.rank < this.logs.length ? this.isOwn(shard) : shard === this.shared;
   }
@@ -143,9 +150,7 @@ export class ShardOwners {
     return this.own.map(({ state }) => state);
   }
 
-  /**
-   * Takes the work reports that this member reads, by rank. Returns false if they are unchanged.
-   */
+  /** Applies the members' work reports, indexed by rank. Returns false if they are unchanged. */
   updateReports(reports: readonly (WorkReport | null)[]): boolean {
     if (
       reports.length === this.reports.length &&
@@ -170,8 +175,8 @@ export class ShardOwners {
   }
 
   /**
-   * The positions to read up to, in this master's own shards or in `all`. Null if it has read that
-   * far.
+   * The positions to catch up to, in this master's own shards or in `all` shards. Null if it is up
+   * to date.
    */
   behind(all: boolean): number[] | null {
     const known = this.knownPositions();
@@ -184,8 +189,9 @@ export class ShardOwners {
   }
 
   /**
-   * True if this master's own shards have no open item up to their known positions. The pending
-   * calls of maps do not count, because a member whose program wants them is not idle.
+   * True if this master's own shards have no unfinished item up to their known positions. Pending
+   * `Cluster.map` calls are ignored, because a member whose program is waiting for them does not
+   * report itself idle.
    */
   get isQuiet(): boolean {
     const own = this.ownStates().map((state) => {
@@ -211,7 +217,10 @@ export class ShardOwners {
     return this.isFenced ? { home: ownShardsReport(this.ownStates()) } : {};
   }
 
-  /** Root's report on all members. `own` is root's own work report; `silent` lists ranks. */
+  /**
+   * Builds the root master's summary of all members. `own` is its own work report, and `silent`
+   * lists the unresponsive ranks.
+   */
   reportOfView(
     own: WorkReport,
     mail: Pick<ViewReport, 'calling' | 'mailed'>,
@@ -234,8 +243,9 @@ export class ShardOwners {
   }
 
   /**
-   * The shards of a large view whose new owners are still reading them. If these counted as empty,
-   * the masters that work there would leave, and each would read another log.
+   * In a job with many masters, the shards whose new owners are still reading them. If these were
+   * reported as empty, the masters working there would each switch shards and have to read another
+   * log.
    */
   private unreported(reports: readonly (WorkReport | null)[]): number[] {
     if (this.masters <= MASTERS_INLINE_MAX) return [];
@@ -281,8 +291,8 @@ export class ShardOwners {
   }
 
   /**
-   * The reported health of another member, or null. A master other than root gets the sum of claims
-   * of all healthy members, because it only needs to know whether any of them works.
+   * The reported health of another member, or null. On masters other than the root, `taken` is the
+   * total for all healthy members, because they only need to know whether any is claiming items.
    */
   healthOf(rank: number): { readonly failing: boolean; readonly taken: number } | null {
     if (rank === this.rank) return null;
@@ -310,7 +320,9 @@ export class ShardOwners {
     );
   }
 
-  /** The lowest input position among the open items of this master's own shards, or Infinity. */
+  /**
+   * The lowest input position among the unfinished items in this master's own shards, or Infinity.
+   */
   firstOpen(): number {
     return firstOpenIn(this.ownStates());
   }

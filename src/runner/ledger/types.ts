@@ -13,7 +13,10 @@ import type { ItemScope } from './rules/scope.ts';
 import type { RerunRule } from './rules/selection.ts';
 
 export interface LedgerPorts {
-  /** What this process has read of the ledger. A reader begins with a copy, and reads only the rest. */
+  /**
+   * The shard states that this process has already read. A new reader starts from a copy, and reads
+   * only later transactions.
+   */
   readonly knownStates?: (() => readonly ShardState[]) | undefined;
   readonly directory: SharedDirectory;
   readonly locks: LockPort;
@@ -24,16 +27,19 @@ export interface LedgerPorts {
 
 export interface LedgerView {
   readonly view: number;
-  /** Incarnations in rank order. */
+  /** The masters' IDs, in rank order. */
   readonly members: readonly string[];
   /** See `Writer.selection`. */
   readonly selection?: number;
 }
 
-/** Decides from which view on the masters of a job that began without shards may write [P-321]. */
+/**
+ * For a job created without shards, determines the first view in which masters may write to the
+ * ledger [P-321].
+ */
 export interface LedgerOpener {
   isOpenIn(view: number): boolean;
-  /** Leaves the ledger closed in `view` if a later view has begun. */
+  /** Opens the ledger for `view`, unless a later view has already started. */
   open(job: Job, view: number): Promise<void>;
 }
 
@@ -42,22 +48,36 @@ export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'
   readonly isNamed?: boolean;
   /** Restricts the rerun rule and all claims to some inputs. */
   readonly scope?: ItemScope | undefined;
-  /** The cancels that wait for their items, by name. Null if the job never had any. */
+  /**
+   * Cancellations of items that had not been listed yet, by item name. Null if the job never had
+   * any.
+   */
   readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
-  /** Called for an item that a held cancel has failed, because it may have an earlier result. */
+  /**
+   * Called when one of `heldCancels` fails an item, so that any earlier result of the item can be
+   * removed.
+   */
   readonly onHeldCancel?: (item: string, token: number) => Promise<void>;
-  /** With feedback: reads the files of a result, so that they enter the selection with its item. */
+  /**
+   * With `--feedback`, reads a result's output files so that they are selected together with its
+   * item.
+   */
   readonly filesOf?: ResultPort['resultFiles'];
-  /** The least number of items in a job whose runs select finished items with `keep`. */
+  /** The minimum job size, in items, at which finished items are reselected in bulk. */
   readonly keptItemsMin?: number;
 }
 
 interface WriterOptions {
-  /** The bytes of a shard's transactions that one delta covers (shard/deltas.ts). */
+  /**
+   * How many bytes of transactions each delta (incremental snapshot) covers. See shard/deltas.ts.
+   */
   readonly stretchBytes?: number;
-  /** The least number of items that are not done, in all shards, for a snapshot with packs. */
+  /** Snapshots compress the items that are not done once the whole job has at least this many. */
   readonly packedItemsMin?: number;
-  /** While this is false, requests that end an attempt wait, and the others pass them [P-194]. */
+  /**
+   * While this returns false, requests that end an attempt wait, and other requests overtake them
+   * [P-194].
+   */
   readonly mayPublish?: () => boolean;
 }
 
@@ -66,24 +86,24 @@ export interface LedgerOptions extends LedgerView, SelectorOptions, WriterOption
   readonly shards: number;
   readonly incarnation: string;
   readonly maxAttempts: number;
-  /** They limit the stored waits of failed items. */
+  /** This run's retry delays, which cap the delays stored with failed items. */
   readonly retryDelaysMs?: readonly number[];
-  /** The name of this host, which tells whose clock has timed a failure. */
-  readonly host?: string;
   /**
-   * The incarnation of the master that created the job. If it is given, the job record is not read.
+   * This host's name, used to determine whether a failure's timestamp came from the local clock.
    */
+  readonly host?: string;
+  /** The ID of the master that created the job. If given, the job record is not read. */
   readonly origin?: string;
   /**
    * True in the first view of a run. If a member of that view created the job, there is no log to
    * read yet.
    */
   readonly isFirstView?: boolean;
-  /** Needed for a job that began without shards. */
+  /** Required for a job that was created without shards. */
   readonly opener?: LedgerOpener;
-  /** The job's current revision. */
+  /** The number of the current version of the job's command. */
   readonly revision?: number;
-  /** The least number of transactions of a shard between two snapshots. */
+  /** The minimum number of transactions between two snapshots of a shard. */
   readonly snapshotEvery?: number;
   /** The current batching delay for results. */
   readonly batchDelayMs?: () => number;
@@ -103,8 +123,8 @@ export interface ReaderContext {
   readonly visibilityTimeoutMs: number;
   readonly counters: LedgerCounters;
   /**
-   * Lets `recover` skip transactions up to this number by their deltas. No listener hears of
-   * those.
+   * Lets `recover` use deltas to skip transactions up to this number. Listeners are not called for
+   * skipped transactions.
    */
   readonly deltasUntil?: number | undefined;
   /** The error that ended the ledger, or null. */

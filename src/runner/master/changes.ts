@@ -1,6 +1,6 @@
 /**
- * A master's part in finding the results that are lost, or of other versions of the command and its
- * files.
+ * A master's part in change detection: finds and reports results that are lost, or outdated by
+ * changes to the command or its files.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
@@ -40,7 +40,7 @@ const LISTING_POLL_MS = 250;
 /** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
 const LISTING_TIMEOUT_MS = 600_000;
 
-/** What root knows of a run once all inputs are listed. */
+/** Facts about the run that the root master has once all inputs are listed. */
 export interface Listed {
   /** The first items of the run. */
   readonly first: readonly ListedValues[];
@@ -49,7 +49,7 @@ export interface Listed {
 }
 
 export class Changes {
-  /** With `--rerun changed`, filled before any input is selected. */
+  /** The per-item decisions for `--rerun changed`. Populated before any input is selected. */
   private readonly verdicts = new Map<string, RerunVerdict>();
   /** The `{#}` of each done item. Filled before any input is selected, in a rerun whose commands use it. */
   private numbers: Map<string, number> | undefined;
@@ -67,7 +67,7 @@ export class Changes {
   /** Null with `--makes`, and until the results of earlier runs have been read. */
   private written: WrittenPaths | null = null;
   private readonly outputs: OutputChanges | undefined;
-  /** An item had started and not ended when this master began. */
+  /** Some item had started but not finished when this master started. */
   private wasInterrupted = false;
   private isWatching = false;
   /** The events and the warnings that were emitted. */
@@ -106,7 +106,10 @@ export class Changes {
     return this.until.every((number) => number === 0);
   }
 
-  /** The parts of the rule that `load` fills. Call this once, before `load`. */
+  /**
+   * Returns maps for the ledger's rerun rule, which `load` later populates. Call this once, before
+   * `load`.
+   */
   rerunRule({ revisions }: JobRevision): Pick<RerunRule, 'verdicts' | 'numbers'> {
     const { options } = this.firstMembership;
     // An earlier command counts too, because the user may return to it.
@@ -126,7 +129,8 @@ export class Changes {
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
     if (reruns) await this.fill(ledger);
     if (this.numbers === undefined) return;
-    // The row of a done item lacks its number. A damaged ending must not prevent the rerun that replaces it.
+    // A done item's `{#}` is only in its completion record. Damaged records are skipped, so that
+    // they cannot block the rerun that replaces them.
     await visitEnded(this.firstMembership.ports, ledger.states(), ({ ending, state }) => {
       if (state !== null) this.numbers?.set(ending.item, numberIn(ending.result.parameters));
     });
@@ -154,16 +158,19 @@ export class Changes {
     const verdicts = judgement === null ? [] : rerunVerdicts(judgement);
     this.verdicts.clear();
     for (const [item, verdict] of verdicts) {
-      // A master that joins must not repeat what the others have run since they began.
+      // A joining master must not rerun items that the others have already run in this run.
       const isOfRun = !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
       if (!isOfRun) this.verdicts.set(item, verdict);
     }
   }
 
-  /** Root only, once all inputs are listed: tells of the lost and outdated results that this run keeps. */
+  /**
+   * Reports the lost and outdated results that this run keeps. The root master calls this once all
+   * inputs are listed.
+   */
   async report(ledger: Ledger, listed: Listed): Promise<void> {
     const { options, ports } = this.firstMembership;
-    // A Python executor judges each call itself.
+    // A Python executor does its own change detection for each call.
     if (isResident(options.command)) return;
     const shared = listed.hasNothingToDo
       ? null
@@ -179,7 +186,7 @@ export class Changes {
     await this.reportNotCompared(ledger, listed);
     if (options.rerun !== undefined) return;
     if (ports.versions?.setUp === undefined) return;
-    // Not awaited, because a run that has nothing to do ends without its setup.
+    // Not awaited, because a run with nothing to do exits without waiting for `--setup`.
     this.awaitSetup()
       .then(async () => this.reportPlan(ledger, await this.judge(ledger)))
       .catch((error: unknown) =>
@@ -187,14 +194,18 @@ export class Changes {
       );
   }
 
-  /** Root only, when no item is left: tells of the paths that have changed while commands ran. */
+  /**
+   * Reports the paths that changed while commands ran. The root master calls this when no items are
+   * left.
+   */
   async reportDoubts(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if (ports.versions === undefined) return;
     const all = [this.earlier?.verdicts ?? new Map<string, RerunVerdict>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp();
-      // The files were compared when the run began, or when their commands ended.
+      // Do not compare the files again. That was done when the run started, or when their commands
+      // finished.
       const comparison = {
         revisions: this.revision().revisions,
         programs: this.afterSetup,
@@ -228,7 +239,7 @@ export class Changes {
     if (this.written === null || this.isNewJob) return;
     await ledger.catchUp();
     const states = ledger.states();
-    // With feedback, items that commands have left may share a name without being contents of one input.
+    // With `--feedback`, generated items may share a name without being versions of the same input.
     const restored = options.feedback ? null : await restoredText(ports, states);
     for (const text of [this.written.missingText(states), restored])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
@@ -263,7 +274,10 @@ export class Changes {
     if (text !== null) ports.log.warn({}, text);
   }
 
-  /** Names the paths that were not compared for the kept results. `reportDoubts` names the large directories. */
+  /**
+   * Reports the paths that were not checked for changes before reusing results. Large directories
+   * are reported by `reportDoubts` instead.
+   */
   private async reportNotCompared(
     ledger: Ledger,
     { first, hasNothingToDo }: Listed,
@@ -276,7 +290,7 @@ export class Changes {
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
     if (versions === undefined || this.outputs === undefined) return;
     const { paths } = this.earlier;
-    // Only the results of today's command have been compared.
+    // Paths have been compared only for results of the current command.
     const areCurrent = this.reported.events.size === 0;
     const sample = await sampleOf(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
@@ -289,11 +303,12 @@ export class Changes {
     }
     const recorded = (this.written?.changed ?? []).filter((name) => paths.isOutput(name));
     const text = changedOutputText([...changed, ...recorded]);
-    // A command that was killed may have written after the last line of its log.
+    // Suppress the notice after an interruption, because a killed command may have written files
+    // after its last log entry.
     if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
   }
 
-  /** The predecessors of the rows that this run computes for the first time. */
+  /** Finds the previous versions of the edited table rows that this run computes. */
   private async editedRows(
     ledger: Ledger,
     { first, hasNothingToDo }: Listed,
@@ -341,14 +356,18 @@ export class Changes {
     for (const { text } of notices) warnings.add(text);
   }
 
-  /** Null if the ports cannot compare files, as those of an agent. */
+  /**
+   * Determines which earlier results are outdated or lost. Null if this master cannot compare
+   * files, as in an agent.
+   */
   private async judge(ledger: Ledger, listed?: Listed): Promise<Judgement | null> {
     const { ports, options, view } = this.firstMembership;
     const { versions, store } = ports;
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
     if (options.makes === undefined && this.outputs) this.written = new WrittenPaths(this.outputs);
-    // A run that will see the setup's programs does not infer them from the results.
+    // If this run will execute `--setup`, its programs are compared afterwards, so do not infer
+    // them from earlier results.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await judgeResults(ports, ledger.states(), {
       epoch: view.epoch,
@@ -367,7 +386,7 @@ export class Changes {
   private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
     const { ledger, firstMembership } = this;
     const { versions, clock } = firstMembership.ports;
-    // In a new job, the scan has compared the paths of all items.
+    // In a new job, the input scan has already checked all items' paths for conflicts.
     if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
     this.owners ??= new DeclaredOwners({
       ports: firstMembership.ports,

@@ -7,7 +7,10 @@ import type { MasterOptions } from './options.ts';
 const withoutMountPoint = (argument: string): string =>
   argument.startsWith('/') ? argument.slice(argument.lastIndexOf('/')) : argument;
 
-/** These count as words of the command. Features of two coverage builds must never share a map. */
+/**
+ * The exploration options that are hashed together with the command. They include the coverage
+ * build, because two builds must never share a coverage map.
+ */
 const explorationWords = ({ explore }: MasterOptions): string[] =>
   explore === undefined
     ? []
@@ -17,13 +20,14 @@ const explorationWords = ({ explore }: MasterOptions): string[] =>
         explore.keep,
         `${explore.readsStdin}`,
         ...(explore.extension === undefined ? [] : [`.${explore.extension}`]),
-        // Any master may become the root, which syncs.
+        // All masters need this option, because any may become the root master, which syncs with
+        // AFL++.
         ...(explore.hybrid === undefined ? [] : ['afl-sync']),
       ];
 
 /**
- * Hosts may give their items different amounts of memory, so a single amount does not count. A list does,
- * because the ledger stores an item's position in it.
+ * A single memory limit is excluded, because it may differ between hosts. A list of increasing
+ * limits is included, because the ledger stores each item's position in it.
  */
 const retriesOf = (configuration: MasterOptions): unknown[] => {
   const { retryOn, retryDelaysMs = [], enforceMemory = false } = configuration;

@@ -1,4 +1,7 @@
-/** Connects a master to the exploration of its job, and to the AFL++ side of a hybrid one. */
+/**
+ * Sets up a master's part in an exploration, including the exchange of inputs with AFL++ if that is
+ * enabled.
+ */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { Explorer } from '../explore/explorer.ts';
@@ -17,14 +20,15 @@ import type { Membership } from './membership.ts';
 const newBugEvents =
   ({ view, incarnation, control, ports }: Membership): OnEntry =>
   ({ incarnation: writer, totals, bugs: changed = [] }, before, isPast) => {
-    // A fixed bug that returns is new too.
+    // A fixed bug that reappears also counts as new.
     const { length: count } = changed.filter(
       ({ bug, kind, kept }) =>
         kind === 'crash' && kept > 0 && (before.bugs.get(bug)?.kept ?? 0) === 0,
     );
     if (count === 0 || totals.newestBug === undefined) return;
     const bugs = { count, ...totals.newestBug };
-    // Another master of this run may have found a bug before this one opened the log.
+    // Existing entries are skipped unless a master of this run wrote them, which can happen before
+    // this master opens the log.
     if (isPast && !view.members.some((member) => member.incarnation === writer)) return;
     const campaign = campaignOf(totals, ports.clock.wall());
     control.onEvent({ kind: 'new-bugs', bugs, isOwn: writer === incarnation, campaign });

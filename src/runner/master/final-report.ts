@@ -27,12 +27,15 @@ export const statisticsOf = (
   shutdownClean,
 });
 
-/** The largest failure that may have to fit into the register beside the statistics. */
+/**
+ * A worst-case failure record, to reserve space next to the statistics in the master's register
+ * (its fixed-size state file).
+ */
 const FAILURE = { failedGeneration: '0', code: 'E_INVARIANT', text: '-'.repeat(512) };
 
 /**
- * Adds the names of refused inputs. A peer passes its register as `own`, and sends only as many
- * names as fit. Root passes null, because an oversized decision goes to a payload file.
+ * Adds the names of rejected inputs. A peer passes its register as `own`, and includes only as many
+ * names as fit. The root master passes null, because its oversized messages go to a separate file.
  */
 export const withRefusedInputs = (
   statistics: PayloadStatistics,

@@ -1,4 +1,7 @@
-/** Root's part in opening a job in a view: the job record, the revision, the selection and the requests. */
+/**
+ * The root master's steps for opening a job in a view: it sets up the job record, the revision (the
+ * stored version of the command), the selection and the request log.
+ */
 import { configurationDigest } from './configuration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
@@ -54,9 +57,9 @@ const beginRun = async (membership: Membership): Promise<Run> => {
 };
 
 /**
- * `running` is the revision and selection that this master already works in. A root without them
- * begins a run even in a changed view, because the founding masters may have died before they
- * recorded their command line.
+ * `running` is the revision and selection that this master is already working on. If it is null, a
+ * new run is started even after a view change, because the original masters may have died before
+ * recording their command line.
  */
 export const openAsRoot = async (
   membership: Membership,
@@ -64,7 +67,8 @@ export const openAsRoot = async (
   steering: Steering,
 ): Promise<RootValues> => {
   const { options, ports, view, incarnation } = membership;
-  // Created before the job record, so that a reader knows an exploration from its start.
+  // Create this before the job record, so that readers recognize the job as an exploration from the
+  // start.
   if (options.explore !== undefined)
     await ports.directory.makeDirectory(layout.coverage(view.epoch));
   const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
@@ -82,7 +86,8 @@ export const openAsRoot = async (
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
   const { revision, selection } = running ?? (await beginRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
-  // Shards without their entry remain if the opener has died, or if the log of requests was lost.
+  // Shards can exist without the request log entry that opens the ledger, if their creator died or
+  // that log was lost. Open the ledger in that case too.
   const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
   if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
     await ledgerOpener(ports, membership.requests).open(job, view.view);

@@ -1,4 +1,7 @@
-/** The job runner as the work of a master: it opens the job in each view, and ends it. */
+/**
+ * Implements the coordinator's `MemberWork` interface for jobs: opens the job in each view, and
+ * shuts it down at the end.
+ */
 import { FlockstepError, ERRORS } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { ViewMembership } from '../../coordinator/members/membership.ts';
@@ -61,7 +64,7 @@ export class JobRunner implements MemberWork {
     if (kind === 'pause') job.pause();
     if (kind === 'drain') job.opened?.work.drain();
     if (kind === 'kill') job.opened?.work.stopNow();
-    // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
+    // The ledger is now frozen. Abandon it, or callers waiting for it to load would hang.
     if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
   }
 
@@ -106,8 +109,8 @@ export class JobRunner implements MemberWork {
     const { view, rank, peers } = this.membership;
     if (rank === 0) this.job.beginRun();
     this.job.repairLateWrites();
-    // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
-    // the same sources as root does not read them all again [P-184].
+    // A joiner may have inputs of its own, so it adds everything it finds. With many masters, a
+    // joiner whose input sources match the root master's skips that scan [P-184].
     const { sources } = this.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
     const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
@@ -137,7 +140,8 @@ export class JobRunner implements MemberWork {
     );
     const hasUnfinishedShare = ({ incarnation }: { incarnation: string }): boolean => {
       if (rankIn(view, incarnation) !== null) return false;
-      // Only a frame of the view being left counts: older ones predate the master's current share.
+      // Use only state that the master published in the outgoing view. Anything older predates its
+      // current share.
       const rank = rankIn(membership.view, incarnation) ?? 0;
       return membership.peers.frame(rank)?.work?.imported !== true;
     };
@@ -198,15 +202,16 @@ export class JobRunner implements MemberWork {
     const asked = control.touch === undefined ? 'on request' : AFTER_TOUCH;
     const cause = timeUp === '' ? asked : `in time (${timeUp})`;
     const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
-    // The other masters may have the same time limit, so do not promise that they go on.
+    // The other masters may have the same time limit, so do not claim that they continue.
     const others = timeUp === '' ? '; the others continue' : '';
     const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
   }
 
   /**
-   * The job's counts if a program has left of its own accord and no item is open, so that there is
-   * nothing to resume. Root's totals lag behind, so this reads all shards.
+   * Returns the job's counts if an agent's program left voluntarily and all items are finished, so
+   * there is nothing to resume. Otherwise returns null. It reads all shards, because the root
+   * master's totals lag behind.
    */
   private async countsIfOver(): Promise<LedgerCounts | null> {
     const { member } = this.membership.control;
@@ -242,7 +247,7 @@ export class JobRunner implements MemberWork {
       seed: ports.random.hex(32),
       graceMs: options.shutdownGraceMs,
     });
-    // The death of the pool has its own message.
+    // Communication errors mean that the worker pool died, which is reported separately.
     if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(
         { ...outcome },

@@ -46,25 +46,25 @@ import { ledgerOpener } from '../steering/ledger-opener.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
 
-/** The revision and selection that root chose for this run. */
+/** The revision (version of the command) and selection that the root master chose for this run. */
 type Run = JobRevision & { readonly selection: number };
 
-/** What a master has once the job is open. */
+/** The components that exist once the job is open. */
 interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
   readonly work: Work;
   readonly corpus: CorpusPort;
   /** A later view may replace the run. */
   run: Run;
-  /** Null unless the pool can run maps. */
+  /** Null unless the pool can run `Cluster.map` calls. */
   readonly mapCalls: MapCalls | null;
 }
 
 interface OpenWorkload {
   readonly workload: Workload;
-  /** Null unless the job explores. */
+  /** Null unless the job is an exploration. */
   readonly explorer: Explorer | null;
-  /** Null unless the job explores together with AFL++. */
+  /** Null unless the job is an exploration that also uses AFL++. */
   readonly hybrid: HybridPort | null;
 }
 
@@ -85,7 +85,7 @@ export class JobWork {
   private readonly firstMembership: Membership;
   private readonly lifecycle: MasterLifecycle;
   private readonly checkStall: () => void;
-  /** The parts of the job reach the master through these. See `WorkContext`. */
+  /** Callbacks from the job's components to the master. See `WorkContext`. */
   readonly hooks = {
     awaitValidProof: (): Promise<void> => this.lifecycle.awaitValidProof(this.checkStall),
     hasValidProof: (): boolean => this.lifecycle.hasValidProof,
@@ -95,7 +95,10 @@ export class JobWork {
   };
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
-  /** Resolves with `isReady`: a shard cannot be written while its log is still being read. */
+  /**
+   * The function through which workers submit inputs. It resolves only once `isReady` is set,
+   * because a shard cannot be written while its log is loading.
+   */
   private readonly bring = deferred<Bring>();
   private readonly mapsOpen = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -153,7 +156,8 @@ export class JobWork {
 
   private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
     const onFailure = (error: unknown): void => {
-      // A launcher's signal to all processes ends a worker host that is still booting.
+      // Ignore the failure during a stop, because a launcher that signals all processes kills a
+      // worker process that is still starting.
       if (isProgrammingError(error) || !isAskedToStop(this.firstMembership.control))
         this.hooks.fatal(error);
     };
@@ -187,16 +191,22 @@ export class JobWork {
     });
   }
 
-  /** Only declared paths are at risk, because each attempt has its own `{out}`. */
+  /**
+   * Records a killed command whose write may still reach the server. Only `--makes` paths are at
+   * risk, because each attempt has its own `{out}`.
+   */
   private noteLateWrite(result: CommandResult): void {
     const { options, lateWrites } = this.firstMembership;
     const lease = this.opened?.work.leaseOf(result);
     if (lease === undefined || (options.makes?.length ?? 0) === 0) return;
-    // Once an item is done, only the lease still has its input.
+    // Merge in the lease, because the ledger drops an item's input fields once it is done.
     lateWrites.add(lease.item, { parent: null, ...this.parts.ledger.item(lease.item), ...lease });
   }
 
-  /** Checks the items that an earlier incarnation left, in the background [P-334]. */
+  /**
+   * Checks, in the background, the items whose commands this master killed when it was evicted
+   * [P-334].
+   */
   repairLateWrites(): void {
     const { lateWrites, ports } = this.firstMembership;
     if (!lateWrites.isPending) return;
@@ -208,14 +218,14 @@ export class JobWork {
     });
   }
 
-  /** Creates the ledger and the work layer on the first call. Later calls only update the run. */
+  /** Creates the ledger and the scheduler on the first call. Later calls only update the run. */
   open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
     const { revision, outdated, selection } = run;
     if (this.opened !== null) {
       const isOtherSelection = selection !== this.opened.run.selection;
       this.opened.run = run;
-      // A root that never had the job open has begun a new selection, which lacks this master's
-      // inputs.
+      // A new root master that had not opened the job before started a new selection. Scan again to
+      // add this master's inputs to it.
       if (isOtherSelection && this.lifecycle.hasBegun) this.scan({ rank: 0, size: 1 });
       return;
     }
@@ -365,21 +375,28 @@ export class JobWork {
       await work.replayCommitting();
       await explorer?.enterView(members);
       hybrid?.enterView(view);
-      // The scans that follow may reopen items, which an earlier request must not cancel afterwards.
+      // Apply pending user requests before scanning. Otherwise an older cancel could hit items that
+      // the scan reopens.
       await awaitRequests();
       if (members[0] === this.firstMembership.incarnation) await this.selectAdditions();
     });
   }
 
-  /** Fences the own shards of a ledger that some member has opened during this view. */
+  /**
+   * If the ledger was first opened during this view, fences this master's shards against writers
+   * from earlier views.
+   */
   fenceIfNeeded(): void {
     const { ledger } = this.parts;
-    // The next view fences the shards of a master that leaves.
+    // A leaving master skips this, because its shards are fenced in the next view.
     if (this.isBusy || isLeaving(this.lifecycle.state)) return;
     if (ledger.needsFence) this.queueBackgroundTask(() => ledger.fence());
   }
 
-  /** Each master does this when it first is root, because its predecessor may not have [P-246]. */
+  /**
+   * Selects the items added with `add`. Each master does this when it first becomes the root,
+   * because its predecessor may not have [P-246].
+   */
   private async selectAdditions(): Promise<void> {
     const { ports, view, requests } = this.firstMembership;
     if (this.hasSelectedAdditions) return;
@@ -439,7 +456,10 @@ export class JobWork {
     return this.backgroundTaskCount > 0;
   }
 
-  /** Root only, at the start of a run: selects the items that no scan finds [P-161, P-165]. */
+  /**
+   * Selects the items that no input scan would find [P-161, P-165]. The root master calls this at
+   * the start of a run.
+   */
   beginRun(): void {
     this.queueBackgroundTask(async () => {
       await this.ready();
@@ -504,14 +524,15 @@ export class JobWork {
     await this.changes?.reportDoubts(ledger);
     if (run.revisions.some(({ declared }) => declared !== undefined))
       await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
-    // Root does not know how many commands the other masters have run.
+    // With several masters, assume that commands ran, because the root master does not know the
+    // others' counts.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(corpus, options, ports.log);
     if (run.outdated.size > 0)
       await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }
 
-  /** This is no `SerialQueue`, because no task may run after one has failed. */
+  /** This does not use `SerialQueue`, because no task may run after one has failed. */
   private queueBackgroundTask(task: () => Promise<void>): void {
     this.backgroundTaskCount += 1;
     this.backgroundTasks = this.backgroundTasks.then(task).then(() => {

@@ -1,14 +1,14 @@
 /**
- * Repairs the declared paths that the commands of an evicted master may have damaged [P-334].
+ * Repairs `--makes` paths that an evicted master's commands may have damaged [P-334]. For example:
  *
- *   this master                                 another master
- *   a command hangs in open(O_TRUNC) of X
- *   the command is suspended                    takes the item over, and writes X
- *   the server returns, and truncates X
- *   the command is killed
+ * 1. During an outage, a command on this master hangs in open(O_TRUNC) of X, and is suspended.
+ * 2. Another master takes over the item and writes X.
+ * 3. The server becomes reachable again, and the delayed request truncates X.
+ * 4. The suspended command is killed.
  *
- * No signal cancels a request that the kernel has already sent. So the master remembers such items, and
- * its next incarnation runs each again, unless the other attempt had finished and its paths are unchanged.
+ * No signal can cancel a request that the kernel has already sent. So the master remembers such
+ * items, and reruns each after rejoining, unless the other attempt had already finished and its
+ * paths are unchanged.
  */
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
@@ -20,7 +20,10 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 
 const POLL_MS = 2_000;
-/** Allows for the clocks of two hosts, and for the time between a command's end and the stamps of its paths. */
+/**
+ * Allows for clock skew between hosts, and for the delay between a command's exit and the recording
+ * of its paths' sizes and mtimes.
+ */
 const MARGIN_MS = 5_000;
 
 type Ports = Pick<MasterPorts, 'directory' | 'clock' | 'log' | 'outages' | 'versions'>;
@@ -54,8 +57,8 @@ export class LateWrites {
   }
 
   /**
-   * Resolves once each item is checked, which may mean waiting for another master's command, or once
-   * `isOver`. `ports` are those of the incarnation that owns the ledger.
+   * Resolves when every item has been checked, which may mean waiting for another master's command,
+   * or when `isOver` returns true. `ports` must belong to the rejoined master that owns `ledger`.
    */
   async repair(
     ledger: Ledger,
@@ -78,7 +81,7 @@ export class LateWrites {
     }
   }
 
-  /** For a master that exits before it could check the items. */
+  /** Call this if the master exits before it has checked the items. */
   warnOfUnchecked(): void {
     if (!this.isPending) return;
     const names = fewNames([...this.suspects.values()].map(nameOf));
@@ -93,7 +96,7 @@ export class LateWrites {
     const state = ledger.item(suspect.input.item);
     if (state === null || state.owner === incarnation) return true;
     suspect.token ??= state.grants;
-    // A later attempt starts after the last write of the killed command.
+    // Any later attempt started after the killed command's last write, so it is unaffected.
     if (state.grants !== suspect.token) return true;
     if (state.phase === 'leased' || state.phase === 'committing') return false;
     if (state.phase !== 'done') return true;
@@ -115,7 +118,7 @@ export class LateWrites {
 
   private async isIntact({ reconnectedAt }: Suspect, result: AttemptResult): Promise<boolean> {
     const { startedAt = Infinity, durationMs, made = [] } = result;
-    // Stamps that were taken after the late write include its damage.
+    // If the paths were recorded after the late write, comparing them would not reveal the damage.
     if (startedAt + durationMs + MARGIN_MS > reconnectedAt) return false;
     for (const path of made)
       if ((await this.ports.versions?.faultOfMade(path)) !== null) return false;

@@ -1,6 +1,7 @@
 /**
- * The most recent failures of a job, which root collects from the members' registers for the
- * overview. The list survives view changes; a new root starts with what the registers then hold.
+ * The most recent failures of a job, which the root master collects from the members' state files
+ * for status displays. The list survives view changes, but a new root master starts with only the
+ * failures still in those files.
  */
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import type { Overview } from '../../base/records/record-kinds.ts';
@@ -11,7 +12,7 @@ const KEPT = 10;
 
 export class LatestFailures {
   private kept: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
-  /** Number of the last failure collected from each member, by incarnation. */
+  /** The number of the last failure collected from each member, by member ID. */
   private readonly lastNumbers = new Map<string, number>();
 
   collect(

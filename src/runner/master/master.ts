@@ -1,10 +1,10 @@
 /**
- * Entry point of a master: enters a view, proves the lock, opens the job, works until quiescence
- * and shuts down within a bounded time.
+ * The entry point of a master: it enters a view, proves the lock, opens the job, works until all
+ * masters agree that nothing is left, and shuts down within a bounded time.
  *
- * Guarantee: `runMaster` never rejects, and the exit code of its outcome names the cause. It stops
- * its workers first and publishes nothing after a failure [P-83]. A master killed by SIGKILL has no
- * outcome; its peers see its register stop advancing [P-84].
+ * Guarantee: `runMaster` never rejects, and the exit code of its outcome identifies the cause. It
+ * stops its workers first and publishes nothing after a failure [P-83]. A master killed by SIGKILL
+ * has no outcome; its peers notice that its heartbeats have stopped [P-84].
  */
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { MasterControl } from './membership.ts';

@@ -1,4 +1,4 @@
-/** The membership of a master that runs a job, as opposed to one that only proves the lock. */
+/** The context of a master that runs a job, as opposed to one that only proves the lock. */
 import type { MasterOptions } from './options.ts';
 import type { InputPort, ScanEntry } from '../../base/ports/inputs.ts';
 import type { CommitPath } from '../commit/commit.ts';
@@ -14,7 +14,7 @@ export interface Membership extends MemberContext {
   readonly ports: MasterPorts;
   readonly control: MasterControl;
   readonly requests: RequestFollower;
-  /** Shared by all incarnations of the master. */
+  /** Persists when the master is evicted and rejoins under a new ID. */
   readonly lateWrites: LateWrites;
 }
 
@@ -27,19 +27,20 @@ export interface ListedJob {
 }
 
 export interface MasterControl extends LifecycleControl {
-  /** @internal For `--touch`, whose only master stops after `apply`. */
+  /** @internal Hooks for `--touch`, which runs a single master that stops after `apply`. */
   readonly touch?: {
     readonly note: (entry: ScanEntry) => void;
     readonly apply: (job: ListedJob) => Promise<void>;
   };
   /**
-   * @hidden For a program in this process that stores the job's items as requests. It gets the function
-   * that applies them without a call to root. Its new job has the shards of a single master.
+   * @hidden For an in-process program that adds the job's items through stored requests. The
+   *   callback receives a function that applies them directly, without an RPC to the root master.
+   *   If this is set, a new job gets the shard count for a single master.
    */
   readonly feeder?: (applyUntil: (position: number) => Promise<void>) => void;
   /**
-   * @internal For the same program. Called when the master begins to read the ledger, with a promise of
-   * its live states, which is empty after a failure.
+   * @internal For use with `feeder`. Called when the master starts reading the ledger, with a
+   *   promise for the live shard states. It resolves to an empty list on failure.
    */
   readonly onLedger?: (states: Promise<readonly ShardState[]>) => void;
 }

@@ -1,6 +1,6 @@
 /**
- * The options that say how a run opens and ends its job, with their defaults, and all options of a
- * master.
+ * Defines `MasterOptions` and its defaults, including the options that control how a run opens and
+ * ends its job.
  */
 import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../../coordinator/members/options.ts';
 import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
@@ -24,13 +24,13 @@ interface RunOptions {
    */
   readonly continuesSelection?: boolean;
   /**
-   * @hidden Selections that earlier masters began with this same command line. If the last selection is
-   * one of them, a root continues it instead of beginning another.
+   * @hidden Selections that earlier masters started with this same command line. If the latest
+   *   selection is one of them, the root master continues it instead of starting another.
    */
   readonly ownSelections?: readonly number[];
   /**
-   * @hidden The digest of the submission whose batch job runs this master. A stop of it binds the
-   * master.
+   * @hidden The digest of the submission whose batch job runs this master. Stopping that submission
+   *   also stops the master.
    */
   readonly submission?: string;
   /** How long a stopping master waits for its workers to exit. Default: 30 s. */

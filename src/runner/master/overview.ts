@@ -1,8 +1,9 @@
 /**
- * The overview: one small record in which root summarises members, totals, positions and rate, so
- * that observers need not read every register and every log [P-149].
+ * The overview is a small file in which the root master summarizes the members, totals, log
+ * positions and throughput. It saves observers from reading every ledger shard and every master's
+ * register (state file) [P-149].
  *
- * Not guaranteed: that it exists. The job does not depend on it, and a failed write is only logged.
+ * The overview may be missing. The job does not depend on it, and a failed write is only logged.
  */
 import { messageOf, storeErrnoOf } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
@@ -77,7 +78,10 @@ export class OverviewWriter {
   private sequence = 0;
   private readonly timeLeft = new TimeLeft();
   private readonly job: JobStatus;
-  /** Each member's last work status, kept because a full register omits it. */
+  /**
+   * Each member's last work status. It is cached because a member omits it when its register is
+   * full.
+   */
   private readonly shown = new Map<number, StatusReport>();
   private hasFailed = false;
   /** The heartbeat interval announced in the overview, and when it last matched the real one. */
@@ -96,7 +100,8 @@ export class OverviewWriter {
     const { ports } = this.membership;
     const now = ports.clock.now();
     const { beatMs } = paceOf(this.membership);
-    // Readers judge staleness by the announced interval, so announce a longer one before using it.
+    // Readers use the announced interval to detect staleness, so announce a longer one before using
+    // it.
     const isSlower = beatMs > this.beat.ms;
     const isDue = isSlower || now - this.writtenAtMs >= 0.9 * overviewPauseMs(beatMs);
     if (this.hasFailed || !isDue) return;

@@ -1,4 +1,7 @@
-/** Runs a master without the code for jobs with commands, unless `commands` brings it. See master.ts. */
+/**
+ * Runs a master without importing change detection or exploration, which agents do not need.
+ * master.ts supplies them through `commands`.
+ */
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { configurationDigest } from './configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
@@ -23,7 +26,10 @@ const withStops = (
   now: AbortSignal.any([control.now, now]),
 });
 
-/** The finished run has already done these reruns. */
+/**
+ * Drops the rerun options when reopening a finished job, because those reruns have already
+ * happened.
+ */
 const withoutReruns = ({ rerun: _, ...options }: MasterOptions): MasterOptions => ({
   ...options,
   retryFailed: false,
@@ -46,7 +52,8 @@ export const runPlainMaster = (
     control: withStops(bound.control, requests),
     requests,
     workOf: (member, lifecycle) => {
-      // The member has the options and ports of this incarnation, which replace the given ones.
+      // The member's own options and ports take precedence, because they can change when the master
+      // rejoins.
       const merged = { ...options, ...member.options };
       const own = {
         options: hasReopenedJob ? withoutReruns(merged) : merged,

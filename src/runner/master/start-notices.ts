@@ -1,6 +1,6 @@
 /**
- * Tells the user which options of a starting master have no effect, which items wait for a retry, and
- * what is left of an interrupted rerun.
+ * Prints a master's startup warnings: options that have no effect, items waiting for a retry, and
+ * results that an interrupted rerun did not replace.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
@@ -15,7 +15,10 @@ import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
   private readonly firstMembership: Membership;
-  /** The token of each item's attempt whose wait was stored before this master began. */
+  /**
+   * The items whose retry delay was stored before this master started, each with the token of its
+   * failed attempt.
+   */
   private stored: ReadonlyMap<string, number> = new Map();
 
   constructor(firstMembership: Membership) {
@@ -27,7 +30,8 @@ export class StartNotices {
     this.stored = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
-    // The masters of a submission all have the command line that has begun the run.
+    // Masters started by `submit` need no warning, because they share the command line that started
+    // the run.
     if (beginsRun || isReturning || options.join === undefined || options.submission !== undefined)
       return;
     const noEffect = 'has no effect on the run that this master joins';

@@ -1,9 +1,11 @@
 /**
- * Root's procedures for steering. A command stores its request itself, and calls `flockstep.request`
- * for the answer. For a program, `flockstep.pause`, `cancel` and `add` do both.
+ * The RPC procedures through which the root master handles user requests. A CLI command stores its
+ * request itself, then calls `flockstep.request` to get the result. For programs,
+ * `flockstep.pause`, `cancel` and `add` perform both steps.
  *
- * These three procedures have class `outside`, because each execution stores a request. If root dies
- * between that and the reply's commit, the caller learns that the outcome is unknown.
+ * Those three have the effect class `outside`, because each execution stores a request. If the root
+ * master dies after storing it but before committing the reply, the caller gets the outcome
+ * `unknown`.
  */
 import { boundedText, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { CONTROL_ADD, type ControlAdd } from '../../base/records/generated/control-add.ts';
@@ -31,13 +33,19 @@ import type { Membership } from './membership.ts';
 import type { JobWork } from './job-work.ts';
 import type { Steering } from './steering.ts';
 
-/** The limit of schemas/control-applied.json. A command reads more outcomes from the ledger. */
+/**
+ * The limit in schemas/control-applied.json. If there are more outcomes, the CLI reads them from
+ * the ledger.
+ */
 const OUTCOMES_MAX = 2_000;
-/** How long root's answer to a pause waits for the other masters to follow. */
+/** How long the root master waits for the others to confirm a pause before it replies. */
 const FOLLOW_MS_MAX = 15_000;
 const FOLLOW_POLL_MS = 50;
 
-/** A refusal means that nothing was stored. Any other failure is thrown, and so is `unknown`. */
+/**
+ * Converts an error to a refusal, which means that nothing was stored. If that is uncertain, the
+ * error is rethrown and the caller gets `unknown`.
+ */
 const refusalFor = (error: unknown): ProcedureOutcome => {
   ignoreFailure(error);
   if (isFlockstepError(error) && error.code === 'E_OUTCOME_UNKNOWN') throw error;
@@ -52,7 +60,9 @@ interface Root {
 
 const appliedBy = ({ job }: Root): number | undefined => job.opened?.ledger.selector.applied;
 
-/** The position comes from a caller, so it is not read before a listing shows it. */
+/**
+ * The caller's position may not exist, so it is read only after a directory listing confirms it.
+ */
 const request = async (root: Root, { position }: ControlRequest): Promise<ProcedureOutcome> => {
   const { ports, requests } = root.membership;
   const isKnown =
@@ -103,7 +113,10 @@ const add = (root: Root, { addition, retryFailed }: ControlAdd): Promise<Procedu
   });
 };
 
-/** Stores the request as work in progress, so that the job does not end before it is applied. */
+/**
+ * Stores and applies a request. This counts as work in progress, so that the job cannot end in
+ * between.
+ */
 const storeAndApply = async (
   root: Root,
   store: () => Promise<Appended>,
@@ -130,7 +143,8 @@ export const steeringProcedures = (root: Root): Procedure[] => {
   return [
     {
       name: REQUEST_PROCEDURE,
-      // The call only hastens what root would do anyway, so it may be executed again.
+      // The call only triggers sooner what the root master would do anyway, so it is safe to
+      // repeat.
       effect: 'none',
       checkArguments: checker(CONTROL_REQUEST),
       checkResult: checker(CONTROL_APPLIED),

@@ -1,9 +1,11 @@
 /**
- * Makes a master obey the log of requests, in every stage and view [P-244 to P-249].
+ * Makes a master act on the request log (stop, pause, cancel, add) throughout its lifetime [P-244
+ * to P-249]. Item requests are those that change the ledger, such as cancel and add.
  *
- * Root lists the log periodically and when a command wakes it, applies the requests on items, and says in
- * its register how far it has come. The other masters follow that register, which they read anyway.
- * They list the log themselves while root is silent or the view does not work, and after a stall.
+ * The root master polls the log periodically and whenever a CLI command wakes it. It applies the
+ * item requests and publishes its progress in its register (state file), which the other masters
+ * read anyway. They poll the log themselves only while the root master is unresponsive or work is
+ * suspended, and after they have stalled.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
@@ -26,13 +28,19 @@ import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import { Condition } from '../../base/async/waiting.ts';
 
-/** The least interval between listings of the log: usually, and while a command waits for an answer. */
+/**
+ * The minimum polling interval for the log: normally, and while a CLI command is waiting for a
+ * reply.
+ */
 const LISTING_MS = { usual: 1_000, called: 200 };
-/** Root counts as silent after this many heartbeats, as it does for listings of the views. */
+/**
+ * The root master counts as unresponsive after this many missed heartbeats. Polling for new views
+ * uses the same threshold.
+ */
 const MISSED_BEATS = 2;
-/** A master whose loop is this much later than its longest sleep was stalled. */
+/** A master counts as stalled if its loop overruns its polling interval by this much. */
 const STALL_MS = 2_000;
-/** Root keeps the effects of this many requests for the commands that will ask for them. */
+/** The root master caches the effects of this many requests, for CLI commands to query. */
 const EFFECTS_MAX = 256;
 
 const PAUSED = 'the job is paused: no command starts until `flockstep resume`';
@@ -61,9 +69,11 @@ export class Steering {
   private newsAtMs = Number.NEGATIVE_INFINITY;
   private reading: Promise<void> | null = null;
   private applying: Promise<void> | null = null;
-  /** The number of reads of the log that began after a stall of this master, and are still running. */
+  /** The number of unfinished log reads that were triggered by a stall. */
   private stalls = 0;
-  /** This master takes no work until it has followed the requests on items up to here. */
+  /**
+   * This master takes no work until it has caught up with the item requests up to this position.
+   */
   private required = 0;
   private readonly change = new Condition();
   private isPauseLogged = false;
@@ -81,17 +91,23 @@ export class Steering {
     return followedIn(this.membership.own.current);
   }
 
-  /** True shortly after a request was found, when its command is likely to call. */
+  /**
+   * True shortly after a new request is found, when the CLI command that stored it is likely to
+   * call.
+   */
   get hasNews(): boolean {
     return this.membership.ports.clock.now() - this.newsAtMs < STALL_MS;
   }
 
-  /** Root only: true while a request on items waits, so that the job must not end. */
+  /**
+   * True on the root master while an item request has not been applied. The job must not end until
+   * it has.
+   */
   get hasPending(): boolean {
     return this.membership.rank === 0 && this.followed.applied < this.state.lastOnItems;
   }
 
-  /** The log may still end with the state of a retired job. */
+  /** The current request state. The log's last entry is ignored if it belongs to a retired job. */
   private get state(): Pick<RequestState, 'paused' | 'lastOnItems'> {
     const { state } = this.log.end;
     return state.epoch === this.membership.view.epoch ? state : { paused: false, lastOnItems: 0 };
@@ -105,7 +121,10 @@ export class Steering {
     this.membership = membership;
   }
 
-  /** Root only, before any master works in the view: finds the true end of the log by adding to it. */
+  /**
+   * The root master calls this before any master works in the view. It appends an entry, which
+   * guarantees that it has read the whole log.
+   */
   async openAsRoot(job: Pick<OpenedView, 'creator' | 'selection'>): Promise<void> {
     const { view, options, ports } = this.membership;
     const opened = { ...job, view: view.view, needs: [...(options.needs?.columns ?? [])] };
@@ -118,7 +137,7 @@ export class Steering {
       await withRetry(ports.directory, () => store.beginView(this.log.end.state.removal));
   }
 
-  /** Root only, when no item is left: the job's end also ends a pause. */
+  /** Clears any pause. The root master calls this when no items are left. */
   async endRun(): Promise<void> {
     if (!this.state.paused) return;
     const { view } = this.membership.view;
@@ -143,7 +162,7 @@ export class Steering {
     while (this.followed.applied < this.required) await this.change.wait();
   }
 
-  /** Holds the work back until the log is read again, if this master has just been stalled. */
+  /** If this master has just stalled, suspends work until the log has been read again. */
   checkStall(): void {
     const { ports } = this.membership;
     const now = ports.clock.now();
@@ -159,7 +178,10 @@ export class Steering {
     });
   }
 
-  /** Called on each iteration of the loops of a view. `isCalled`: a command has just created a wake-up file. */
+  /**
+   * Called on each loop iteration within a view. `isCalled` means that a CLI command has just
+   * created a wake-up file.
+   */
   poll(isCalled = false): void {
     const { ports } = this.membership;
     this.checkStall();
@@ -210,7 +232,7 @@ export class Steering {
     const { stop, end } = this.log;
     const { paused } = this.state;
     const before = this.followed;
-    // A stop ends a pause, so it must come first.
+    // A stop also clears a pause, so dispatch it before lifting the pause.
     if (stop !== null && opened !== null)
       this.master.dispatch({ kind: 'stop-requested', stopRequest: stop });
     if (this.isBehind) work?.setHold('requests', true);
@@ -228,7 +250,7 @@ export class Steering {
     // Until root has opened this view, the pause may be that of a retired job with the same epoch.
     if (paused === this.isPauseLogged || stop !== null || end.state.view < view.view) return;
     this.isPauseLogged = paused;
-    // A joined master has a log of its own.
+    // A joiner also prints the message, because its output is separate from the root master's.
     if (rank === 0 || options.join !== undefined)
       ports.log.info(FOR_PEOPLE, paused ? PAUSED : RESUMED);
   }
@@ -242,8 +264,8 @@ export class Steering {
   }
 
   /**
-   * Called on each iteration of the main loop, when the peers' positions are known. Root applies the
-   * requests on items, and another master reads what root has applied.
+   * Called on each main loop iteration, once the peers' positions are known. The root master
+   * applies item requests, and the others read the resulting transactions.
    */
   followItems(): void {
     const { job } = this;
@@ -278,7 +300,8 @@ export class Steering {
       this.effects.set(position, effect);
     for (const position of [...this.effects.keys()].slice(0, -EFFECTS_MAX))
       this.effects.delete(position);
-    // With the positions, a holder waits for the transaction even if its listing is stale.
+    // Publish the new log positions, so that lease holders wait for these transactions even if
+    // their listings are stale.
     const { work } = own.current;
     own.note({ work: work && { ...work, positions: ledger.owners.knownPositions() } });
     await this.readLeases(ledger, end.state.lastOnItems);

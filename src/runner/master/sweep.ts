@@ -1,11 +1,13 @@
 /**
- * Removes, while the job runs, what departed masters left behind: registers, roster records, lock
- * files of past views, stages of their attempts and temporary files [P-147].
+ * Cleans up after departed masters while the job runs: their registers (state files), join records,
+ * staging directories and temporary files, and the lock files of past views [P-147].
  *
- * Guarantee: no file of a member or candidate is touched. Views stay, so that an evicted master
- * which resumes learns of its eviction. A pass removes a bounded number of names, and a failed pass
- * is only logged. Not guaranteed: that everything is removed. Stages of leases that expired before
- * this master's time, and files of unknown origin, are left to `gc`.
+ * Guarantee: files of current members and of masters waiting to join are never touched. View
+ * records are preserved, so that an evicted master that resumes can detect its eviction. Each pass
+ * removes a bounded number of files, and a failed pass is only logged.
+ *
+ * The cleanup is best effort. Staging directories of leases that expired before this master
+ * started, and files of unknown origin, are left to `gc`.
  */
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
@@ -21,13 +23,18 @@ import { removeFrameFiles } from '../../coordinator/members/frame-files.ts';
 /** Maximum number of removals in one pass. */
 export const SWEEP_NAMES_MAX = 256;
 const PASS_MS_MIN = 10_000;
-/** Minimum age of a temporary file to remove: longer than any create-once call may take. */
+/**
+ * The minimum age at which a temporary file is removed. It exceeds the duration of any `createOnce`
+ * call.
+ */
 const TEMPORARY_MS_MIN = 600_000;
 /** Maximum number of registers watched at once. Others are watched once these are removed. */
 const WATCHED_MAX = 256;
 
 export interface SweepContext {
-  /** Masters other than root remove only the stages of items in the shards that they own. */
+  /**
+   * Masters other than the root remove only the staging directories of items in their own shards.
+   */
   readonly isRoot: boolean;
   readonly ports: Pick<ControlPorts, 'directory' | 'clock' | 'log'>;
   readonly view: View;
@@ -37,7 +44,10 @@ export interface SweepContext {
   readonly fatal: (error: unknown) => void;
 }
 
-/** True if the frame's writer is not a candidate and was last a member of a past view. */
+/**
+ * True if the master that published `frame` was last a member of an earlier view, and is not
+ * waiting to join.
+ */
 export const isOfOlderView = (frame: Frame, view: View): boolean =>
   frame.view > 0 && frame.view < view.view && frame.epoch === view.epoch;
 

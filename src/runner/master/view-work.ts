@@ -108,7 +108,7 @@ export class JobInView implements ViewWork {
     this.followImports();
     this.work.tick();
     this.publishWork();
-    // Compaction needs a valid proof, because retiring a segment cannot be undone.
+    // Compaction needs a valid lock proof, because removing old transactions cannot be undone.
     if (this.context.job.isReady && this.context.lifecycle.state.stage === 'working')
       this.ledger.compact(this.work.imports.isOpen);
   }
@@ -166,7 +166,8 @@ export class JobInView implements ViewWork {
    */
   private followLedger(): void {
     const { membership, job } = this.context;
-    // A renewal that ends late makes an expired proof valid again, without a change of state.
+    // Wake the ledger on every iteration, because a late renewal can make an expired proof valid
+    // again without any state change to signal it.
     this.ledger.wake();
     if (this.catchingUp || !job.isReady) return;
     job.fenceIfNeeded();
@@ -195,7 +196,10 @@ export class JobInView implements ViewWork {
       });
   }
 
-  /** Once all shares are added, starts the second listing that finds what they missed [P-155]. */
+  /**
+   * Once every master has added its share of the inputs, starts a second scan for any that they
+   * missed [P-155].
+   */
   private followImports(): void {
     const { job, membership } = this.context;
     if (membership.rank === 0) job.checkListing();

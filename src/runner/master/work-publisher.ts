@@ -1,5 +1,5 @@
 /**
- * Publishes a master's work report in its register: promptly if a peer may be waiting for it,
+ * Publishes a master's work report in its state file: promptly if a peer may be waiting for it, and
  * otherwise at a low rate.
  */
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
@@ -64,11 +64,11 @@ export class WorkPublisher {
     const isSettled = work.settled && !job.isBusy && ledger.owners.behind(false) === null;
     const report: WorkReport = {
       idle,
-      // Root reports the highest positions that any member wrote; the others what they have read or
-      // written.
+      // The root master reports the highest log positions written by any member. The others report
+      // how far they have read or written.
       positions: rank === 0 ? ledger.owners.knownPositions() : ledger.positions(),
-      // Zero only when nothing at all is in progress, because root waits for zero in a drained
-      // stop.
+      // Zero only when nothing at all is in progress, because the root master waits for zero during
+      // a graceful stop.
       active: isSettled ? 0 : Math.max(1, work.active),
       unbegun: work.queuedCount,
       imported: job.hasImported,

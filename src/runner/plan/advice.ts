@@ -1,4 +1,6 @@
-/** Words the advice of a notice for a command that was given the job's command line. */
+/**
+ * Formats advice about outdated results as changes to the command line that the user just typed.
+ */
 import { shellLine } from '../../base/template/expansion.ts';
 import type { Advice, Notice } from './notices.ts';
 import { hasReason } from './reasons.ts';
@@ -10,7 +12,7 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
 };
 
 export interface TypedLine {
-  /** Only `run` has `--touch`. */
+  /** The command was `submit`, which lacks `--touch`, so the advice must suggest `run`. */
   readonly isSubmitted: boolean;
   /** `--touch` cannot be combined with `--rerun`. */
   readonly hasRerun: boolean;
@@ -39,7 +41,8 @@ export const warningsOfRun = (
   line: TypedLine & { readonly isRunning: boolean },
 ): string[] =>
   notices.flatMap(({ state, count, reasons, text, advice }) => {
-    // `--touch --only` would adopt what a failed command has left.
+    // Failed items' output must be deleted first, because `--touch --only` would accept it as a
+    // result.
     const stop =
       state === 'waiting' && line.isRunning
         ? 'stop the job, delete the output of any that have failed, and '

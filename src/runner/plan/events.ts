@@ -1,4 +1,6 @@
-/** Sums up the plan as the `command-changed` events that programs receive from a master. */
+/**
+ * Summarizes outdated results as the `command-changed` events that programs receive from a master.
+ */
 import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
@@ -10,7 +12,10 @@ type ChangeEvent = Extract<MasterEvent, { kind: 'command-changed' }>;
 
 const MISFITS_SHOWN = 3;
 
-/** At most one event each for the command, the files and the limits. An item counts in the first that applies. */
+/**
+ * Returns at most one event each for changes to the command, files and limits. Each item is counted
+ * only under the first that applies.
+ */
 export const changeEvents = (facts: PlanFacts): ChangeEvent[] => {
   const { changes, revisions } = facts;
   const found: { readonly state: ItemState; readonly reason: Reason }[] = [];

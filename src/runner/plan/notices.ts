@@ -1,6 +1,6 @@
 /**
- * Groups the items of the selection that are out of date for the same reasons, and chooses for each
- * group the options that affect its items and no others.
+ * Builds the notices about outdated items. It groups the selected items by reason, and suggests
+ * options that affect exactly the items of each group.
  */
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { groupBy } from '../../base/records/collections.ts';
@@ -28,14 +28,14 @@ export interface Advice {
   readonly purpose: 'rerun' | 'keep';
   /** To be added to the job's command line. */
   readonly options: readonly string[];
-  /** Present if the group is too large to name, so that the options cover only this many items. */
+  /** Set if the group has too many items to list. The options then cover only this many. */
   readonly first?: number;
 }
 
 export interface Notice {
   readonly state: ItemPlan['state'];
   readonly count: number;
-  /** Those of the first item. The other items have reasons of the same kinds. */
+  /** The first item's reasons. The other items have reasons of the same kinds. */
   readonly reasons: readonly Reason[];
   readonly text: string;
   readonly advice: readonly Advice[];
@@ -44,11 +44,14 @@ export interface Notice {
 export interface NoticeOptions {
   /** False for a job that takes neither `--only` nor `--touch`, such as one with `--watch`. */
   readonly mayName: boolean;
-  /** A reader sees no new files, and may have skipped large ones. `--touch` would affect those too. */
+  /**
+   * What a read-only command such as `status` may have missed: new input files, or changes to large
+   * files that it skipped. A plain `--touch` would affect those too.
+   */
   readonly unseen?: 'new-inputs' | 'changed-inputs';
   /** The number of inputs that the next run is known to add. */
   readonly unlisted?: number;
-  /** Reports the items with a predecessor as they were before this run started any of them. */
+  /** Reports items with edited inputs as not started, even if this run has already started them. */
   readonly isRunning?: boolean;
 }
 
@@ -72,7 +75,10 @@ const needsNotice = ({ state, reasons, remedies }: ItemPlan): boolean => {
   return hasReason(reasons, 'command', 'files', 'limit', 'input', 'shared', 'columns', 'renamed');
 };
 
-/** An item with one more change than the others gets its own notice, so that it is not accepted along with them. */
+/**
+ * Items with an additional change get a separate notice, so that the user does not accept that
+ * change unknowingly.
+ */
 const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
   JSON.stringify([
     state,
@@ -81,7 +87,7 @@ const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
 
 const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 } as const;
 
-/** Leaves out the new items, which may be millions and all have the same plan. */
+/** Skips new items, because there may be millions and they all have the same plan. */
 function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<Member> {
   const { states, predecessors } = facts;
   for (const { items, selection } of states)
@@ -148,7 +154,8 @@ const adviceFor = (
     const options = remedies.includes('run') ? [] : ['--rerun', 'changed'];
     const isExact =
       !affectsOthers('run') && (options.length === 0 || !affectsOthers('rerun-changed'));
-    // The name that an edited row will get is only known once a run has listed it.
+    // `--only` cannot be suggested for a renamed row, because its new name is unknown until a run
+    // lists it.
     if (isExact || !mayName || hasReason(reasons, 'renamed')) return { purpose: 'rerun', options };
     return naming(group, 'rerun', ['--rerun', 'changed']);
   };
@@ -188,7 +195,7 @@ export const noticesOfPlan = async (
   }
   if (members.size === 0) return [];
   count(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
-  // `--touch` does not run the setup, so it refuses a job whose programs come from there.
+  // `--touch` does not run `--setup`, so it rejects a job whose programs come from the setup.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
   const readName = ({ ending: { item, result } }: FoundEnding): void => {
     const member = members.get(item);

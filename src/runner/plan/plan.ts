@@ -1,4 +1,8 @@
-/** The plan: for each item, its state, every reason for that state, and the remedies that work. */
+/**
+ * Computes the plan for each item: its state, every reason for that state, and the remedies that
+ * would work. An edited input becomes a new item, and the item for its previous version is its
+ * predecessor (versions.ts).
+ */
 import type { ItemState } from '../../base/records/items/item.ts';
 import { differingColumns } from '../../base/records/items/values.ts';
 import type { FinishedFacts } from '../changes/rules/finished.ts';
@@ -27,7 +31,7 @@ export type Remedy =
   | 'run'
   | 'rerun-changed'
   | 'retry-failed'
-  /** `--touch` accepts the result. With `-only`, it does so only if the item is named. */
+  /** `--touch` accepts the result. For 'touch-only', the item must also be named with `--only`. */
   | 'touch'
   | 'touch-only'
   /** `--touch` takes the declared paths as the result, provided that they all exist. */
@@ -40,12 +44,15 @@ export interface ItemPlan {
   readonly remedies: readonly Remedy[];
 }
 
-/** A change of an input that no run has listed yet, so that only a reader sees it. */
+/** An input change found by a read-only command such as `status`, before any run has listed it. */
 export interface InputChange {
   readonly reasons: readonly Reason[];
   /** The next run will not select the input at all. */
   readonly isDropped?: true;
-  /** The input has returned to the version of this done item, which the next run will select. */
+  /**
+   * The input has reverted to an earlier version. This is the key of that version's done item,
+   * which the next run will select.
+   */
   readonly returnsTo?: string | undefined;
 }
 
@@ -62,7 +69,7 @@ const UP_TO_DATE: ItemPlan = { state: 'up-to-date', reasons: [], remedies: [] };
 export const itemStateIn = (states: readonly ShardState[], item: string): ItemState | undefined =>
   states[shardOf(item, states.length)]?.items.get(item);
 
-/** False if every done item is up to date, and no open item has a predecessor. */
+/** Returns false only if every done item is up to date and no unfinished item has a predecessor. */
 export const mayHaveChanges = (facts: PlanFacts): boolean => {
   const { changes, verdicts, losses, misfits, predecessors, inputs } = facts;
   return [changes, verdicts, losses, misfits, predecessors, inputs].some((each) => each?.size);
@@ -87,9 +94,13 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
   return reasons;
 };
 
-/** A result cannot be carried over to a version of its input that declares other paths. */
+/**
+ * Adds a reason if the input change also changes a `--makes` path, because the old result then
+ * cannot be carried over.
+ */
 const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts): Reason[] => {
-  // `{}` stands for all cells of a row, unless the item has a file or an earlier result.
+  // `{}` expands to all the cells of a row, unless the item's input is a file or an upstream
+  // result.
   const isOnlyRow = !hasReason(reasons, 'input');
   const words = reasons.flatMap(({ kind, names = [], changesId }) => [
     ...(changesId === true ? ['id'] : []),
@@ -152,7 +163,7 @@ const changeSince = (
   return reasons;
 };
 
-/** Whether the command of an open item may have started. */
+/** Whether an unfinished item's command may have started. */
 export const wasStarted = ({
   phase,
   attempts,
@@ -169,7 +180,8 @@ const planOfSuccessor = (
     ...withDeclaredPaths(changeSince(predecessor, facts), facts),
     ...reasonsOfAttempt(predecessor.item, predecessor.state, facts),
   ];
-  // Without a record of the output, nothing shows whether the interrupted command has damaged it.
+  // Undeclared output is not recorded, so there is no way to check whether the interrupted command
+  // damaged it.
   if (wasStarted(state) && hasUndeclaredOutput(predecessor.result, predecessor.state))
     reasons.push(INTERRUPTED_ATTEMPT);
   // Another tool may already have written the paths of the new version.
@@ -190,7 +202,8 @@ const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan 
   if (predecessor !== undefined) return planOfSuccessor(state, predecessor, facts);
   const isNew = !wasStarted(state) && state.retains !== true;
   const remedies: Remedy[] = isNew ? remediesOfNew(facts) : ['run'];
-  // Another command line first restores the result that a rerun has not replaced.
+  // `--touch` works too, because a new run first restores any result that an unfinished rerun has
+  // not replaced.
   if (state.retains === true) remedies.push('touch');
   return { state: 'waiting', reasons: [isNew ? NEW : INTERRUPTED_ATTEMPT], remedies };
 };

@@ -2,12 +2,15 @@
 import type { Loss } from '../../base/ports/store.ts';
 import { fewNames } from '../../base/strings/words.ts';
 
-/** `touch-only` means that the user must name the item. Null means that the item has to run. */
+/**
+ * How a result can be accepted despite each reason. `touch-only` requires `--touch` with `--only`,
+ * and null means that the item must run.
+ */
 export const ACCEPTED_BY = {
   command: 'touch',
   /** A program, or a path on the command line. */
   files: 'touch',
-  /** Declared output that no command has written. */
+  /** A `--makes` path was modified by something other than the job's commands. */
   edited: 'touch',
   /** The input file, or the output of an earlier step. */
   input: 'touch-only',
@@ -17,7 +20,7 @@ export const ACCEPTED_BY = {
   columns: 'touch-only',
   /** The declared output is the result of another version of the same input. */
   'other-version': 'touch-only',
-  /** The row has no `--name`, so the edit has made it an item with another name. */
+  /** A row was edited in a job without `--name`, so its item's name changed too. */
   renamed: null,
   /** The new version of the input declares different paths. */
   'other-paths': null,
@@ -38,7 +41,7 @@ export interface Reason {
   readonly text: string;
   /** The files or columns that have changed. */
   readonly names?: readonly string[];
-  /** `{id}` has another value. That need not be so if a column has this name. */
+  /** Whether the change affects `{id}`. It need not if a column is named `id`. */
   readonly changesId?: boolean;
   /** The command with which the item ran. */
   readonly before?: string;

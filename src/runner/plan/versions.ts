@@ -15,7 +15,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import { layout } from '../../base/records/layout.ts';
 
-/** What both the state of an open item and the attempt of a finished one say about the input. */
+/** The input fields common to an unfinished item's state and a finished item's attempt. */
 export interface InputFacts {
   readonly name?: string | null | undefined;
   readonly origin?: string | undefined;
@@ -53,8 +53,8 @@ const withOptionTest = (
 };
 
 /**
- * The predecessors of the open items, by the key of the open item. A predecessor that failed is left out.
- * With `since`, a position in each shard, the items that have finished after it count as open.
+ * Maps the key of each unfinished item to its predecessor, omitting predecessors that failed. If
+ * `since` gives a log position for each shard, items that finished after it count as unfinished.
  */
 export const findPredecessors = async (
   ports: ReadPorts,
@@ -67,7 +67,7 @@ export const findPredecessors = async (
   if (first === undefined || earlier === 0 || (since === undefined && pending + leased === 0))
     return predecessors;
   const latest = new Map<string | null, Pick<Predecessor, 'item' | 'state' | 'result'>>();
-  // An item that is being rerun has had an outcome of its own.
+  // Items that are being rerun have finished before, so they get no predecessor.
   const hasFinished = new Set<string>();
   for (const shard of states)
     await visitEnded(

@@ -1,12 +1,12 @@
 /**
- * Admits items by their own needs for processors, memory and devices [P-168].
+ * Admits items according to their individual CPU, memory and GPU requirements [P-168].
  *
- * A master claims the items that its capacity can hold, in their order, and stops at the first one
- * that must wait for running commands. No small item overtakes that one, so none starves it, and it
- * stays pending for any master that has room sooner.
+ * A master claims, in order, the items that fit its total capacity, and stops at the first that
+ * must wait for running commands. Smaller items do not overtake that item, so it cannot starve, and
+ * it stays pending for any master that has room sooner.
  *
- * An item that no member can hold stays pending while other commands run, because a larger host may
- * still join. Then it fails.
+ * An item that fits on no member stays pending while other commands run, because a larger host may
+ * still join. After that, it fails.
  */
 import type { ClaimLimits } from '../ledger/claims.ts';
 import { loadOf, takeDevices } from './rules/device-shares.ts';
@@ -30,7 +30,10 @@ type Item = Pick<Lease, 'parameters' | 'exhausted'>;
 
 const NO_VALUES: Parameters = [];
 
-/** How long a master that had no room waits before it looks again, unless a command ends. */
+/**
+ * How long a master with no free resources waits before checking again, unless a command finishes
+ * first.
+ */
 const NO_ROOM_MS = 1_000;
 /** The interval of the search for items that no member can hold. */
 const SEARCH_MS = 250;
@@ -50,15 +53,15 @@ export class Admission implements ClaimLimits {
   private readonly context: Pick<WorkContext, 'clock' | 'ledger' | 'warn' | 'stop'>;
   private readonly read: ItemNeeds['of'];
   private readonly known = new WeakMap<Parameters, Needs>();
-  /** The leases whose commands are starting or running, with the positions of their devices. */
+  /** The leases whose commands are starting or running, with the indexes of their GPUs. */
   private readonly admitted = new Map<Lease, readonly number[]>();
-  /** The load of each device. A sum would not show whether a whole one is free. */
+  /** The load on each GPU. A total would not show whether a whole GPU is free. */
   private readonly loads: number[];
   private readonly share: Resources;
   private room: Resources;
   private fullUntilMs = Number.NEGATIVE_INFINITY;
   private searchedAtMs = Number.NEGATIVE_INFINITY;
-  /** The largest capacities among all members that this master has known. */
+  /** The largest capacities of all members seen so far, including those that have left. */
   private seen: readonly Resources[];
   private hasWarned = false;
 
@@ -75,7 +78,10 @@ export class Admission implements ClaimLimits {
     this.seen = [capacity];
   }
 
-  /** An item with an unreadable value needs nothing, because it fails without a command. */
+  /**
+   * An item with an invalid resource value needs no resources, because it fails without running a
+   * command.
+   */
   needsOf({ parameters = NO_VALUES, exhausted }: Item): Resources {
     let needs = this.known.get(parameters);
     if (needs === undefined) {
@@ -86,13 +92,13 @@ export class Admission implements ClaimLimits {
     return raisedNeeds(needs, exhausted?.memory);
   }
 
-  /** What an item takes from this master's share, apart from devices. */
+  /** The resources that an item consumes from this master's share, excluding GPUs. */
   private chargeOf(item: Item): Resources {
     const needs = this.needsOf(item);
     return { ...needs, cpus: Math.min(needs.cpus, this.share.cpus), gpus: 0 };
   }
 
-  /** Null until every member has reported, and if a member has no limit on its capacity. */
+  /** The members' capacities. Null until all have reported, or if any has unlimited capacity. */
   private get capacities(): readonly Resources[] | null {
     const { owners } = this.context.ledger;
     return owners.masters === 1 ? [this.capacity] : (owners.viewReport?.capacities ?? null);
@@ -147,14 +153,18 @@ export class Admission implements ClaimLimits {
     return this.admitted.size > 0 && this.context.clock.now() < this.fullUntilMs;
   }
 
-  /** Returns false if there is no room, because another request changed the outcome of the claim. */
+  /**
+   * Reserves resources for a lease. Returns false if they are unavailable, which can happen when a
+   * concurrent request changed which items the claim got.
+   */
   admit(lease: Lease): boolean {
     const needs = this.chargeOf(lease);
     const devices = fitsInto(needs, this.room)
       ? takeDevices(this.loads, this.needsOf(lease).gpus)
       : null;
     if (devices === null) {
-      // A claim that is chosen before the release is written would take the same item again.
+      // Pause claiming, because a claim planned before this lease's release is written would take
+      // the same item again.
       this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return false;
     }
@@ -178,14 +188,15 @@ export class Admission implements ClaimLimits {
     this.fullUntilMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Remembers the members' capacities, so that it shows when a large host has left. */
+  /** Records the members' capacities, in order to detect later that a large host has left. */
   observe(): void {
     this.seen = largestOf([...this.seen, ...(this.capacities ?? [])]);
   }
 
   /**
-   * Call this when the master has no work. Stops the job if the items that are left fit only a host
-   * that has left, because the next run may have that host again.
+   * Call this when the master has no work. Returns true if items must be failed as too large. If
+   * the remaining items fit only a host that has left, it stops the job instead, because the next
+   * run may have that host again.
    */
   hasItemsToFail(): boolean {
     const { clock, ledger, warn, stop } = this.context;
@@ -204,7 +215,7 @@ export class Admission implements ClaimLimits {
     return false;
   }
 
-  /** True if all pending items wait only for a larger host than any that this master has known. */
+  /** True if every pending item is too large for all the hosts seen so far. */
   areAllTooLarge(): boolean {
     let count = 0;
     for (const item of this.pendingItems()) {

@@ -15,7 +15,7 @@ import type { Admission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
 
-/** `out` is the attempt's stage if it has one. */
+/** `out` is the attempt's staging directory for `{out}`, if it has one. */
 export type AssignmentBuilder = (
   lease: Lease,
   input: Pick<CommandValues, 'path' | 'shared'> & {

@@ -1,4 +1,7 @@
-/** The memory and the time that an attempt gets: from the options, the item's columns and its past. */
+/**
+ * Computes an attempt's memory and time limits from the options, the item's columns and its earlier
+ * failures.
+ */
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { NO_RESOURCES, stepOf, type ItemNeeds } from '../../base/records/items/needs.ts';
@@ -13,14 +16,16 @@ export type LimitOptions = Pick<
   'needs' | 'timeoutMs' | 'laterTimeoutsMs' | 'memoryPerItemBytes'
 >;
 
-/** The values that an item takes in turn, for each resource. */
+/**
+ * For each resource, the successive limits to try. An item moves to the next when it exceeds one.
+ */
 export type Steps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
 
-/** 0 means that there is none. */
+/** 0 means no limit. */
 export interface Limits {
   readonly memoryBytes: number;
   readonly timeoutMs: number;
-  /** The limits whose lists have a further value for the item. */
+  /** The limits that have a next value to try if the item exceeds them. */
   readonly raisable?: readonly LimitName[];
 }
 
@@ -48,14 +53,20 @@ export const limitsOf = (item: Item, options: LimitOptions): Limits => {
   };
 };
 
-/** An exploration has a memory limit of its own, at which an attempt does not fail. */
+/**
+ * Whether exceeding the memory limit fails an attempt. An exploration has its own limit, which does
+ * not.
+ */
 export const enforcesMemory = ({
   enforceMemory,
   explore,
 }: Pick<TaskOptions, 'enforceMemory' | 'explore'>): boolean =>
   enforceMemory === true && explore === undefined;
 
-/** Null if the job has its own rules for the ends of its commands. */
+/**
+ * The limits against which existing results are checked. Null for `--feedback` and Python executor
+ * jobs, which have their own success rules.
+ */
 export const lineLimitsOf = (options: TaskOptions): LineLimits | null => {
   const { acceptExit, feedback, command, needs, timeoutMs, laterTimeoutsMs } = options;
   if (feedback || isResident(command)) return null;
@@ -68,7 +79,10 @@ export const lineLimitsOf = (options: TaskOptions): LineLimits | null => {
   };
 };
 
-/** The needs by which items are admitted; null if the number of workers is limit enough. */
+/**
+ * The resource requirements used to admit items, or null if the number of workers is the only
+ * constraint.
+ */
 export const admittedNeeds = ({
   needs,
   memoryPerItemBytes: memorySteps = [],

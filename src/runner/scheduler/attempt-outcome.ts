@@ -1,7 +1,9 @@
 /**
- * Decides the outcome of an attempt whose command has ended or could not start: succeeded, failed,
- * or replaced by the current content of its input. Counts and reports the outcome. retry.ts
+ * Decides the outcome of an attempt whose command has finished or could not start: succeeded,
+ * failed, or replaced because its input changed. It also counts and reports the outcome. retry.ts
  * decides whether a failed item is retried, and runner/commit/commit.ts makes the outcome durable.
+ *
+ * A stage is the attempt's private directory, which holds {out} and long output.
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
@@ -66,7 +68,7 @@ const withDirectories = (result: CommandResult, { directories }: Inventory): Com
 export class AttemptOutcome {
   private readonly context: WorkContext;
   private readonly parts: Parts;
-  /** The items that have lost a stage on this master. */
+  /** The items whose stage was removed during an attempt on this master. */
   private readonly lostStages = new Set<string>();
   private readonly warned = new Set<string>();
 
@@ -155,7 +157,7 @@ export class AttemptOutcome {
     const attempt = this.attemptOf(lease, result, needsRecord, limitReached(result, options));
     if (isFaultInjected('report-before-commit')) {
       await this.reportSettlement(lease, 'published');
-      // The client, another process, must read the report before the ledger commits.
+      // Give the client process time to read the report before the ledger commits.
       await this.context.clock.sleep(500);
     }
     const outcome = await this.parts.commit.success(attempt, files);
@@ -181,12 +183,14 @@ export class AttemptOutcome {
   }
 
   /**
-   * Ends an attempt whose stage was removed. Only an item's first such attempt on this master is not
-   * counted, because the command itself may be what removes the stage [P-76].
+   * Ends an attempt whose stage was removed. The first time this happens to an item on this master,
+   * the attempt is not counted. After that it is, because the command itself may be removing the
+   * stage [P-76].
    */
   private runAgain(lease: Lease, result: CommandResult): Promise<void> {
     const { ledger, warn } = this.context;
-    // The next holder of a revoked lease removes the earlier stage, which is no fault.
+    // No warning is needed for a revoked lease, because the next holder normally removes the
+    // earlier stage.
     if (this.lostStages.has(lease.item) || ledger.wasRevoked(lease))
       return this.fail(lease, STAGE_LOST, { final: false, result, files: [] });
     this.lostStages.add(lease.item);
@@ -194,7 +198,10 @@ export class AttemptOutcome {
     return this.releaseAttempt(lease, result);
   }
 
-  /** The ledger has failed the item already, and root has reported that. */
+  /**
+   * Cleans up a cancelled attempt. The ledger has already failed the item, and the root master has
+   * reported it.
+   */
   private async dropCancelled(lease: Lease, result: CommandResult): Promise<void> {
     await this.reportSettlement(lease, 'failed');
     if (this.hasStage(result)) await this.context.corpus.discard(lease.item, lease.token);
@@ -215,7 +222,10 @@ export class AttemptOutcome {
     return this.stopForSpace(lease, result, `failed (${reason}): ${line}; ${advice}`);
   }
 
-  /** Releases the item, because a full disk is not its fault. The ledger may need the room of its stage. */
+  /**
+   * Releases the item without failing it, and throws E_NO_SPACE. The stage is removed first,
+   * because the ledger write may need the space.
+   */
   private async stopForSpace(lease: Lease, result: CommandResult, what: string): Promise<never> {
     if (this.hasStage(result))
       await this.context.corpus.discard(lease.item, lease.token, { needsRoom: true });
@@ -230,7 +240,8 @@ export class AttemptOutcome {
     interrupted?: Interruption,
   ): Promise<void> {
     const { ledger, pool } = this.context;
-    // A queuing pool returns what it has not started. An agent's program may release an item at any time.
+    // Only a queuing pool guarantees that a released item never started. An agent's program may
+    // release an item at any time.
     const isUnstarted = result?.released === true && pool.queuesAssignments === true;
     await (isUnstarted ? ledger.releaseUnstarted(lease) : ledger.release(lease, interrupted));
     await this.reportSettlement(lease, 'released');
@@ -250,8 +261,9 @@ export class AttemptOutcome {
   }
 
   /**
-   * An execution that is too long for a whole run never fails. Its input runs again, because the next
-   * run may have more time, and the last overrun counts as the execution's timeout [P-169].
+   * Handles an exploration's execution that outlasts a whole run, which is not a failure. The input
+   * is retried, because the next run may have more time. The last allowed overrun is treated as a
+   * timeout [P-169].
    */
   private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
@@ -271,7 +283,8 @@ export class AttemptOutcome {
   private async reportSettlement(lease: Lease, settlement: Settlement): Promise<void> {
     const { pool, corpus, attempts } = this.context;
     pool.settled?.(lease, settlement);
-    // With --print, the listener links the attempt's output in the output directory.
+    // This can hit file system errors, because with --print the listener links the attempt's output
+    // into the output directory.
     if (attempts !== undefined) await withRetry(corpus, () => attempts.settled(lease, settlement));
   }
 
@@ -296,7 +309,7 @@ export class AttemptOutcome {
     return { ...attempt, hasStage: false };
   }
 
-  /** Adds the items that the workload makes of a result's files. */
+  /** Adds a result's files as new items, if the job calls for that, as with `--feedback`. */
   async adopt(parent: string, files: readonly OutputFile[]): Promise<void> {
     const items = this.context.workload.itemsOf(parent, files);
     if (items.length === 0 || isMapCall(parent)) return;
@@ -364,7 +377,7 @@ export class AttemptOutcome {
     await this.reportSettlement(lease, moved.ok ? 'retried' : 'stale');
   }
 
-  /** Fails an item for good, because its master died each time that it ran alone. */
+  /** Permanently fails an item whose master died every time that the item ran alone. */
   async failAfterLosses(lease: Lease, losses: number, worker: number): Promise<void> {
     const reason = `its master died ${losses} time${losses === 1 ? '' : 's'}`;
     const attempt = this.emptyAttempt(lease, true, worker);
@@ -373,7 +386,10 @@ export class AttemptOutcome {
     else this.parts.counters.staleRefused += 1;
   }
 
-  /** Publishes and reports a failure that the ledger decided without an attempt. A retained result stays. */
+  /**
+   * Publishes and reports a failure that the ledger recorded without an attempt. A result retained
+   * from before a rerun is left in place.
+   */
   async publishUnattempted(lease: Lease, reason: string): Promise<void> {
     if (this.context.ledger.item(lease.item)?.retains !== true)
       await this.parts.commit.publishFailure(this.emptyAttempt(lease, false), reason);

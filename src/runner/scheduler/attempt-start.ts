@@ -1,6 +1,7 @@
 /**
- * Takes a lease from the queue to its command: opens the input, makes the stage, prepares the declared
- * paths, and records what the command depends on. attempt-outcome.ts continues when the command has ended.
+ * Starts the command for a lease: opens the input, creates the staging directory, prepares the
+ * `--makes` paths, and records the command's dependencies. attempt-outcome.ts takes over when the
+ * command exits.
  */
 import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
@@ -21,7 +22,9 @@ import type { Slots } from './slots.ts';
 import type { Running } from './workload.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
-/** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
+/**
+ * How often a lease that is waiting for its turn to start checks for a stop, pause or cancellation.
+ */
 const TURN_POLL_MS = 250;
 
 interface Parts {
@@ -94,11 +97,11 @@ export class AttemptStart {
     const { findDamage, edited } = laidOut && 'findDamage' in laidOut ? laidOut : {};
     const { findMade, recordEnd } = prepared && 'findMade' in prepared ? prepared : {};
     this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
-    // A command must not start under a lease that may have expired. Any file call can hang for longer
-    // than a lease lives, so `awaitMayStart` comes both before and after the file calls of `begin`. Even
-    // after that, a synchronous file call for another item may block the event loop before this function
-    // resumes. The loop's condition therefore asks once more whether this master is silent, and nothing
-    // is awaited between that condition and the assignment.
+    // A command must not start under a lease that may have expired. Any file call can hang for
+    // longer than that takes, so `awaitMayStart` runs both before and after the file calls in
+    // `begin`. Even then, a synchronous file call for another item may block the event loop before
+    // this function resumes. The loop condition therefore checks once more for missed heartbeats,
+    // and nothing is awaited between that check and the assignment.
     let dependenciesAtEnd: Running['dependenciesAtEnd'];
     const { turns } = this.parts.slots;
     do {
@@ -140,7 +143,7 @@ export class AttemptStart {
   ): Promise<PreparedPaths | null | undefined> {
     const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
     if (options.makes === undefined) return undefined;
-    // The old output stays until the command is about to start.
+    // Wait for the turn first, so that the old output stays until the command is about to start.
     const { turns } = this.parts.slots;
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: contentOf(lease), path, shared, out };
@@ -150,7 +153,8 @@ export class AttemptStart {
       {
         item: lease.item,
         isWanted: async () => {
-          // An evicted master must still undo its changes, so its failure is an answer here.
+          // Treat a failure as "do not start" instead of throwing, because an evicted master must
+          // still undo its changes.
           const mayStart = await awaitMayStart().then(() => true, onFailure(false));
           return mayStart && isWanted();
         },
@@ -181,7 +185,10 @@ export class AttemptStart {
     else if (!ledger.wasRevoked(lease)) await this.parts.queue.release([lease]);
   }
 
-  /** Once `--clean` has removed its output, an item has no earlier result to return to. */
+  /**
+   * Releases a lease whose command will not start. If `--clean` has already removed the output, the
+   * item's previous result can no longer be restored.
+   */
   private async cancelStart(
     worker: number,
     lease: Lease,

@@ -51,8 +51,8 @@ export const noCounters = (): WorkCounters => ({
 export const STOPPED = 'ended because the job was stopped';
 
 /**
- * Grid Engine sends USR1 to the commands before it suspends a job, and the worker host sends STOP during an
- * outage. The job goes on afterwards.
+ * Whether the command was interrupted by a suspension, after which the job continues. Grid Engine
+ * sends USR1 before suspending a job, and flockstep sends STOP during an outage.
  */
 export const isSuspended = (result?: CommandResult): boolean =>
   result?.interruptedBy === 'SIGUSR1' || result?.interruptedBy === 'SIGSTOP';
@@ -81,17 +81,23 @@ export const findingOf = (
   { feedback }: Pick<TaskOptions, 'feedback'>,
 ): 'crash' | null => (feedback && !timedOut && CRASHES.has(signal ?? '') ? 'crash' : null);
 
-/** An agent's item has no process, and so neither a status nor a signal: its lease has run out. */
+/** False for an agent's item that timed out: it has no process, and so no exit status or signal. */
 const hasProcessEnded = ({ exitStatus, signal }: CommandResult): boolean =>
   (exitStatus ?? signal) !== null;
 
-/** With --feedback, a search that is ended by its time limit has not failed, and its files count. */
+/**
+ * With --feedback, a command that reaches its time limit has not failed, and its files are still
+ * used.
+ */
 const isEndedSearch = (
   result: CommandResult,
   { feedback }: Pick<TaskOptions, 'feedback'>,
 ): boolean => feedback && result.timedOut && hasProcessEnded(result);
 
-/** The limit at which the command was ended, for a result that `failureOf` has accepted. */
+/**
+ * The limit at which the command was killed, if any, for a result that `failureOf` treats as a
+ * success.
+ */
 export const limitReached = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback'>,
@@ -122,7 +128,8 @@ export const failureOf = (
   if (interruptedBy !== undefined)
     return draining || isSuspended(result) ? STOPPED : `interrupted by signal ${interruptedBy}`;
   if (isOutOfTime || findingOf(result, options) !== null) return null;
-  // The children of an executor count after its memory limit, as they do after its time limit.
+  // In an exploration, exceeding the memory limit is not a failure. As after a timeout, the
+  // executor's children are still used.
   if (result.exceededMemory === true)
     return enforcesMemory(options) && !endsWell('memory') ? memoryLimitText(memoryBytes) : null;
   const status = exitStatus ?? -1;
@@ -139,7 +146,7 @@ export const causeOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback' | 'explore'>,
 ): FailureCause | null => {
-  // An agent's program has failed the item, or the children of an executor could not be judged.
+  // An agent's program failed the item, or an executor's children could not be evaluated.
   if (result.failed !== undefined) return options.explore === undefined ? 'exit' : null;
   if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
   const isInterrupted = result.isStopped === true || result.interruptedBy !== undefined;
@@ -178,11 +185,14 @@ const lastLineOf = (result: CommandResult, stream: 'stdout' | 'stderr'): string 
     ? lastLineOfTail(Buffer.from(result[`${stream}TailBase64`] ?? '', 'base64'))
     : lastLine(Buffer.from(result[`${stream}Base64`] ?? '', 'base64').toString('utf8'));
 
-/** The last line of the command's standard error or, without one, of its standard output. */
+/** The last line of the command's standard error or, if that is empty, of its standard output. */
 export const lastOutputLine = (result: CommandResult): string =>
   lastLineOf(result, 'stderr') || lastLineOf(result, 'stdout');
 
-/** What a failed command says of its failure: its last line, or its message before a backtrace. */
+/**
+ * A failed command's own error message: the message before a backtrace, or else its last line of
+ * output.
+ */
 export const failureMessageOf = (result: CommandResult): string => {
   const end = result.stderr.truncated ? result.stderrTailBase64 : result.stderrBase64;
   const text = Buffer.from(end ?? '', 'base64').toString('utf8');

@@ -1,9 +1,10 @@
 /**
- * The attempts whose commands have ended and whose outcomes are not yet stored. They hold no worker,
- * so they pile up while no proof is valid [P-194].
+ * Queues the finished attempts whose outcomes are not yet stored. They no longer occupy a worker,
+ * so they accumulate while there is no valid lock proof [P-194].
  *
- * Guarantee: their memory is bounded, because a full backlog starts no command, and few of them are
- * stored at once, so that their file calls cannot delay the heartbeat.
+ * Guarantee: memory use is bounded, because no command starts while the backlog is full. Only a
+ * limited number of attempts are stored concurrently, so that their file calls cannot delay the
+ * heartbeat.
  */
 import { FAILURES_MIN, QUICK_MS } from '../ledger/rules/host-health.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
@@ -11,7 +12,7 @@ import { limitTo } from '../../base/async/queues.ts';
 
 const STORING_MAX = 256;
 const BYTES_MAX = 64 * 1024 * 1024;
-/** An estimate of an attempt's memory beside its output: lease, result and promises. */
+/** The estimated memory per attempt, excluding its output: the lease, result and promises. */
 const ATTEMPT_BYTES = 4 * 1024;
 /** An estimate of the memory for the measured children of an exploration's attempt. */
 const CHILDREN_BYTES = 256 * 1024;
@@ -44,14 +45,17 @@ export class Backlog {
     this.context = context;
   }
 
-  /** True if attempts wait for others to be stored, which must then not wait for a batch. */
+  /**
+   * True if some attempts are waiting for their turn to be stored. Writes must not be delayed for
+   * batching in that case.
+   */
   get isQueuing(): boolean {
     return this.count > STORING_MAX;
   }
 
   /**
-   * True if no command may start. Failures that wait may show a faulty host [P-137] or reach the
-   * job's limit, so they block too.
+   * True if no command may start. Besides a full backlog, unrecorded failures can also block
+   * starts, because they may indicate a faulty host [P-137] or reach `--max-failures`.
    */
   get blocksStarts(): boolean {
     const { hasValidProof, limitsFailures } = this.context;

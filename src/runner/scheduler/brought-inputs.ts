@@ -11,7 +11,10 @@ type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock' | 'epoch'> & {
   readonly directory: SharedDirectory;
 };
 
-/** As for a corrected file, the failure of a name's earlier content no longer counts. */
+/**
+ * Withdraws a failed item that new content has replaced under the same name, as happens for a
+ * corrected input file.
+ */
 const withdrawIfFailed = async (
   { corpus, ledger }: Context,
   item: string,
@@ -23,7 +26,10 @@ const withdrawIfFailed = async (
   if (outcome.kind === 'moved') await corpus.supersede?.(item, state.grants + 1);
 };
 
-/** The returned function adds an input once per content. The item is durable when it resolves. */
+/**
+ * Returns a function that adds an input, deduplicated by content. The item is durable when the
+ * function's promise resolves.
+ */
 export const inputBringer = (
   work: Work,
   context: Context,

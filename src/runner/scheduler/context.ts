@@ -26,22 +26,25 @@ export interface WorkContext {
   readonly attempts?: AttemptListener | undefined;
   readonly dependencies?: DependenciesContext | undefined;
   readonly emit: (event: MasterEvent) => void;
-  /** Stores that the selection lacks an input. */
+  /** Records that an input was rejected, and so is missing from the selection. */
   readonly markRefused?: (text: string) => Promise<void>;
   /**
-   * Waits for a valid proof of the lock, which is required to make a result visible. Rejects if there
-   * will be none again, because control, the proof or membership was lost.
+   * Waits for a valid lock proof, which is required to publish a result. Rejects if there can never
+   * be one, because coordination or the proof failed, or this master was evicted.
    */
   readonly awaitValidProof: () => Promise<void>;
   readonly hasValidProof: () => boolean;
-  /** Waits while work is paused, as when this master may have been evicted. Rejects likewise. */
+  /**
+   * Waits while work is paused, as when this master may have been evicted. Rejects in the same
+   * cases as `awaitValidProof`.
+   */
   readonly awaitMayStart: () => Promise<void>;
   /** True when this master has missed its heartbeats for so long that it may have been evicted. */
   readonly isSilent?: () => boolean;
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
   readonly warn?: (text: string, switches?: LogSwitches) => void;
-  /** Set if the pool has not been started. Called once, when the job has an open item. */
+  /** Set if the pool has not been started. Called once, when the job has an unfinished item. */
   readonly startWorkers?: (() => void) | undefined;
   /** Asks all masters to finish their running commands and stop. */
   readonly stop: () => void;
@@ -49,6 +52,6 @@ export interface WorkContext {
   readonly nudge: () => void;
   /** Stops the master. Only the first error is reported. */
   readonly fatal: (error: unknown) => void;
-  /** Gets each input that this master finds or refuses. */
+  /** Called for each input that this master finds or rejects. */
   readonly onScanned?: ((entry: ScanEntry) => void) | undefined;
 }

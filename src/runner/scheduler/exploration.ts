@@ -1,6 +1,7 @@
 /**
- * The workload of an exploration. An attempt has its {out} on this host, and keeps its worker while
- * its children are judged, so that the worker's next item can be one of these children.
+ * The scheduler's hooks for an exploration. Each attempt's {out} is local to this host. The attempt
+ * holds on to its worker while its children are evaluated, so that the worker's next item can be
+ * one of them.
  */
 import { hasSpool } from '../commit/commit.ts';
 import { batchOf, type Explorer } from '../explore/explorer.ts';
@@ -17,7 +18,7 @@ import { FEEDBACK, type Running, type Workload, type WorkLoop } from './workload
 interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'hasValidProof'> {
   readonly explorer: Explorer;
   readonly children: ChildrenPort;
-  /** Null unless fuzzers may find new inputs at any time. */
+  /** The connection to AFL++ fuzzers, which may add inputs at any time. Null if there are none. */
   readonly hybrid: HybridPort | null;
   /** How long children may still be measured if the commands are killed now. */
   readonly measuringMs: () => number;
@@ -31,10 +32,13 @@ interface Pending {
 export class Exploration implements Workload {
   readonly stagesOut = false;
   readonly claimsPerResult = true;
-  /** Only a result that an earlier run with --feedback has left unfinished has files. */
+  /**
+   * Converts a result's files to items. An exploration needs this only for commits left unfinished
+   * by an earlier `--feedback` run.
+   */
   readonly itemsOf: Workload['itemsOf'];
   private readonly context: ExplorationContext;
-  /** The attempts whose children are being judged, and which still have their workers. */
+  /** The attempts whose children are being evaluated, and which still hold their workers. */
   private readonly pending = new Map<Running, Pending>();
   /** The items whose results the ledger does not have yet. */
   private readonly unsubmitted = new Map<string, Deferred>();
@@ -91,7 +95,10 @@ export class Exploration implements Workload {
     this.unsubmitted.delete(item);
   }
 
-  /** A claim follows the result that freed its worker, so that both share a transaction. */
+  /**
+   * Delays a claim until the result that freed its worker is submitted, so that both share a
+   * transaction.
+   */
   async beforeClaim(): Promise<void> {
     if (!this.context.hasValidProof()) return;
     await Promise.all([...this.unsubmitted.values()].map(({ promise }) => promise));
@@ -107,7 +114,10 @@ export class Exploration implements Workload {
     this.freeWorkersIfUnproved(loop);
   }
 
-  /** Children and results are stored only under a valid proof, and workers must not wait for that. */
+  /**
+   * Frees the workers while there is no valid lock proof. Children and results cannot be stored
+   * until there is one, and workers must not wait for that.
+   */
   private freeWorkersIfUnproved(loop: WorkLoop): void {
     if (this.pending.size + this.unsubmitted.size === 0 || this.context.hasValidProof()) return;
     for (const item of this.unsubmitted.keys()) this.noteSubmitted({ item });

@@ -1,10 +1,10 @@
 /**
- * The backoff of a master whose commands all fail at once, as when the program is missing on its
- * host. The master tries one item at growing intervals, and leaves the rest to healthier masters.
+ * Backs off a master whose commands all fail quickly, as when the program is missing on its host.
+ * The master tries single items at growing intervals, and leaves the rest to healthier masters.
  *
- * Guarantee: it backs off only while a healthier master exists and takes pending items. If all
- * masters fail alike, or the others take nothing, the items use up their attempts and the job ends.
- * A master in backoff never takes the last attempt that `maxAttempts` allows an item.
+ * Guarantee: it backs off only while a healthier master exists and is claiming items. If all
+ * masters fail alike, or the others claim nothing, the items use up their attempts and the job
+ * ends. A master in backoff never uses an item's last attempt.
  */
 import type { Trouble } from '../ledger/claims.ts';
 
@@ -16,12 +16,12 @@ const NEGLECT_MS_MAX = 60_000;
 export class FailureBackoff {
   private pauseMs = 0;
   private untilMs = 0;
-  /** Since when items have been pending while no other master held any. */
+  /** The start of the current period in which items are pending but no other master holds any. */
   private neglectedSinceMs: number | null = null;
 
   /**
-   * Call this before each claim. `begins` reports the start of the backoff, and `tries` allows one
-   * item.
+   * Call this before each claim. Returns 'works' if there is no backoff, 'begins' when it starts,
+   * 'rests' while waiting, and 'tries' when one trial item is allowed.
    */
   update(
     trouble: Trouble | null,

@@ -1,16 +1,16 @@
 /**
- * Spreads few items evenly over the masters [P-195]: while fewer items are open than the job has
- * workers, a master claims only its share and leaves the rest to the others.
+ * Spreads a small number of items evenly over the masters [P-195]. While the job has fewer
+ * unfinished items than workers, each master claims only its share.
  *
- * Not guaranteed: that the others take them. They may have fewer workers, or be silent or leaving,
- * so the limit ends after a short wait.
+ * The others may never claim the rest, because they may have fewer workers, or be unresponsive or
+ * leaving. The limit is therefore lifted after a short wait.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 
 const WAIT_MS_MAX = 2_000;
 /** The wait may cost this fraction of a command's usual duration. */
 const WAIT_SHARE = 1 / 8;
-/** Another master could not claim an item within a shorter wait. */
+/** Shorter waits are skipped, because no other master could claim an item in that time. */
 const WAIT_MS_MIN = 250;
 
 export interface FairShareContext {
@@ -26,7 +26,7 @@ export interface FairShareContext {
 
 export class FairShare {
   private readonly context: FairShareContext;
-  /** Since when this master has left items to the others, and its largest share since then. */
+  /** When this master started leaving items to the others, and its largest share since then. */
   private wait: { readonly sinceMs: number; readonly share: number } | null = null;
   /** True while a worker is idle because the items are left to other masters. */
   isWaiting = false;
@@ -49,7 +49,8 @@ export class FairShare {
     const now = clock.now();
     if (this.wait !== null && now - this.wait.sinceMs >= waitMs) return wanted;
     if (held < share) return Math.min(wanted, share - held);
-    // A share grows while the masters are still reporting their items.
+    // Restart the wait if the share grows, which happens while masters are still reporting their
+    // items.
     if (this.wait === null || share > this.wait.share) this.wait = { sinceMs: now, share };
     this.isWaiting = true;
     return 0;

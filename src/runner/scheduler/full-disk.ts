@@ -1,6 +1,6 @@
 /**
- * Finds a full disk in the error output of a failed command. The free space alone does not show it:
- * a quota is not part of that figure, and programs such as gzip remove their partial file.
+ * Detects a full disk from a failed command's error output. Checking the free space is not enough:
+ * it ignores quotas, and programs such as gzip remove their partial output.
  */
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
@@ -9,19 +9,23 @@ import { lastLine } from '../../base/strings/error-text.ts';
 
 /** ENOSPC and EDQUOT as the C library spells them. Go and Node use lower case. */
 const NO_SPACE = /no space left on device|disk quota exceeded/i;
-/** An absolute path, except at the start of a line, where a program names itself. */
+/**
+ * Matches an absolute path, except at the start of a line, where it is usually the program's own
+ * name.
+ */
 const ABSOLUTE_PATH = /[\s'"`\u2018(=<]\/[\w.]/;
 /** A stack trace or the messages of a wrapper may follow the cause. */
 const LINES_SEARCHED = 50;
-/** A generous rate of writing, with which to judge whether a command can have filled the free space. */
+/** A generous write rate, used to estimate whether a command could have filled the free space. */
 const BYTES_PER_SECOND = 2 ** 30;
 
 const mayMeanOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 
 /**
- * The line that reports a full disk, or null if there is none or it cannot be about {out}. Programs say
- * the same of /tmp, /dev/shm or semaphores, and one such item must not stop each run of its job.
+ * Returns the line that reports a full disk, or null if there is none or it cannot refer to {out}.
+ * Programs report the same error for /tmp, /dev/shm and semaphores, and one such item must not stop
+ * every run of its job.
  */
 export const fullDiskLineOf = async (
   result: CommandResult,

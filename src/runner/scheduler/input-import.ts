@@ -1,16 +1,17 @@
 /**
- * Imports a master's share of the inputs into the ledger: once, or for the life of the job if the
- * input directory is watched.
+ * Imports a master's share of the inputs into the ledger: once, or continuously if the input
+ * directory is watched.
  *
- * Hosts may list a directory differently, and files come and go during a scan. So each master first
- * adds the names whose digest assigns them to it. When all have done so, each scans the inputs
- * again. Usually the digest of this listing shows that it is the one whose shares were added.
- * Otherwise the master reads all logs and adds the inputs that the selection lacks. Thus every
+ * Hosts may list a directory differently, and files come and go during a scan, so the import has
+ * two passes. First, each master adds its share: the names that hash to its rank. When all have
+ * done so, each master lists the inputs again and compares the digest of that listing with the
+ * digest that root publishes for the first pass. Usually they match. Otherwise the master reads
+ * every shard of the ledger and adds the inputs that are missing from the selection. Thus every
  * input that any master sees becomes an item.
  *
  * A watched job ends by itself only if `watchIdleMs` is set. After that idle time its import counts
- * as closed, until a new input arrives. An input that arrives while the masters vote on the end of
- * the job waits for the outcome.
+ * as closed, until a new input arrives. An input that arrives while the masters vote on ending the
+ * job waits for the outcome of the vote.
  */
 import { boundedText } from '../../base/errors/errors.ts';
 import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
@@ -66,14 +67,18 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  * transactions.
  */
 export const BATCH = 1024;
-/** A shorter list is scanned in about a second, so its job is spared the capability `kept-pending`. */
+/**
+ * The minimum length of a list of values that later runs may reselect as a whole, without scanning
+ * it. Doing so makes the job require the format capability `kept-pending`, which is not worthwhile
+ * for a shorter list that is scanned in about a second.
+ */
 export const LONG_LIST_MIN = 10_000;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;
 /**
- * Masters without a share take turns to read all logs, because a listing from root may make that
- * unnecessary.
+ * Masters without a share wait for a number of these intervals, staggered by rank, before they read
+ * every shard. Root may publish a matching listing meanwhile, which makes the read unnecessary.
  */
 const TURN_MS = 500;
 const TURNS_FOR_ROOT = 8;
@@ -103,7 +108,10 @@ export class InputImport {
   private found = 0;
   /** The items that the current scan has selected. */
   private selected = new KeyChecksum();
-  /** True for a name that another master added and that the second scan here has not counted. */
+  /**
+   * Returns true for a name that another master added and that this master's second scan did not
+   * count.
+   */
   private isUncounted: (name: string) => boolean = () => false;
   private readonly refused = new Set<string>();
   private readonly corrected: CorrectedInputs;
@@ -111,9 +119,14 @@ export class InputImport {
   private firstPauseMs: number | null = null;
   /** True once the initial content of a watched directory is known. */
   hasWatched = false;
-  /** True if `end` came while a scan, also one that watches, could still have found inputs. */
+  /**
+   * True if `end` was called while a scan or a directory watch could still have found more inputs.
+   */
   wasCutShort = false;
-  /** The number of items, and since when none of them has been open. */
+  /**
+   * The number of items at the last poll, and the time since which no item has been added or
+   * unfinished.
+   */
   private quiet = { items: -1, sinceMs: 0 };
 
   private readonly persist = async <T>(step: () => Promise<T>): Promise<T> =>
@@ -146,13 +159,16 @@ export class InputImport {
     corpus.enterJob?.(enteredJob(ledger.selector, refresh));
   }
 
-  /** The fields that this master publishes in its register. */
+  /**
+   * The fields that this master publishes in its register, the state file that the other masters
+   * poll.
+   */
   get report(): { readonly sources?: string; readonly listing?: ListingReport } {
     const { sources, listing } = this;
     return { ...(sources && { sources }), ...(listing && { listing }) };
   }
 
-  /** What the placeholders stand for in the first inputs that this master has found. */
+  /** Returns the placeholder values of the first few inputs that this master found. */
   firstValues(): ListedValues[] {
     return this.first.flatMap((input) => this.context.corpus.valuesOf?.(input) ?? []);
   }
@@ -170,8 +186,8 @@ export class InputImport {
   }
 
   /**
-   * True while the names that other masters add must be read for counting, because the listings
-   * differed.
+   * True while this master must read the names that other masters add in order to count them. This
+   * is needed only if the masters' listings differed.
    */
   get needsNames(): boolean {
     return needsNames(this.state);
@@ -201,8 +217,8 @@ export class InputImport {
   }
 
   /**
-   * Returns root's listing if it equals the listing here, which shows that the ledger has all these
-   * names.
+   * Returns root's listing if it equals this master's, which proves that the ledger already has all
+   * the names. Otherwise returns null.
    */
   private async matchingListing({ rank, size }: Share): Promise<ListingReport | null> {
     const { ledger, clock, corpus } = this.context;
@@ -242,7 +258,7 @@ export class InputImport {
     const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
     for await (const entry of corpus.scan({ ...all, flush: this.flushForScan, overlaps: true })) {
       if (signal.aborted) return;
-      // The master whose share holds this name has already reported the refusal.
+      // A rejected input in another master's share has already been reported by that master.
       const isReported =
         entry.kind === 'refused' && rankOfRefusal(entry, share.size) !== share.rank;
       if (!isReported) await this.take(entry);
@@ -314,8 +330,8 @@ export class InputImport {
     const { found, added, hasScanned } = this;
     this.hasScanned = true;
     if (hasScanned || rank >= size || this.ending.signal.aborted) return;
-    // A listing with refusals is not published, because another host may be able to read those
-    // inputs.
+    // The listing of a shared scan is not published if inputs were rejected, because another host
+    // may be able to read them.
     if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
   }
 
@@ -362,9 +378,12 @@ export class InputImport {
     return true;
   }
 
-  /** `selection` is the one in which the scan began. */
+  /**
+   * Returns a summary with which a later run can reselect the whole list, or null if the list must
+   * be scanned again. `selection` is the number of the selection in which the scan started.
+   */
   private async finishList(selection: number): Promise<SelectedList | null> {
-    // Each run must report the refused inputs again.
+    // A list with rejected inputs must be rescanned, so that every run reports them.
     if (this.ending.signal.aborted || this.refused.size > 0) return null;
     await this.flush();
     const { count, text: checksum } = this.selected;
@@ -416,7 +435,10 @@ export class InputImport {
     nudge();
   }
 
-  /** Also selects the finished items, which costs least once all inputs of the share are found. */
+  /**
+   * Like `flush`, but also adds the already finished items to the selection. That is cheapest as
+   * one operation, after the whole share has been scanned.
+   */
   private async flushAll(share?: Share): Promise<void> {
     await this.flush();
     await this.context.ledger.selector.kept.write(share);
@@ -431,8 +453,8 @@ export class InputImport {
   }
 
   /**
-   * What all masters found and added. For a watched input, what this master did since its last
-   * report.
+   * Counts the inputs that all masters found and added. For a watched directory, counts only this
+   * master's inputs since its last report.
    */
   private counts(): Counts {
     const { addedInputs } = this.context.ledger;
@@ -457,7 +479,7 @@ export class InputImport {
     if (this.batch.length > 0) await this.flush();
     await ledger.selector.kept.write();
     if (this.isOpen) await this.rewritten.follow();
-    // An idle import may be frozen at any moment, and then must not write.
+    // An idle import must not write, because the vote on ending the job may start at any moment.
     if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());
     this.step({ kind: 'paused', hasFound: this.found > 0 });
     this.reportCounts();
@@ -497,7 +519,8 @@ const inWritingOrder = (
 };
 
 /**
- * Describes the `count` items that earlier runs added. Their identities are loaded on first use.
+ * Lets a scan test whether an input is among the `count` items that earlier runs added. Their
+ * identities are loaded on first use.
  */
 export const knownTo = (selector: Selector, count: number): NonNullable<ScanShare['known']> => {
   let isKnown: ((identity: string) => boolean) | undefined;

@@ -1,18 +1,28 @@
 /**
- * Recognises an attempt that the master's time limit ended although it had the whole time, so that an
- * item which is longer than an allocation does not run for ever [P-169].
+ * Detects overruns: attempts that were interrupted by the master's time limit even though they had
+ * nearly all of that time to run. Counting them prevents an item that takes longer than an
+ * allocation from being retried forever [P-169].
  */
 import { timeText } from '../../base/strings/error-text.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { WorkContext } from './context.ts';
 
-/** An attempt counts as having had the whole time limit if it began within this fraction of it after the first. */
+/**
+ * An attempt can be an overrun only if it started soon after the master's first attempt: within
+ * this fraction of the master's running time.
+ */
 const AFTER_FIRST_MAX = 0.1;
-/** If a master waited for work for more than this fraction of its time limit, no attempt had the whole limit. */
+/**
+ * An attempt that started after this fraction of the master's running time is never an overrun,
+ * even if the master was idle until then.
+ */
 const AFTER_READY_MAX = 0.5;
 
-/** A signal from outside after this share of the time limit announces the end of the allocation. */
+/**
+ * An external signal that arrives after this fraction of the time limit is taken to mean that the
+ * allocation is ending.
+ */
 const NEAR_END = 0.75;
 
 export class Interruptions {
@@ -35,7 +45,10 @@ export class Interruptions {
     this.beganAtMs.set(lease, now);
   }
 
-  /** Why a command was interrupted. `isSignalled` means that the signal came from outside. */
+  /**
+   * Classifies the interruption of a command. `isSignalled` is true if the signal came from outside
+   * flockstep.
+   */
   causeOf(lease: Lease, isSignalled = false): 'stop' | 'overrun' {
     const beganAtMs = this.beganAtMs.get(lease);
     const { readyAtMs, firstAtMs, context } = this;
@@ -48,7 +61,10 @@ export class Interruptions {
     return isWhole && (isNearEnd || context.isTimeUp?.() === true) ? 'overrun' : 'stop';
   }
 
-  /** The reason for which an item fails after another overrun, or null if it may run again. */
+  /**
+   * Returns the failure reason if this overrun reaches `--max-interruptions`, or null if the item
+   * may run again.
+   */
   whyLast({ overruns = 0 }: Lease, durationMs: number): string | null {
     const { maxInterruptions } = this.context.options;
     if (maxInterruptions === 0 || overruns + 1 < maxInterruptions) return null;

@@ -1,4 +1,7 @@
-/** The leases that this master has claimed and that no worker has taken yet, in the order of start. */
+/**
+ * The queue of leases that this master has claimed but not yet assigned to a worker, in the order
+ * in which they will start.
+ */
 import type { Lease } from '../ledger/ledger.ts';
 import { inStartOrder } from '../ledger/rules/order.ts';
 import type { WorkContext } from './context.ts';
@@ -8,7 +11,9 @@ const isRetry = ({ attempts }: Lease): boolean => attempts > 1;
 export class LeaseQueue {
   private readonly context: WorkContext;
   private queue: Lease[] = [];
-  /** Leases that a worker returned unstarted, after their {out} was made. */
+  /**
+   * Leases that a worker returned unstarted, and whose staging directory for {out} already exists.
+   */
   private readonly staged = new WeakSet<Lease>();
 
   constructor(context: WorkContext) {
@@ -36,7 +41,10 @@ export class LeaseQueue {
     this.queue = this.sorted([...this.queue, ...leases]);
   }
 
-  /** Adds a lease that has had its turn and waited for its input. */
+  /**
+   * Puts a lease back at the front, after it left the queue to wait for its input to become
+   * visible.
+   */
   addFirst(lease: Lease): void {
     this.queue.unshift(lease);
   }
@@ -60,7 +68,10 @@ export class LeaseQueue {
     return this.releaseLast(this.queue.length);
   }
 
-  /** Releases unstarted leases that have left the queue, and removes the stages of returned ones. */
+  /**
+   * Releases unstarted leases that are no longer in the queue, and removes any staging directories
+   * created for them.
+   */
   async release(leases: readonly Lease[]): Promise<void> {
     const { ledger, corpus } = this.context;
     await Promise.all(leases.map((lease) => ledger.releaseUnstarted(lease)));

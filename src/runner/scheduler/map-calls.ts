@@ -1,8 +1,10 @@
 /**
- * The calls of maps in the ledger (base/records/items/map-call.ts).
+ * Manages the ledger items that represent the function calls of `Cluster.map` (see
+ * base/records/items/map-call.ts).
  *
- * A call is open only because a program wants it. Each run therefore begins by withdrawing the calls
- * that earlier runs have left open or failed, and a master adds again what its own program wants.
+ * A call should run only while a program is waiting for its result. Each run therefore starts by
+ * withdrawing the calls that earlier runs left pending or failed. Each master then adds the calls
+ * that its own program requests.
  */
 import type { MapCall, FollowedMap } from '../../base/ports/map-calls.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
@@ -17,9 +19,9 @@ import { isDraining } from './rules/gate.ts';
 import type { Work } from './work.ts';
 
 type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock'> & {
-  /** How long a stored file may stay invisible. */
+  /** How long to wait for a file stored by another host to become visible. */
   readonly timeoutMs: number;
-  /** The job existed before this master entered it. */
+  /** True if the job existed before this master joined it. */
   readonly isResumed: boolean;
 };
 
@@ -51,7 +53,11 @@ export class MapCalls {
     for (const member of members) this.companions.add(member);
   }
 
-  /** Call this when the master has fenced its own shards. Only the founders of a run act, once. */
+  /**
+   * Withdraws the calls that earlier runs left pending or failed. Call this after the master has
+   * fenced its shards against writers from earlier views. Only the masters that started the run do
+   * this, and only once.
+   */
   async withdrawLeftovers(): Promise<void> {
     const { ledger } = this.context;
     if (this.hasWithdrawn || !ledger.isFounder) return;
@@ -73,7 +79,7 @@ export class MapCalls {
       return state !== null && hasResult(state);
     };
     const reused = isResumed ? items.filter(isStored).length : 0;
-    // Also selects the finished calls, if this run has begun a selection.
+    // If this run has started a new selection, the finished calls are added to it too.
     await this.write(async () => {
       const others = ledger.selector.noteKept(items);
       await Promise.all([ledger.add(others), ledger.selector.kept.write()]);
@@ -88,12 +94,18 @@ export class MapCalls {
     return { reused, next: (signal) => follower.next(signal) };
   }
 
-  /** The members of one run share a failure, so that all of them reject the map. */
+  /**
+   * True if the call failed in an earlier run. A failure in the current run is not retried, so that
+   * `map` rejects on every member.
+   */
   private isEarlierFailure({ phase, owner }: ItemState): boolean {
     return phase === 'failed' && !this.companions.has(owner);
   }
 
-  /** A master that is stopping writes nothing, and its end rejects the map. */
+  /**
+   * Applies a ledger change unless the master is stopping. In that case, `map` rejects when the
+   * master exits.
+   */
   private async write(change: () => Promise<unknown>): Promise<void> {
     await this.work.runIf((gate) => !isDraining(gate), change);
   }
@@ -105,7 +117,10 @@ export class MapCalls {
     await ledger.add(items);
   }
 
-  /** Changes nothing if the call has had another attempt meanwhile. */
+  /**
+   * Withdraws a call that is pending or failed in an earlier run. Does nothing if another attempt
+   * has started meanwhile.
+   */
   private async withdraw(item: string): Promise<void> {
     const { ledger, corpus } = this.context;
     const state = ledger.item(item);

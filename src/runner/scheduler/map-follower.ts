@@ -1,8 +1,8 @@
 /**
- * Follows the calls of one map in the ledger, and reads their stored outcomes.
+ * Polls the ledger for the function calls of one `Cluster.map`, and reads their stored outcomes.
  *
- * Guarantee: a result is reported only if its record and its file have the digests that the ledger
- * has decided for. A call whose result is lost runs once more.
+ * Guarantee: a result is reported only if its record and its file match the digests committed in
+ * the ledger. A call whose result is lost runs once more.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
@@ -19,35 +19,46 @@ import { doublingPauses } from '../../base/async/waiting.ts';
 export interface FollowerContext {
   readonly ledger: Ledger;
   readonly clock: Clock;
-  /** Its policy retries the reads of `stored`. */
+  /** Supplies the retry policy for reads from `stored`. */
   readonly corpus: ResultPort;
   readonly stored: StoredResults;
-  /** How long a stored file may stay invisible. */
+  /** How long to wait for a file stored by another host to become visible. */
   readonly timeoutMs: number;
   readonly isEarlierFailure: (state: ItemState) => boolean;
-  /** Makes calls pending that are absent, withdrawn or have failed in an earlier run. */
+  /** Queues calls that are missing from the ledger, were withdrawn, or failed in an earlier run. */
   readonly add: (items: readonly NewItem[]) => Promise<void>;
-  /** Makes a finished call pending. */
+  /** Queues a finished call to run again. */
   readonly repeat: (item: NewItem) => Promise<void>;
 }
 
 interface OpenCall {
   readonly index: number;
   readonly item: NewItem;
-  /** The ending whose files this host has not found yet. */
+  /**
+   * Tracks the wait for the files of an outcome to become visible on this host. `ending` identifies
+   * the outcome by the item's phase and lease token.
+   */
   unseen?: { readonly ending: string; readonly sinceMs: number; dueMs: number };
   wasRepeated?: true;
-  /** What `readAhead` has found of the result with this token. */
+  /**
+   * The outcome that `readAhead` prefetched, and the lease token of the attempt that produced it.
+   */
   ahead?: { readonly token: number; readonly outcome: MapOutcome | null };
 }
 
-/** A poll reads a log only if a member has reported a new transaction. */
+/** Polling is cheap: it reads a shard's log only if a member has reported a new transaction. */
 const POLL_MS_MIN = 5;
 const POLL_MS_MAX = 100;
 const UNSEEN_POLL_MS_MAX = 2_000;
-/** Calls start in order, so a poll stops after this many that have no outcome yet. */
+/**
+ * A poll stops after finding this many calls without an outcome. Calls start in order, so later
+ * ones are unlikely to have finished.
+ */
 const WAITING_MAX = 512;
-/** These keep the outcomes of one poll within a line of the agent's protocol. */
+/**
+ * These limits ensure that the outcomes of one poll fit into one message from the agent to its
+ * program.
+ */
 const OUTCOMES_MAX = 256;
 const CHARACTERS_MAX = 128 * 1024;
 const READS_AT_ONCE = 16;
@@ -77,7 +88,7 @@ export class MapFollower {
     return [];
   }
 
-  /** Reads the results of the next done calls several at a time. */
+  /** Prefetches the results of the next successful calls, several at a time. */
   private async readAhead(): Promise<void> {
     const { ledger, corpus } = this.context;
     const reads: (() => Promise<void>)[] = [];
@@ -123,7 +134,10 @@ export class MapFollower {
     return outcomes;
   }
 
-  /** Null while this host does not see the files, and if the call runs again. */
+  /**
+   * Reads the outcome of a call. Returns null if its files are not visible on this host yet, or if
+   * the call has to run again.
+   */
   private async outcomeOf(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
     const { clock, corpus, timeoutMs } = this.context;
     const { ahead } = call;
@@ -139,7 +153,8 @@ export class MapFollower {
     if (state.phase === 'failed')
       return withRetry(corpus, () => this.failureOf(call, state, isOverdue));
     const outcome = await withRetry(corpus, () => this.resultOf(call, state));
-    // The publication of a committing item is still to come, by its owner or by a successor.
+    // Only a done item is repeated. The files of a `committing` item will still be published, by
+    // its owner or by the master that takes over.
     if (outcome === null && isOverdue && state.phase === 'done') await this.repeat(call, state);
     return outcome;
   }
@@ -173,7 +188,7 @@ export class MapFollower {
 
   private async repeat(call: OpenCall, { grants }: ItemState): Promise<void> {
     const { ledger, repeat } = this.context;
-    // Another member may have repeated the call while this one has looked for the files.
+    // Another member may have requeued the call while this member was waiting for the files.
     if (ledger.item(call.item.item)?.grants !== grants) return;
     if (call.wasRepeated === true)
       throw new FlockstepError(

@@ -1,4 +1,7 @@
-/** The options that say how a master runs items and judges their attempts, with their defaults. */
+/**
+ * The options that control how a master runs items and evaluates their attempts, with their
+ * defaults.
+ */
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import type { AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
@@ -11,28 +14,34 @@ export interface TaskOptions {
   readonly workers: number;
   /** The program and its arguments, with placeholders such as `{}` and `{out}`. */
   readonly command: readonly string[];
-  /** Stands for {} in `command`, as with `xargs -I`. Braces then have no meaning. */
+  /**
+   * The string that replaces {} as the placeholder in `command`, as with `xargs -I`. Braces are
+   * then literal.
+   */
   readonly placeholder?: string;
   /** The directory in which each command starts, with placeholders. It is created if missing. */
   readonly workdir?: string;
-  /** With `workdir`: the working directory of the master, which need not be given. */
+  /** The master's own working directory. It is optional, and used only with `workdir`. */
   readonly here?: string;
   /** Runs finished items again: all of them, or those that are outdated (docs/reference/identity.md). */
   readonly rerun?: 'all' | 'changed';
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
-  /** @hidden Removes an item's own paths of `makes` before each attempt. Only the command line sets it. */
+  /** @hidden Removes an item's `makes` paths before each attempt. Only the CLI sets this. */
   readonly clean?: boolean;
   /**
-   * @hidden The job has one item, so a path of `makes` needs no placeholder to be its own. Only the
-   * command line sets it.
+   * @hidden True if the job has a single item, so a `makes` path belongs to that item even without
+   *   a placeholder. Only the CLI sets this.
    */
   readonly hasOneItem?: boolean;
-  /** @hidden What `{rel}` leaves out of an input's name. Only the command line sets it. */
+  /** @hidden The prefixes that `{rel}` strips from an input's name. Only the CLI sets this. */
   readonly inputPrefixes?: readonly string[];
-  /** @hidden With these, `makes` is expanded for finished items. Only the command line sets them. */
+  /**
+   * @hidden The kind of items, which is needed to expand `makes` for finished items. Only the CLI
+   *   sets this.
+   */
   readonly items?: 'files' | 'values' | 'results';
-  /** @hidden It accompanies `items`. */
+  /** @hidden The input path, which is used together with `items` to expand `makes`. */
   readonly input?: string;
   /** @hidden The absolute path for each name of `--with`. Only the command line sets it. */
   readonly shared?: Readonly<Record<string, string>>;
@@ -46,17 +55,20 @@ export interface TaskOptions {
   readonly timeoutMs: number;
   /** The successive time limits for retries after a timeout. */
   readonly laterTimeoutsMs?: readonly number[];
-  /** The memory of a command. An item gets the next value after an attempt that ran out of it. */
+  /**
+   * The successive memory limits of a command. After an attempt runs out of memory, the item is
+   * retried with the next value.
+   */
   readonly memoryPerItemBytes?: readonly number[];
   /**
-   * The total memory for this master's running commands, each of which counts with its
+   * The total memory for this master's running commands. Each command reserves its
    * `memoryPerItemBytes`. If that option has several values, the default is the host's available
    * memory. Otherwise there is no limit by default.
    */
   readonly memoryCapacityBytes?: number;
   /** Kills a command that exceeds its memory. By default, that only causes a warning. */
   readonly enforceMemory?: boolean;
-  /** How much is kept of each output stream of one attempt. Default: 64 MiB. */
+  /** The maximum number of bytes stored from each output stream of an attempt. Default: 64 MiB. */
   readonly outputBytesMax: number;
   /** The number of attempts before an item counts as failed. Default: 3. */
   readonly maxAttempts: number;
@@ -65,8 +77,9 @@ export interface TaskOptions {
   /** The delays before the second attempt, the third and so on. The last value repeats. */
   readonly retryDelaysMs?: readonly number[];
   /**
-   * Exit statuses that count as success besides 0. 'any' accepts every status, not signals. With
-   * 'timeout' or 'memory', a command that reaches the last value of that limit is done too.
+   * Exit statuses that count as success besides 0. 'any' accepts every exit status, but not death
+   * by a signal. With 'timeout' or 'memory', a command that hits the final value of that limit also
+   * succeeds.
    */
   readonly acceptExit: AcceptedEnds;
   /**
@@ -83,8 +96,8 @@ export interface TaskOptions {
   /** The time between TERM and KILL for a command. Default: 2 s. */
   readonly killGraceMs?: number;
   /**
-   * An item fails once `maxTime` has interrupted this many attempts that each had the whole time. With 0, it
-   * never does. Default: 3.
+   * An item fails once `maxTime` has interrupted this many of its attempts. Only attempts that ran
+   * for nearly the whole time limit count. 0 means no limit. Default: 3.
    */
   readonly maxInterruptions: number;
   /** The resources and time limits of individual items. */

@@ -1,10 +1,10 @@
 /**
- * Opens the inputs of leases. Another master may have stored an input that this host does not see
- * yet. Such a lease waits here, while the workers run other items.
+ * Opens the input files of leased items. An input that another master stored may not be visible on
+ * this host yet. Its lease then waits here while the workers run other items.
  *
- * Guarantee: a lease waits for as long as its input may stay invisible, and stops at the first poll
- * after it is no longer held. Not guaranteed: that the input appears by then, because a late file
- * cannot be distinguished from a lost one.
+ * Guarantee: the wait lasts until the input appears or the visibility timeout expires, and ends at
+ * the next poll if the lease is lost. The input may still appear after the timeout, because a
+ * delayed file cannot be distinguished from a missing one.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { InputPort, OpenedContent } from '../../base/ports/inputs.ts';
@@ -23,10 +23,16 @@ const POLL_MS_MAX = 1_000;
  */
 const WAITING_MAX = 256;
 
-/** `over` means that the lease is no longer held, or that the master starts nothing more. */
+/**
+ * The outcome of a wait for an input. `over` means that the lease is no longer held, or that the
+ * master is stopping.
+ */
 export type ContentVisibility = 'seen' | 'over' | { readonly lost: string };
 
-/** A live master may lag by the member TTL, and so may the files that it has stored. */
+/**
+ * How long to wait for an input. A live master's heartbeats may take up to the member TTL to become
+ * visible, and so may the files that it stores.
+ */
 export const contentTimeoutMs = (memberTtlMs: number): number =>
   Math.max(VISIBILITY_TIMEOUT_MS, memberTtlMs);
 
@@ -63,7 +69,8 @@ export class PendingContents {
     this.prefetched.delete(lease);
     if (opened === undefined || this.corpus.hasChanged === undefined)
       return opened ?? this.openNow(lease);
-    // The lease may have waited behind a slow command.
+    // The file may have changed since it was prefetched, if the lease was queued behind a slow
+    // command.
     return opened.then(async (found) =>
       (await this.corpus.hasChanged?.(found)) ? this.openNow(lease) : found,
     );
@@ -71,7 +78,8 @@ export class PendingContents {
 
   /** An item that consists of values has no file, so its text takes the place of the path. */
   private async openNow(lease: Lease): Promise<OpenedContent> {
-    // The item of a step gets its path with its stage.
+    // An item that comes from an upstream job has no path yet. It gets one when the attempt's
+    // staging directory is prepared.
     const text = lease.from === undefined ? textOfValues(lease.parameters) : '';
     return text === null ? this.corpus.open(openedItemOf(lease)) : { path: text };
   }

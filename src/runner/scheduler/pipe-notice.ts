@@ -1,6 +1,7 @@
 /**
- * Names the first done item whose script may have hidden a failure: a pipe has the exit status of
- * its last program, so the only sign of an earlier one's failure is its message.
+ * Warns about the first successful item whose shell pipeline may have hidden a failure. A pipeline
+ * returns the exit status of its last program, so output on stderr is the only sign that an earlier
+ * program failed.
  */
 import { scriptsIn } from '../../base/template/shell/invocation.ts';
 import { Scanner } from '../../base/template/shell/scanner.ts';

@@ -1,26 +1,38 @@
 /**
- * Decides how many leases a master claims before its workers need them: many while commands are
- * quick, and none while they take far longer than a claim or few items are left, so that the last
- * items go to whichever master is free.
+ * Decides how many leases a master claims before its workers need them. It prefetches many while
+ * commands are quick. It prefetches none if commands take far longer than a claim, or if few items
+ * are left, so that the last items go to whichever master is free.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 
 /** The interval between ledger transactions while leases are queued. Longer on a shared server. */
 const BATCH_MS = { local: 300, server: 2_000 };
-/** The queue covers two batch intervals or the duration of this many claims, whichever is longer. */
+/**
+ * The queue holds enough work for a period called the horizon: two batch intervals or the duration
+ * of this many claims, whichever is longer.
+ */
 const CLAIMS_COVERED = 4;
-/** A worker waits for its claim on a server only if that costs less than this part of a command. */
+/**
+ * On a file server, leases are prefetched even for slow commands if a claim takes more than this
+ * fraction of a command's duration.
+ */
 const CLAIM_SHARE = 1 / 100;
 const LEASES_MAX = 256;
-/** Limits the queue at first, because a few results say little about the other commands. */
+/**
+ * Limits the queue at the start, because a few results are a poor estimate of how long the other
+ * commands take.
+ */
 const LEASES_PER_RESULT = 16;
-/** The queue is stuck if no lease has left it for this time and this many average commands. */
+/**
+ * The queue is stuck if no lease has left it for `STUCK_MS` or for `STUCK_COMMANDS` average command
+ * durations, whichever is longer.
+ */
 const STUCK_MS = 500;
 const STUCK_COMMANDS = 2;
 const PAUSE_MS = 1_000;
 /**
- * If commands are slow, the last items are not prefetched: this many for each worker. That covers
- * the age of the count of pending items.
+ * If commands are slow, this many items per worker at the end of the job are not prefetched. The
+ * margin allows for a stale count of pending items.
  */
 const LAST_ROUNDS = 3;
 /** About the time that a released item needs to start on another master. */
@@ -30,7 +42,10 @@ export interface PrefetchContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly workers: number;
   readonly asksServer: () => boolean;
-  /** In a rerun, an item loses its retained result if its lease is lost or cancelled. */
+  /**
+   * True under `--rerun`. Holding leases is then risky: an item loses its previous result if its
+   * lease is lost or cancelled.
+   */
   readonly isRerun?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;
@@ -43,7 +58,10 @@ export class Prefetch {
   private results = 0;
   /** The average duration of commands, with outliers clamped. It sizes the lease queue. */
   private averageMs = 1_000;
-  /** The same without clamping, which tells commands of seconds from those of hours. */
+  /**
+   * The average duration without clamping, which distinguishes commands that take seconds from
+   * commands that take hours.
+   */
   private unclampedMs = 0;
   private claimMs = 0;
   private dequeuedAtMs = 0;
@@ -55,7 +73,7 @@ export class Prefetch {
 
   noteResult(durationMs: number): void {
     this.results += 1;
-    // One command of an hour must not outweigh the next hundred.
+    // Clamp outliers, so that one hour-long command does not outweigh the next hundred.
     const countedMs = Math.min(durationMs, 2 * this.horizonMs);
     const weight = Math.min(this.results, 16);
     this.averageMs += (countedMs - this.averageMs) / weight;
@@ -80,7 +98,10 @@ export class Prefetch {
     this.results = 0;
   }
 
-  /** True if the queued leases wait behind slow commands, in a rerun or while other masters could run them. */
+  /**
+   * True if the queued leases should be released because they are waiting behind slow commands.
+   * This applies only in a rerun, or if other masters could run them.
+   */
   get isStuck(): boolean {
     const { clock, masters, isRerun = false } = this.context;
     return (isRerun || masters() > 1) && clock.now() - this.dequeuedAtMs >= this.stuckMs;
@@ -95,7 +116,10 @@ export class Prefetch {
     return this.results === 0 ? null : this.averageMs;
   }
 
-  /** How many queued leases the workers here start sooner than an idle master could. */
+  /**
+   * The number of queued leases that this master's workers will start sooner than an idle master
+   * could take them over.
+   */
   get nearCount(): number {
     return Math.floor((this.context.workers * HANDOVER_MS) / Math.max(this.averageMs, 1));
   }
@@ -114,7 +138,8 @@ export class Prefetch {
     const rounds = this.horizonMs / Math.max(this.averageMs, 1);
     if (rounds >= 1) return workers * Math.floor(rounds);
     const isClaimCostly = asksServer() && this.claimMs > CLAIM_SHARE * this.unclampedMs;
-    // A lease behind a longer command would only be released again.
+    // Do not prefetch if commands outlast `stuckMs`: the queue would count as stuck and be released
+    // again.
     return isClaimCostly && this.unclampedMs < this.stuckMs ? Math.ceil(workers * rounds) : 0;
   }
 
@@ -123,7 +148,8 @@ export class Prefetch {
     const { clock, workers, masters, pending } = this.context;
     if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;
     const wanted = Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount);
-    // Counting the pending items visits every shard, and this runs several times for each item.
+    // Return early if possible: counting the pending items visits every shard, and this method runs
+    // several times per item.
     if (wanted === 0 || masters() === 1) return wanted;
     const lastCount = this.averageMs < HANDOVER_MS ? 0 : LAST_ROUNDS * workers * masters();
     const spare = Math.max(0, pending() - lastCount);

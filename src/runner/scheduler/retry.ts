@@ -1,8 +1,9 @@
 /**
- * Decides whether a failed attempt gets another one, when, and with which resources.
+ * Decides whether a failed attempt is retried, when, and with which limits.
  *
- * Guarantee: a list reaches its last value whatever `maxAttempts` and `retryOn` say, because an
- * attempt that leads to the next value counts against neither.
+ * The memory and time limits can each be a list of successive values. Guarantee: an item can reach
+ * the last value regardless of `maxAttempts` and `retryOn`, because neither applies to a retry with
+ * the next value.
  */
 import type { CommandResult } from '../../base/ports/workers.ts';
 import type { FailureCause, Lease } from '../../base/records/items/item.ts';
@@ -11,16 +12,19 @@ import { stepsOf, type LimitOptions } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
 
 export interface Retry {
-  /** The item has failed for good if it has had this many attempts. */
+  /** The item fails permanently once it has had this many attempts. */
   readonly limit: number;
   /** 0 if the next attempt need not wait. */
   readonly delayMs: number;
-  /** Present if the next attempt gets the next value of a list. */
+  /**
+   * How many memory and time limits the item has exceeded so far. Present only if the next attempt
+   * moves on to the next limit.
+   */
   readonly exhausted?: NonNullable<Lease['exhausted']>;
 }
 
 export interface Failed {
-  /** Null if the command is not to blame, so that `retryOn` does not apply. */
+  /** Null if the command did not cause the failure, in which case `retryOn` does not apply. */
   readonly cause?: FailureCause | null;
   readonly result?: Pick<CommandResult, 'exitStatus' | 'exceededMemory'>;
 }
@@ -48,7 +52,8 @@ export const retryOf = (
     const next = (exhausted[cause] ?? 0) + 1;
     if (next < length)
       return { limit: attempts + 1, delayMs, exhausted: { ...exhausted, [cause]: next } };
-    // The kernel may have killed the command for the memory that another one took.
+    // Give up only if the command exceeded its own limit. The kernel may have killed it because
+    // another command used up the memory.
     const isOwnLimit = cause === 'timeout' || result?.exceededMemory === true;
     if (length > 1 && isOwnLimit) return NO_RETRY;
   }

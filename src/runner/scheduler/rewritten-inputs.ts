@@ -1,9 +1,11 @@
 /**
- * Makes the last content of a watched file the one that counts. An earlier content that has failed,
- * such as half an upload, is withdrawn, and one that comes back runs again.
+ * Handles watched input files that are rewritten, so that the latest version of each file is the
+ * one that counts. An earlier version that failed, such as a partial upload, is withdrawn. If a
+ * file reverts to an earlier version, that version runs again.
  *
- * A command that writes to its own input would run for ever. Who has written a file is unknown, so
- * only a few changes in a row run that came during or just after a command on that file.
+ * A command that writes to its own input would cause an endless loop, and the writer of a file
+ * cannot be identified. Changes that occur during or just after a command on that file are
+ * therefore run only a few times in a row.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
@@ -13,7 +15,10 @@ import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 
 const CHANGES_IN_A_ROW_MAX = 3;
-/** Covers the two polls that find a change, and the shortest attribute cache of NFS. */
+/**
+ * A change detected this soon after a command may have been made by it. The time covers the two
+ * polls needed to detect a change, and the shortest NFS attribute cache timeout.
+ */
 const JUST_AFTER_MS = 6_000;
 const FILES_NAMED_MAX = 3;
 
@@ -23,12 +28,14 @@ interface Context {
   readonly warn?: (text: string) => void;
 }
 
-/** The changes of one file that its commands may have made. */
+/**
+ * A series of consecutive changes to one file, which the commands running on it may have caused.
+ */
 interface Series {
   changes: number;
-  /** The keys of its contents that have not been seen to end. */
+  /** The item keys of the file's versions that are not yet known to have finished. */
   readonly open: Set<string>;
-  /** When one of them was last seen to run or to have ended. */
+  /** When one of those versions was last observed to be running or to have just finished. */
   ranAtMs: number;
   ranAtWallMs: number;
 }
@@ -37,10 +44,10 @@ export class RewrittenInputs {
   private readonly context: Context;
   private readonly ledger: Ledger;
   private readonly series = new Map<string | null, Series>();
-  /** The entries of `series` that have open contents. */
+  /** The entries of `series` that have unfinished versions. */
   private readonly followed = new Set<Series>();
   private readonly named = new Set<string | null>();
-  /** The last content of each file that has changed, by the file's name. */
+  /** The latest version of each changed file, by file name. */
   private readonly latest = new Map<string | null, NewItem>();
   /** The number of failed items when they were last compared with `latest`. */
   private failed = 0;
@@ -50,12 +57,15 @@ export class RewrittenInputs {
     this.ledger = context.ledger;
   }
 
-  /** Other masters follow some of the shards. */
+  /** Reads the latest transactions, because some shards are tracked only by other masters. */
   private async refresh(): Promise<void> {
     if (this.ledger.owners.masters > 1) await this.ledger.refresh();
   }
 
-  /** Call this after each poll. */
+  /**
+   * Updates the series that have unfinished versions. Call this after each poll of the input
+   * directory.
+   */
   async follow(): Promise<void> {
     if (this.followed.size === 0) return;
     await this.refresh();
@@ -74,7 +84,10 @@ export class RewrittenInputs {
     if (series.open.size === 0) this.followed.delete(series);
   }
 
-  /** False, with a warning, if this content must not run. Call this before `note`. */
+  /**
+   * Returns false, and warns, if this version must not run because its file appears to be in a
+   * rewrite loop. Call this before `note`.
+   */
   admits(item: NewItem): boolean {
     const { selector } = this.ledger;
     const { name, watchedNs } = item;
@@ -95,7 +108,8 @@ export class RewrittenInputs {
     if (mayBeOwn) series.changes += 1;
     else if (series.open.size === 0) series.changes = 1;
     if (series.changes > CHANGES_IN_A_ROW_MAX) {
-      // With no command left, a further change comes from another writer.
+      // No command is pending or running on the file, so any further change comes from another
+      // writer and starts a new series.
       if (series.open.size === 0) this.series.delete(name);
       this.warnOf(item);
       return false;
@@ -117,7 +131,10 @@ export class RewrittenInputs {
     );
   }
 
-  /** Call this before the item is added. Resolves to the number of items that run again. */
+  /**
+   * Records the latest version of a file. Call this before the item is added. Resolves to the
+   * number of items that run again.
+   */
   async note(item: NewItem): Promise<number> {
     const { selector } = this.ledger;
     const before = this.latest.get(item.name);
@@ -127,13 +144,17 @@ export class RewrittenInputs {
     const key = selector.keyOf(item);
     const known = selector.stateOf(key);
     if (known === undefined) return 0;
-    // At a file's first change, only the content that was found first is selected.
+    // At a file's first change, `latest` has no entry for it. The previous version is then the only
+    // one in the selection.
     const isUnchanged =
       before === undefined ? isSelected(known, selector.selection) : selector.keyOf(before) === key;
     return isUnchanged ? 0 : (await selector.repeat(item)).again;
   }
 
-  /** An earlier content is withdrawn only when an attempt has found it replaced, or failed for good. */
+  /**
+   * Ends the retry delays of superseded versions. Such a version is withdrawn only after an attempt
+   * finds the file replaced, or after it fails permanently.
+   */
   private endWaitsOfEarlier(): void {
     const { claims, selector } = this.ledger;
     claims.waits.endWhere(selector.states, (key, { name }) => {
@@ -142,7 +163,10 @@ export class RewrittenInputs {
     });
   }
 
-  /** Call this now and then, because an earlier content may fail after the last one was found. */
+  /**
+   * Withdraws superseded versions that have failed. Call this periodically, because an earlier
+   * version may fail after the latest one was found.
+   */
   async withdrawFailed(): Promise<TakenLease[]> {
     if (this.latest.size > 0) this.endWaitsOfEarlier();
     const { failed } = this.ledger.counts();

@@ -1,11 +1,14 @@
 /**
- * A slot is room for one assignment at a worker. This is the only file that reads the optional
- * traits of a `WorkerPool`, which a program's own pool may combine freely, and may set while it starts.
+ * Tracks which workers can accept an assignment (a command to run on an item). A slot is a worker's
+ * capacity for one assignment.
+ *
+ * This is the only file that reads the optional properties of a `WorkerPool`. A custom pool may
+ * combine them freely, and may set them as late as its startup.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { StartTurns, WorkerPool } from '../../base/ports/workers.ts';
 
-/** Only commands that are quicker than this wait at a worker. */
+/** Assignments are queued at a worker only while commands take less time than this. */
 const QUICK_COMMAND_MS = 25;
 /** The expected duration of one worker's queue. Master and worker wake each other once or twice in that time. */
 const WORKER_QUEUE_MS = 100;
@@ -13,60 +16,75 @@ const SLOTS_MAX = 16;
 
 export interface SlotsContext {
   readonly pool: WorkerPool;
-  /** False if each item must be chosen when its worker is free. */
+  /** False if an item may be chosen only once a worker is free to run it. */
   readonly mayTakeAhead: boolean;
-  /** No assignment may wait behind a running command. */
+  /** If true, no assignment may be queued behind a running command. */
   readonly startsAtOnce?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;
 }
 
 /**
- * A worker has one slot each time that it reports ready. If the pool queues assignments, a worker
- * has further slots behind its running command, so that quick commands start without a round trip
- * to the master.
+ * A worker gains one slot each time it reports that it is ready. If the pool supports queuing, a
+ * worker also has slots for assignments to run after its current command, so that quick commands
+ * start without a round trip to the master.
  */
 export class Slots {
   private readonly context: SlotsContext;
   /** The worker of each free slot, oldest first. */
   private readonly free: number[] = [];
-  /** The open slots of each worker of a queuing pool, whether free or filled. A result closes a slot. */
+  /**
+   * The number of slots, free or filled, of each worker in a queuing pool. Each result removes one
+   * slot.
+   */
   private readonly open = new Map<number, number>();
-  /** An average duration of commands that one slow command raises at once. */
+  /**
+   * A moving average of command durations, weighted so that a single slow command raises it
+   * immediately.
+   */
   private recentMs = 1_000;
 
   constructor(context: SlotsContext) {
     this.context = context;
   }
 
-  /** The workers ask for items, and one that is ready now may never ask for another. */
+  /**
+   * True if workers request each item explicitly. A worker that is ready now may then never request
+   * another.
+   */
   get areOnRequest(): boolean {
     return this.context.pool.takesNoneAhead === true;
   }
 
-  /** Leases may be claimed before a slot is free. */
+  /** True if leases may be claimed before a slot is free. */
   get takesLeasesAhead(): boolean {
     return this.context.mayTakeAhead && !this.areOnRequest && this.turns === undefined;
   }
 
-  /** The workers are a program that adds inputs. */
+  /** True if the workers belong to a program that adds its own inputs. */
   get bringsInputs(): boolean {
     const { pool } = this.context;
     return pool.bringsInputs ?? pool.expectsInputs !== undefined;
   }
 
-  /** Null if the workers take every item. */
+  /** A filter for the items that the workers accept, or null if they accept every item. */
   get wants(): ((item: string) => boolean) | null {
     const { pool } = this.context;
     return pool.wants?.bind(pool) ?? null;
   }
 
-  /** Undefined unless starts are kept apart. */
+  /**
+   * Staggers the starts of commands by letting one lease start at a time. Undefined if starts are
+   * not staggered.
+   */
   get turns(): StartTurns | undefined {
     return this.context.pool.turns;
   }
 
-  /** With turns, only one lease waits for its start, and the other items stay free for other hosts. */
+  /**
+   * The number of leases to claim for free slots. If starts are staggered, only one lease may wait
+   * to start, so that the other items remain available to other hosts.
+   */
   claimableCount(starting: number): number {
     return Math.min(this.free.length, this.turns === undefined ? Infinity : 1 - starting);
   }
@@ -85,8 +103,9 @@ export class Slots {
   }
 
   /**
-   * True if an assignment that comes back unstarted keeps its lease. A single master has no one to
-   * pass the item to, and the item keeps its turn.
+   * True if the master keeps the lease of an assignment that a worker returns unstarted. With a
+   * single master, no other could run the item, and keeping the lease preserves the item's place in
+   * the order.
    */
   get keepsReturned(): boolean {
     return this.isQueuing && this.context.masters() === 1;
@@ -99,12 +118,12 @@ export class Slots {
     return worker;
   }
 
-  /** Frees a slot that was taken and has got no assignment. */
+  /** Frees a slot that was taken but received no assignment. */
   giveBack(worker: number): void {
     this.free.push(worker);
   }
 
-  /** Closes all slots of a worker, unless one of them is taken. */
+  /** Removes all slots of a worker. Returns false, and removes none, if any of them is in use. */
   recall(worker: number): boolean {
     const others = this.free.filter((each) => each !== worker);
     if (this.free.length - others.length !== (this.open.get(worker) ?? 1)) return false;
@@ -125,7 +144,8 @@ export class Slots {
   private allowsMoreThan(open: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
     if (this.turns !== undefined || this.context.startsAtOnce === true) return false;
-    // With one worker in the job, a returned assignment could be overtaken by a later one.
+    // Do not queue if the job has only one worker: items would run out of order if a later
+    // assignment overtook a returned one.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
     const isQuick = this.recentMs < QUICK_COMMAND_MS;
     return isQuick && open < SLOTS_MAX && open * this.recentMs < WORKER_QUEUE_MS;
@@ -136,15 +156,16 @@ export class Slots {
   }
 
   /**
-   * `durationMs` is null if the pool returned the assignment unstarted. Returns true if this also
-   * counts as the worker's report that it is ready.
+   * Records a worker's result. `durationMs` is null if the pool returned the assignment unstarted.
+   * Returns true if the result also marks the worker as ready.
    */
   noteResult(worker: number, durationMs: number | null): boolean {
     if (!this.isQueuing) return false;
     const open = this.open.get(worker) ?? 0;
     invariant(open > 0, 'each result belongs to an open slot');
     this.open.set(worker, open - 1);
-    // The pool returns an assignment that waits behind a slow command.
+    // A returned assignment was stuck behind a slow command, so raise the average enough to stop
+    // queuing.
     if (durationMs === null) this.recentMs = Math.max(this.recentMs, 4 * QUICK_COMMAND_MS);
     else this.recentMs += (durationMs - this.recentMs) / 8;
     this.noteReady(worker);

@@ -1,32 +1,47 @@
 /**
  * Decides whether so many items have failed that the job must stop early (`--max-failures`).
  *
- * An item counts only after its last attempt, so with a limit the work loop claims retries first. A
- * retry may have to wait, and a broken command would meanwhile run on all other items. `holdsNewItems`
- * prevents that.
+ * An item counts as failed only after its last attempt, so with a limit the scheduler claims
+ * retries before new items. A retry may be delayed, and a broken command would meanwhile run on all
+ * other items. `holdsNewItems` prevents that.
  */
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { FailureLimit, type MaxFailures } from '../../base/records/failure-limit.ts';
 import type { Lease, Ledger } from '../ledger/ledger.ts';
 
-/** Fewer failures in a row may be chance, for which no worker should be idle. */
+/**
+ * The minimum number of consecutive failures before new items are held back. Fewer may be
+ * coincidence, and do not justify idle workers.
+ */
 const SUSPECTS_MIN = 10;
-/** If all commands fail for no longer than this, early retries do not use up their attempts. */
+/**
+ * Retries are not given priority until commands have been failing for this long, so that a brief
+ * outage does not use up the items' attempts.
+ */
 const OUTAGE_MS = 3_000;
 
 export class TooManyFailures {
-  /** The last error of `check`. Later successes may lower a percentage below the limit again. */
+  /**
+   * The last error that `check` returned. It is saved because later successes may bring the failure
+   * percentage back below the limit.
+   */
   reached: FlockstepError | null = null;
   private readonly ledger: Ledger;
   private readonly clock: Clock;
   private readonly limit: FailureLimit | null;
-  /** The items that have failed here since the last success, and get another attempt. */
+  /**
+   * The suspects: items that have failed on this master since its last success, and will be
+   * retried.
+   */
   private readonly suspects = new Set<string>();
-  /** The number of retries that have succeeded here. */
+  /** The number of retries that have succeeded on this master. */
   private mended = 0;
   private hasSucceeded = false;
-  /** A success has followed a failure. Failures of new items must not postpone that retry. */
+  /**
+   * True if a command has succeeded since an item failed. That item's retry is then due, and
+   * failures of new items must not postpone it.
+   */
   private isRetryDue = false;
   /** When the attempt of the first suspect started. */
   private failingSinceMs: number | null = null;
@@ -37,14 +52,16 @@ export class TooManyFailures {
     this.limit = limit === undefined ? null : new FailureLimit(limit);
   }
 
-  /** Whether the work loop is to claim retries before new items now. */
+  /** Whether the scheduler should currently claim retries before new items. */
   get retriesFirst(): boolean {
     return this.needsRetries && (this.isRetryDue || !this.mayBeOutage);
   }
 
   /**
-   * Early retries would make a few bad items at the start a large percentage of the ended ones. So once
-   * a command has succeeded, the retries must be enough to reach the percentage of all items.
+   * Whether retries must run early to enforce the limit. With a percentage limit, early retries
+   * would make a few bad items at the start a large percentage of the finished items. So once a
+   * command has succeeded, retries run early only if there are enough of them to reach that
+   * percentage of all items.
    */
   private get needsRetries(): boolean {
     const { ledger, limit } = this;
@@ -76,9 +93,9 @@ export class TooManyFailures {
   }
 
   /**
-   * True while only retries may start, because the job stops unless one of them succeeds. Each retry
-   * that has succeeded allows one more suspect, so that a command which usually needs a second attempt
-   * is held only a few times.
+   * True while only retries may start, because the job will stop unless one of them succeeds. Each
+   * successful retry raises the required number of suspects by one, so that a command that usually
+   * needs a second attempt holds back new items only a few times.
    */
   get holdsNewItems(): boolean {
     const { ledger, limit, suspects } = this;
@@ -90,13 +107,17 @@ export class TooManyFailures {
     for (const item of suspects) {
       const state = ledger.item(item);
       if (state?.phase !== 'pending' && state?.phase !== 'leased') suspects.delete(item);
-      // Other items do not count, because this master may never learn of their ends.
+      // Count only items that this master holds or is waiting to retry. It may never see the
+      // outcome of the others.
       else if (ledger.claims.isHeldOrDeferred(item, state)) open += 1;
     }
     return wouldStop(open);
   }
 
-  /** True if all commands fail here, so that the counts of the other masters are needed at once. */
+  /**
+   * True if every command on this master is failing. The limit may then be close, so the other
+   * masters' counts are needed promptly.
+   */
   get isNear(): boolean {
     return this.limit !== null && this.ledger.claims.isFailing;
   }

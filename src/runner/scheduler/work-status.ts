@@ -1,6 +1,7 @@
 /**
- * The status of one master's work for display. The master publishes it in its register, and root
- * includes it in the overview. Names and output are truncated, so that a heartbeat stays short.
+ * Tracks the status of one master's work for display. The master publishes the status in its
+ * register (the state file that it rewrites on each heartbeat), and root merges it into the job
+ * overview. Names and output are truncated to keep heartbeats small.
  */
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { shortened } from '../../base/strings/error-text.ts';
@@ -61,9 +62,9 @@ export class WorkStatus {
   }
 
   /**
-   * Counts the workers that run a command or are about to get the next. A master mostly publishes
-   * its status just after a command has ended, so with quick items it would otherwise always appear
-   * idle. `held` is the number of this master's leases.
+   * Counts the workers that are running a command or are between two commands. A master usually
+   * publishes its status just after a command has ended, so with quick items it would otherwise
+   * always appear idle. `held` is the number of this master's leases.
    */
   busy(held: number): number {
     const sinceMs = this.clock.now() - BETWEEN_MS;

@@ -1,16 +1,19 @@
 /**
- * The work loop of one master: claims leases, passes each to attempt-start.ts, and each result to
- * attempt-outcome.ts. runner/commit/commit.ts lists the steps after that, and what a crash after each
- * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
+ * The scheduler of one master. It claims leases, passes each lease to attempt-start.ts, and passes
+ * each result to attempt-outcome.ts. runner/commit/commit.ts lists the remaining steps and the
+ * state after a crash in each. workload.ts covers the differences between kinds of jobs, and
+ * slots.ts those between worker pools.
  *
- * Five parts decide how much the loop claims and starts. Each `tick` asks all of them.
+ * Each `tick` consults five components to decide how much to claim and start:
  *
- *   part      while                                   the loop                      until
- *   gate      a hold is placed, or the master drains  claims and starts nothing     the hold is lifted
- *   prefetch  commands are quick                      claims leases ahead           they are slow, or others idle
- *   backlog   too many outcomes are not stored yet    starts nothing                they are stored
- *   backoff   only this host's commands fail at once  claims one item now and then  one succeeds, or all fail
- *   failures  open retries may reach --max-failures   claims only retries           one succeeds, or they fail
+ * - `gate` blocks claims and starts while a hold (such as a pause) is in place, or the master is
+ *   draining (shutting down).
+ * - `prefetch` claims leases in advance while commands are quick and no other master is idle.
+ * - `backlog` blocks starts while too many outcomes are waiting to be stored.
+ * - `backoff` allows only an occasional claim while commands fail immediately on this host alone,
+ *   until one succeeds or they fail everywhere.
+ * - `failures` allows only retries while they could reach --max-failures, until one succeeds or
+ *   they all fail.
  */
 import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -59,7 +62,10 @@ import { AttemptStart } from './attempt-start.ts';
  */
 const BATCH_DELAY_MS = 80;
 
-/** So many results are worth a sync and a transaction of their own while the last commands run. */
+/**
+ * Near the end of the job, this many unsynced results justify an extra sync and transaction while
+ * the last commands run.
+ */
 const EARLY_FLUSH_MIN = 64;
 
 const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
@@ -84,12 +90,17 @@ export class Work {
   private readonly backlog: Backlog;
   readonly fairShare: FairShare;
   readonly status: WorkStatus;
-  /** Null unless items have their own needs for resources. */
+  /**
+   * Limits starts by the free resources. Null unless items have individual resource requirements.
+   */
   readonly admission: Admission | null;
   private readonly interruptions: Interruptions;
   private readonly start: AttemptStart;
   private gate: Gate = CLOSED_GATE;
-  /** The number of leases between the queue and their command. */
+  /**
+   * The number of leases that have left the queue but whose command is not yet assigned to a
+   * worker.
+   */
   private starting = 0;
   /** Starts, commits and releases that are in progress. */
   private readonly tasks = new Set<Promise<void>>();
@@ -97,7 +108,10 @@ export class Work {
   private hasWarnedOfHold = false;
   private awaitsDemand: boolean;
   private readonly backoff = new FailureBackoff();
-  /** Also checked after a stop, so that all masters report the cause that one of them detected. */
+  /**
+   * Enforces `--max-failures`. It is also checked after a stop, so that every master reports the
+   * cause, whichever master detected it.
+   */
   readonly failures: TooManyFailures;
 
   constructor(context: WorkContext) {
@@ -120,9 +134,11 @@ export class Work {
     this.warnOfPipe = pipeNotice(context.warn);
     this.interruptions = new Interruptions(context);
     const masters = (): number => context.ledger.owners.masters;
-    // With needs, a free worker may lack the resources for an item that was chosen earlier.
+    // With per-item resource requirements, an item chosen in advance may not fit when a worker
+    // becomes free.
     const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
-    // `--clean` deletes the old output before the assignment, and one that waits may never start.
+    // `--clean` deletes the old output before a command is assigned, so assignments must not be
+    // queued: a queued one may never start.
     const startsAtOnce = context.options.clean === true;
     this.slots = new Slots({ pool: context.pool, mayTakeAhead, startsAtOnce, masters });
     context.ledger.claims.wants = this.slots.wants;
@@ -141,7 +157,8 @@ export class Work {
     this.fairShare = new FairShare({
       clock: context.clock,
       workers: context.pool.size,
-      // Workers that ask for their items may never take the share of another master.
+      // Reserve no items for other masters if workers request items explicitly, because they may
+      // never be requested there.
       masters: () => (this.slots.areOnRequest ? 1 : masters()),
       open: () => context.ledger.owners.openCount(),
       commandMs: () => this.prefetch.commandMs,
@@ -204,7 +221,7 @@ export class Work {
     return this.queue.length + this.running.size + this.tasks.size;
   }
 
-  /** True if this master has no work, and no item is open in the shards that it owns. */
+  /** True if this master has no work, and the shards that it owns have no unfinished item. */
   get idle(): boolean {
     if (this.isHeldBy('view') || this.isHeldBy('requests') || !this.settled) return false;
     const { ledger, workload } = this.context;
@@ -217,8 +234,8 @@ export class Work {
   }
 
   /**
-   * The items of the leases held here that the ledger, as read so far, has granted again without a
-   * revocation.
+   * Lists the items that this master still holds although the ledger, as read so far, has leased
+   * them again without revoking this master's lease.
    */
   lostLeases(): string[] {
     const held = [...this.queue.leases, ...[...this.running.values()].map(({ lease }) => lease)];
@@ -229,15 +246,16 @@ export class Work {
   }
 
   /**
-   * True if no worker waits for the ledger, because each has a command or finds one in the queue.
+   * True if no worker is waiting for a claim, because all are running commands or leases are queued
+   * for them.
    */
   private get isBusy(): boolean {
     return !this.draining && (this.queue.length > 0 || this.areAllWorkersBusy);
   }
 
   /**
-   * True if a ledger request should wait for others. In a workload with one claim for each result, the
-   * claim waits for that result, so that both share a transaction.
+   * True if ledger requests should be delayed for batching. In a workload that claims one item per
+   * result, the claim waits for the result so that both share a transaction.
    */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;
@@ -245,8 +263,8 @@ export class Work {
   }
 
   /**
-   * How long a ledger request may wait for others to share its transaction. Longer while more
-   * results are due.
+   * How long a ledger request may wait for others to share its transaction. The delay is longer
+   * while queued leases keep the workers busy.
    */
   get batchDelayMs(): number {
     if (!this.mayDelayRequests) return 0;
@@ -265,7 +283,7 @@ export class Work {
     return !this.draining && this.slots.freeCount > 0;
   }
 
-  /** The number of workers that have no lease while no item can be claimed. */
+  /** The number of workers that are idle because there is no item to claim. */
   get idleWorkerCount(): number {
     const isBusy = !mayTakeWork(this.gate) || this.claiming;
     if (isBusy || this.slots.freeCount === 0 || this.context.ledger.claims.has('any')) return 0;
@@ -294,15 +312,15 @@ export class Work {
     else this.context.ledger.thaw();
   }
 
-  /** True while a worker has an assignment behind its command, which it may start by itself. */
+  /** True while a worker has a queued assignment, which it may start without asking the master. */
   get hasAssignmentsAhead(): boolean {
     const workers = new Set([...this.running.values()].map(({ worker }) => worker));
     return this.running.size > workers.size;
   }
 
   /**
-   * Runs a user's change of the ledger as work in progress, so that the job does not end meanwhile.
-   * Returns null while this master may write no transaction.
+   * Runs a ledger change that a user requested, and tracks it so that the job cannot end meanwhile.
+   * Returns null if this master may not write to the ledger now.
    */
   perform<T>(change: (outcome: AttemptOutcome) => Promise<T>): Promise<T> | null {
     if (!mayWrite(this.gate)) return null;
@@ -312,8 +330,8 @@ export class Work {
   }
 
   /**
-   * Runs `task` as work in progress, which a drain and the end of the job wait for. Returns null
-   * unless the gate `allows` it.
+   * Runs `task` and tracks it, so that a drain or the end of the job waits for it. Returns null,
+   * without running it, if `allows` rejects the gate's state.
    */
   runIf<T>(allows: (gate: Gate) => boolean, task: () => Promise<T>): Promise<T> | null {
     if (!allows(this.gate)) return null;
@@ -322,7 +340,7 @@ export class Work {
     return running;
   }
 
-  /** Finishes the publications that a dropped master had committed in the ledger. */
+  /** Finishes publishing the results that a dropped master had committed to the ledger. */
   async replayCommitting(): Promise<void> {
     const timeoutMs = contentTimeoutMs(this.context.options.memberTtlMs);
     await this.commit.replay(timeoutMs);
@@ -334,8 +352,8 @@ export class Work {
   }
 
   /**
-   * Wakes the main loop only if it may have to act, which it need not for each item while leases
-   * are queued.
+   * Runs a tick, and wakes the master's main loop only if necessary. While leases are queued, it
+   * need not wake for each item.
    */
   private advance(): void {
     this.tick();
@@ -343,7 +361,7 @@ export class Work {
     if (!isRoutine || this.failures.isNear) this.context.nudge();
   }
 
-  /** Results arrive and tasks end in batches, and one `advance` serves a whole batch. */
+  /** Schedules a single `advance` for a whole batch of results or completed tasks. */
   private advanceSoon(): void {
     if (this.isAdvanceDue) return;
     this.isAdvanceDue = true;
@@ -355,7 +373,10 @@ export class Work {
       .catch((error: unknown) => this.context.fatal(error));
   }
 
-  /** With one claim for each result: each worker has a command or is about to get one. */
+  /**
+   * True if the workload claims one item per result, and every worker has a command or is about to
+   * get one.
+   */
   private get isSteadyWithoutQueue(): boolean {
     const { workload, ledger } = this.context;
     if (!workload.claimsPerResult || this.draining || ledger.owners.hasIdleWorkers) return false;
@@ -396,8 +417,8 @@ export class Work {
   }
 
   /**
-   * Starts the workers once the job has an open item. An item that another master has leased counts too,
-   * because that master may release it for idle workers.
+   * Starts the workers once the job has an unfinished item. An item leased by another master counts
+   * too, because that master may release it for idle workers.
    */
   private startWorkersIfNeeded(): void {
     if (this.draining || this.context.ledger.owners.openCount() === 0) return;
@@ -421,14 +442,16 @@ export class Work {
   private releaseSurplus(): void {
     const { prefetch, queue } = this;
     const { ledger } = this.context;
-    // A program may withdraw its request while the lease is claimed, and never ask again.
+    // A program may withdraw its request for an item while the claim is in flight, and never
+    // request another.
     const isUnrequested = this.slots.areOnRequest && this.slots.freeCount === 0;
     if (queue.length === 0 || !(this.areAllWorkersBusy || isUnrequested)) return;
     if (prefetch.isStuck) {
       prefetch.reset();
       this.track(this.queue.releaseAll());
     } else if (queue.length > prefetch.nearCount && ledger.owners.hasIdleWorkers) {
-      // Workers that are idle although items are pending would not take these either.
+      // Release only if nothing is pending. Workers that stay idle despite pending items would not
+      // take the released ones either.
       if (ledger.counts().pending === 0)
         this.track(this.releaseQueued(queue.length - prefetch.nearCount));
     }
@@ -440,14 +463,15 @@ export class Work {
     const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
     const free = this.slots.claimableCount(this.starting);
     if (limit === Infinity && this.failures.retriesFirst) {
-      // A retry does not wait for the leases that were claimed ahead.
+      // Prefetched leases are not counted here, so that a retry does not wait behind them.
       const room = free + Math.min(ahead, this.context.pool.size) - this.queue.retryCount;
       if (room > 0 && this.context.ledger.claims.has('retry'))
         return this.beginClaim(room, 'retry');
     }
     if (holdsNewItems) return;
     const wanted = Math.min(limit, free + ahead - this.queue.length);
-    // Busy workers let the queue drain to half, so that each claim takes many leases.
+    // While the workers are busy, wait until the queue is half empty, so that each claim takes many
+    // leases.
     if (wanted <= 0 || (this.isBusy && wanted < ahead / 2)) return;
     const filter = this.claimFilter(limit);
     if (filter === null) {
@@ -490,14 +514,15 @@ export class Work {
   }
 
   /**
-   * The most leases that the failure backoff allows to claim now. Entering the backoff releases the
-   * queue.
+   * Returns the maximum number of leases that the failure backoff currently allows. Releases the
+   * queued leases when the backoff starts.
    */
   private claimLimit(): number {
     const { ledger, clock, host = '', emit } = this.context;
     const { trouble } = ledger.claims;
     const isPending = trouble !== null && ledger.counts().pending > 0;
-    // A master whose commands are long claims rarely, but holds its items meanwhile.
+    // Leases held by other masters also show that they are working, because a master with long
+    // commands rarely claims.
     const othersHold = trouble !== null && ledger.counts().leased > this.active;
     const seen = othersHold ? { ...trouble, othersWork: true } : trouble;
     const state = this.backoff.update(seen, { nowMs: clock.now(), isPending });
@@ -511,8 +536,8 @@ export class Work {
   }
 
   /**
-   * Chooses the kind of items to claim. One that must run alone comes last, and only if no lease is
-   * held.
+   * Chooses the kind of items to claim. An item that must run alone comes last, and only if this
+   * master holds no lease.
    */
   private claimFilter(limit: number): ClaimFilter | null {
     const { claims } = this.context.ledger;
@@ -557,7 +582,8 @@ export class Work {
   }
 
   /**
-   * Starts nothing more. When this resolves, each result in progress is visible or never will be.
+   * Stops starting commands, and waits for the tasks in progress. Afterwards, each result that was
+   * being stored is either published or never will be.
    */
   async stopped(): Promise<void> {
     this.step({ kind: 'drain' });
@@ -578,7 +604,10 @@ export class Work {
     this.slots.noteAssigned(worker);
   }
 
-  /** A result for a lease that its worker does not hold shows a faulty pool, and is fatal. */
+  /**
+   * Returns the running lease that a result belongs to. A result without one indicates a faulty
+   * pool, which `workerResult` treats as fatal.
+   */
   leaseOf(result: CommandResult): Lease | undefined {
     return this.running.get(leaseKey(result))?.lease;
   }
@@ -630,7 +659,8 @@ export class Work {
     const recorded = recordEnd?.();
     if (recorded !== undefined) this.track(recorded);
     const finish = async (): Promise<void> => {
-      // The next attempt, which may run on another host, reads that record.
+      // Wait for `recordEnd`, because the next attempt may run on another host and reads the record
+      // that it writes.
       if (recorded !== undefined) await recorded;
       const ended = judged === undefined ? result : await judged;
       this.context.attempts?.commandEnded(assignment, ended);
@@ -640,7 +670,8 @@ export class Work {
       });
     };
     if (keepsLease) this.queue.addReturned(lease);
-    // A returned assignment needs no proof, so it must not wait behind results.
+    // An assignment that was returned unstarted bypasses the backlog, because releasing it needs no
+    // valid lock proof.
     else this.track(hasRun ? this.backlog.add(result, finish, judged !== undefined) : finish());
     if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
   }
@@ -655,7 +686,7 @@ export class Work {
     this.track(this.queue.releaseAll());
   }
 
-  /** Also kills the running commands, whose leases are then released. */
+  /** Like `drain`, but also kills the running commands, whose leases are then released. */
   stopNow(): void {
     this.drain();
     this.context.workload.stopSoon();

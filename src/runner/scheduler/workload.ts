@@ -1,6 +1,7 @@
 /**
- * What a job does with the files that its commands write. The master chooses one workload when it
- * opens the job: the plain one, feedback, or an exploration (exploration.ts).
+ * A workload defines what a job does with the files that its commands write. The master chooses one
+ * when it opens the job: plain (the files are only stored), feedback (they become new items), or
+ * exploration (see exploration.ts).
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
@@ -16,19 +17,22 @@ export interface Running {
   readonly lease: Lease;
   readonly assignment: Assignment;
   readonly dependenciesAtEnd?: DependenciesAtEnd | undefined;
-  /** See `LaidOut`. */
+  /** Checks whether the command damaged the upstream results that it was given as input. */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
-  /** See `PreparedPaths`. */
+  /** Inspects the `--makes` paths after the command has ended. */
   readonly findMade?: FindMade | undefined;
   readonly recordEnd?: (() => Promise<void>) | undefined;
 }
 
-/** What a workload may ask of the work loop. */
+/** The scheduler operations that are available to a workload. */
 export interface WorkLoop {
   readonly gate: () => Gate;
   /** Counts `task` as work in progress. Its failure is fatal. */
   readonly track: (task: Promise<void>) => void;
-  /** Frees the worker and stores the result, or `judged` in its place once that has resolved. */
+  /**
+   * Frees the worker and stores the result. If `evaluated` is given, its value is stored instead of
+   * `result`.
+   */
   readonly endAttempt: (
     running: Running,
     result: CommandResult,
@@ -37,39 +41,51 @@ export interface WorkLoop {
 }
 
 export interface Workload {
-  /** Each attempt has its {out} in a stage. */
+  /** True if each attempt's {out} is in a private staging directory. */
   readonly stagesOut: boolean;
-  /** Each result may bring a better item than the pending ones, so nothing is taken ahead. */
+  /**
+   * True if one item is claimed after each result, without prefetching, because any result may add
+   * an item of higher priority than the pending ones.
+   */
   readonly claimsPerResult: boolean;
-  /** False while items may still come from here, so that the job must not end. */
+  /** False while the workload may still add items, in which case the job must not end. */
   readonly isIdle: boolean;
-  /** True while the order of the pending items is not known yet. */
+  /** True while claims must wait because the order of the pending items is not known yet. */
   readonly holdsClaims: boolean;
-  /** The {out} of an attempt. `stage` is null unless `stagesOut`. */
+  /**
+   * Returns the {out} path of an attempt. `stage` is its staging directory, or null unless
+   * `stagesOut` is set.
+   */
   outOf(lease: Lease, stage: string | null): string | null;
   /** Present if the command gets a copy of the item's file. */
   copyInput?(lease: Lease, path: string): Promise<CopiedInput>;
-  /** The assignment as the worker gets it. */
+  /** Adjusts an assignment before it is sent to the worker. */
   configure(worker: number, assignment: Assignment): Assignment;
-  /** Takes the result of a command, and calls `loop.endAttempt` once, now or later. */
+  /**
+   * Evaluates the result of a command. Must call `loop.endAttempt` exactly once, immediately or
+   * later.
+   */
   judge(loop: WorkLoop, running: Running, result: CommandResult): void;
-  /** Runs `store`, which submits the result to the ledger or ends without one. */
+  /** Runs `store`, which submits the attempt's result, if there is one, to the ledger. */
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void>;
-  /** What the next claim must wait for, or null. */
+  /** Returns a promise that the next claim must wait for, or null. */
   beforeClaim(): Promise<void> | null;
-  /** The items that the published files of `parent` become. */
+  /** Returns the new items to create from the output files of `parent`. */
   itemsOf(parent: string, files: readonly OutputFile[]): NewItem[];
-  /** Called in each turn of the work loop. */
+  /** Called on each tick of the scheduler. */
   tick(loop: WorkLoop): void;
-  /** Starts nothing more. */
+  /** Stops starting new work. */
   drain(loop: WorkLoop): void;
-  /** The commands are being killed. What they have left may be judged for a bounded time. */
+  /**
+   * Called when the commands are being killed. Their output may still be evaluated for a limited
+   * time.
+   */
   stopSoon(): void;
-  /** Ends what is running at once. */
+  /** Terminates the workload's running tasks immediately. */
   abort(): void;
 }
 
-/** The files are only results. */
+/** The workload in which output files are only stored. */
 export const plainWorkload = (usesOut: boolean): Workload => ({
   stagesOut: usesOut,
   claimsPerResult: false,
@@ -87,7 +103,10 @@ export const plainWorkload = (usesOut: boolean): Workload => ({
   abort: () => undefined,
 });
 
-/** Each regular file of a result also becomes an item, once per content. */
+/**
+ * The workload in which each regular output file also becomes an item. Files with equal content
+ * become one item.
+ */
 export const FEEDBACK: Workload = {
   ...plainWorkload(true),
   itemsOf: (parent, files) =>
@@ -96,7 +115,10 @@ export const FEEDBACK: Workload = {
       .map(({ sha256, name, bytes }) => ({ item: sha256, name, bytes, parent, adopted: true })),
 };
 
-/** An adopted item is the stored result of another one, which its command must not change. */
+/**
+ * Like `FEEDBACK`, but gives the command a copy of any input that is another item's stored output
+ * (`adopted`), so that it cannot modify that result.
+ */
 export const feedbackWorkload = (corpus: Pick<InputPort, 'copyToStage'>): Workload => ({
   ...FEEDBACK,
   ...(corpus.copyToStage && {

@@ -1,4 +1,7 @@
-/** `add`: brings a list of items into the selection, and runs failed items again [P-246]. */
+/**
+ * Applies `add` requests to the ledger: adds a list of items to the selection, and retries failed
+ * items [P-246].
+ */
 import type { ControlAdded } from '../../base/records/generated/control-added.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { FLAG } from '../ledger/rules/pack.ts';
@@ -28,7 +31,9 @@ const counted = (kinds: readonly Kind[]): ControlAdded => {
   return counts;
 };
 
-/** The failed items of a selection, also if the next run has set them aside for now. */
+/**
+ * Lists the failed items of a selection, including any that a later run has temporarily set aside.
+ */
 const failedIn = (selector: Selector, selection: number): string[] =>
   selector.states.flatMap(({ items: { packed } }) =>
     Array.from(
@@ -38,8 +43,8 @@ const failedIn = (selector: Selector, selection: number): string[] =>
   );
 
 /**
- * What an `add` would do to the ledger as it is now. `items` is null for a retry of all failed
- * items, and `selector` if the job has no ledger yet.
+ * Predicts the effect of an `add` on the current ledger. `items` is null for a retry of all failed
+ * items. `selector` is null if the job has no ledger yet.
  */
 export const predictAdd = (
   selector: Selector | null,
@@ -63,7 +68,10 @@ export const selectKept = (selector: Selector, kept: AppliedSet): Promise<void> 
   return selector.kept.write();
 };
 
-/** Null if a run with other input options has set the items aside, or another writer was first. */
+/**
+ * Applies an `add` request and returns its counts. Returns null if a run with different input
+ * options has set the items aside, or if another process applied the request first.
+ */
 export const applyAdd = async (
   { ports, run, selector, results, selectsDone }: SteeredLedger,
   { addition, retryFailed, selections }: RequestOf<'add'>,
@@ -71,9 +79,10 @@ export const applyAdd = async (
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
   const { items, kept } = await readList(ports, run.epoch, addition);
-  // `kept` names done Python calls. They have no descendants, so even a writer without `selectsDone` may
-  // select them. It must not if the request is also meant for the selection of queued batch jobs,
-  // because the calls then belong only to that later selection.
+  // `kept` lists completed Python calls whose results are reused. Such calls produce no further
+  // items, so they can be selected even without `selectsDone`. The exception is a request that also
+  // targets the future selection of queued batch jobs, because the calls then belong only to that
+  // selection.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
     await selectKept(selector, kept);
@@ -83,7 +92,9 @@ export const applyAdd = async (
     position,
     items.map(({ item }) => item),
   );
-  // Only the shard of a content shows whether the item needs a twin key, which has another shard.
+  // An input with the same content as another item may need a separate key (a twin key). That is
+  // known only after the shard of the content has been read, and the twin key may be in another
+  // shard, which must be fenced too.
   const twins = items
     .map((item) => selector.keyOf(item))
     .filter((key, at) => key !== items[at]?.item);

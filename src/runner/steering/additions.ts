@@ -1,7 +1,7 @@
 /**
- * The lists of items that users have added to a job [P-246]. A list has no effect until a stored
- * request names it. Its items then belong to every selection with the same input options, so that
- * the command line which began a job resumes all of it.
+ * Stores and reads the lists of items that users add to a job [P-246]. A list has no effect until a
+ * stored request refers to it. Its items then belong to every selection with the same input
+ * options, so that repeating the job's original command line also resumes the added items.
  */
 import { capabilityMark, marksOfValues } from '../../base/records/capabilities.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -22,11 +22,11 @@ const BOUND = { maxBytes: ADDITION_BYTES_MAX };
 
 export interface AddedList {
   readonly items: NewItem[];
-  /** Done items, which are only selected. */
+  /** Items that are already done. They join the selection without running again. */
   readonly kept: AppliedSet | undefined;
 }
 
-/** Resolves to the digest that names the list. */
+/** Stores a list, and resolves to the digest that identifies it. */
 export const storeAddition = async (
   { directory, random }: { readonly directory: SharedDirectory; readonly random: Random },
   epoch: string,
@@ -56,7 +56,10 @@ export const storeAddition = async (
   return digest;
 };
 
-/** Whether each item would make a valid operation, so that a bad list cannot stop the ledger. */
+/**
+ * Checks that each item yields a valid `add` operation, so that a malformed list cannot block the
+ * ledger.
+ */
 const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
   const head = {
     schema: TRANSACTION.schema,
@@ -76,7 +79,7 @@ const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
   });
 };
 
-/** Throws E_RECORD. */
+/** Reads and validates a stored list. Throws E_RECORD if it is missing or damaged. */
 export const readList = async (
   ports: ReadPorts,
   epoch: string,
@@ -91,7 +94,7 @@ export const readList = async (
   return { items: record.items as unknown as NewItem[], kept: record.kept };
 };
 
-/** The items that a list has with their values. Throws E_RECORD. */
+/** Like `readAddedList`, but returns only `items`. Throws E_RECORD. */
 export const readAddition = async (
   ports: ReadPorts,
   epoch: string,
@@ -101,11 +104,16 @@ export const readAddition = async (
 export interface AdditionsRun {
   readonly epoch: string;
   readonly selection: number;
-  /** The digest of the input options, for a selection that has not begun and so has not stored it. */
+  /**
+   * The digest of the input options. It is used if the selection has not started yet, and so has no
+   * stored digest.
+   */
   readonly inputOptions?: string | undefined;
 }
 
-/** Resolves to a test of whether items that were added to `selections` belong to the run. */
+/**
+ * Resolves to a predicate that tests whether items added to the given selections belong to the run.
+ */
 export const belongsTo = async (
   directory: SharedDirectory,
   { epoch, selection, inputOptions }: AdditionsRun,
@@ -115,7 +123,7 @@ export const belongsTo = async (
   return (selections) => selections.some((each) => (optionsOf(each) ?? own) === own);
 };
 
-/** Yields the lists that belong to a run, of the requests up to the position `until`. */
+/** Yields the lists that belong to a run, considering only requests up to log position `until`. */
 export async function* additionsOf(
   ports: ReadPorts,
   run: AdditionsRun,

@@ -1,9 +1,10 @@
 /**
- * Applies the stored requests on items to a ledger, in the order of the log. Root, a command that
- * finds no master, and a dry run all use this function [P-247].
+ * Applies stored item requests (`cancel`, `add` and retry) to a ledger, in the order of the request
+ * log. This code is shared by root, by dry runs, and by CLI commands that find no live master
+ * [P-247].
  *
- * Guarantee: a request changes each of its items at most once, however many writers apply it, and
- * wherever they die or stall. A request that was applied in part is completed before the next one.
+ * Guarantee: a request changes each of its items at most once, however many processes apply it, and
+ * wherever they die or stall. A partially applied request is completed before the next one.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { ControlApplied } from '../../base/records/generated/control-applied.ts';
@@ -13,7 +14,7 @@ import { applyCancel } from './cancel.ts';
 import { itemRequests, type LogEnd } from './log.ts';
 import type { SteeredLedger } from './target.ts';
 
-/** What a request has done. It is empty if another writer has applied the request. */
+/** The effect of a request. It is empty if another process applied the request. */
 export type Effect = Pick<ControlApplied, 'outcomes' | 'counts'>;
 
 const applyOne = async (
@@ -28,7 +29,7 @@ const applyOne = async (
   return counts === null ? {} : { counts };
 };
 
-/** Resolves to the effects by position. */
+/** Applies the outstanding requests, and resolves to their effects by log position. */
 export const applyRequests = async (
   target: SteeredLedger,
   end: LogEnd,
@@ -37,7 +38,8 @@ export const applyRequests = async (
   const effects = new Map<number, Effect>();
   for (const record of await itemRequests(ports, end, selector.applied)) {
     const { position } = record;
-    // Shard 0 has the mark of a complete request, which a stale listing may hide.
+    // Shard 0 records which requests are fully applied. Bring it up to date first, because a stale
+    // directory listing may have hidden its latest transactions.
     await selector.markApplied(position - 1, [0]);
     if (selector.applied >= position) continue;
     effects.set(position, await applyOne(target, record));

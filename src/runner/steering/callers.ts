@@ -1,4 +1,7 @@
-/** What a command checks before it stores a request: the cluster key, and the masters' release. */
+/**
+ * Checks that a CLI command performs before it stores a request: that it has the right cluster key,
+ * and that the masters' release supports stored requests.
+ */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
@@ -10,8 +13,9 @@ import { MemberWatch, type WatchPorts } from './member-watch.ts';
 const POLL_MS = 250;
 
 /**
- * The key with which the job's masters are called. They would ignore another key, and their refusal
- * could not be verified, so it is compared with their roster records first. Throws E_USAGE.
+ * Returns the cluster key to use for calls to the job's masters. They would ignore a call with the
+ * wrong key, and a rejection could not be authenticated, so `given` is first compared with the
+ * fingerprint that they recorded at startup. Throws E_USAGE on a mismatch.
  */
 export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey): ClusterKey => {
   const clusterKey = rosterOf(directory, view)?.clusterKey;
@@ -22,7 +26,10 @@ export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey
   refuseUsage(`the masters of this job have a cluster key: ${why}`);
 };
 
-/** Resolves to false if `signal` aborts, or `givesUp` is true, before every member of `view` is over. */
+/**
+ * Waits until every member of `view` has exited or is presumed dead. Resolves to false if `signal`
+ * aborts or `givesUp` returns true first.
+ */
 export const awaitEnd = async (
   ports: WatchPorts,
   view: View,
@@ -38,8 +45,8 @@ export const awaitEnd = async (
 };
 
 /**
- * True if the members of `view` read no stored requests (formats 1 to 4), unless they are all over before `signal`
- * aborts.
+ * True if the members of `view` run an old release that does not read stored requests (formats 1 to
+ * 4). False if they all turn out to have exited or died before `signal` aborts.
  */
 export const hasEarlierMasters = async (
   ports: WatchPorts,

@@ -1,4 +1,6 @@
-/** `cancel`: fails items that are waiting or running [P-248]. */
+/**
+ * Applies `cancel` requests to the ledger, which marks waiting or running items as failed [P-248].
+ */
 import type { ControlCancelled } from '../../base/records/generated/control-cancelled.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
@@ -9,11 +11,14 @@ export const CANCELLED = 'cancelled on request';
 
 export type CancelOutcome = ControlCancelled['outcomes'][number];
 
-/** What the ledger says of an item after the cancel at `position` was applied. */
+/**
+ * Derives an item's outcome from its ledger state, after the cancel request at log position
+ * `position` was applied.
+ */
 export const cancelOutcomeOf = (state: ItemState | undefined, position: number): CancelOutcome => {
   if (state === undefined || state.phase === 'withdrawn') return 'withdrawn';
   if (hasResult(state)) return 'done';
-  // An item that is open now was reopened after its cancellation.
+  // If the item is unfinished now, it was cancelled and then requeued.
   if (state.phase !== 'failed') return 'cancelled-waiting';
   if (state.cancelled !== true) return 'failed';
   if (state.request !== position) return 'cancelled-before';

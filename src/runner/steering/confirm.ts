@@ -1,7 +1,7 @@
 /**
- * What a command does after it has stored its request: it wakes root and waits for the effect, or
- * applies the request itself if no master lives. Nothing here decides whether the request takes
- * effect, so nothing here throws: a failure only leaves the request unconfirmed.
+ * Confirms a request after a CLI command has stored it: wakes root and waits for the effect, or
+ * applies the request directly if no master is alive. A stored request takes effect regardless of
+ * this code, so nothing here throws. A failure only leaves the request unconfirmed.
  */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { isFlockstepError, messageOf } from '../../base/errors/errors.ts';
@@ -32,23 +32,29 @@ const POLL = { leastMs: 25, mostMs: 1_000 };
 const WAKE_MS = 1_000;
 const RETRY_MS = 250;
 
-/** The masters have ended without the request, even if one was seen alive. */
+/**
+ * The confirmation when no master is left to handle the request. It reports the job as not live,
+ * even if a master was seen alive earlier in the wait.
+ */
 const ON_STORED = { isLive: false };
 const RETIRED = { trouble: 'the job was retired in the meantime' };
 
 export interface ConfirmOptions {
   readonly key: ClusterKey;
-  /** Ends the wait. Its reason says why, as in "within 2 s". */
+  /**
+   * Ends the wait. The abort reason completes the message "the masters did not answer", as in
+   * "within 2 s".
+   */
   readonly signal: AbortSignal;
-  /** The output directory of the job. Only requests on items need it. */
+  /** The output directory of the job. Only requests that change items need it. */
   readonly results?: SteeredLedger['results'];
   readonly stored?: StoredLogs | undefined;
 }
 
 export interface Confirmation extends Effect {
-  /** A master was alive. */
+  /** True if a master was alive. */
   readonly isLive: boolean;
-  /** A master has been silent for its TTL without ending. */
+  /** True if a master sent no heartbeat for its member TTL, without having recorded its exit. */
   readonly isSilent?: boolean;
   /** Why the request is not confirmed, or '' if it is. */
   readonly trouble: string;
@@ -61,13 +67,17 @@ export interface Confirmation extends Effect {
 const TOO_LATE: ReadonlySet<CancelOutcome> = new Set(['done', 'failed', 'withdrawn']);
 
 /**
- * The exit status of a command that has stored its request: 1 if the request is not confirmed, or is
- * done in part. `isPartial` says that the command itself has left out a part.
+ * The exit status of a command that has stored its request: 1 if the request is unconfirmed or only
+ * partly succeeded. `isPartial` is true if the command itself omitted part of what the user asked
+ * for.
  */
 export const exitStatusOf = ({ trouble, outcomes = [] }: Confirmation, isPartial = false): 0 | 1 =>
   trouble !== '' || isPartial || outcomes.some((outcome) => TOO_LATE.has(outcome)) ? 1 : 0;
 
-/** A later run removes the registers of the masters before it, so their end may never be read. */
+/**
+ * Removes the members that are absent from the `latest` view. A later run deletes their registers
+ * (heartbeat files), so their exit might never be observed.
+ */
 const withoutDropped = (view: View, latest: View | null): View => {
   if (latest === null || latest.view <= view.view) return view;
   const isKept = ({ incarnation }: View['members'][number]): boolean =>
@@ -120,8 +130,8 @@ class Confirmer {
   }
 
   /**
-   * The latest view, which may be a retirement. The record names the last one that was opened before
-   * it, which a stale listing may hide.
+   * Reads the latest view, which may be the marker of a job that `gc` retired. A stale listing may
+   * hide recent views, so the view number stored with the request serves as a lower bound.
    */
   private async latestView(): Promise<View | null> {
     const listed = latestViewNumber(this.ports.directory.listFresh(layout.views) ?? []);
@@ -131,7 +141,10 @@ class Confirmer {
     return this.view;
   }
 
-  /** Masters of later views read the request when their view opens, so they are not awaited. */
+  /**
+   * Waits until the current members have acted on a stop, pause or resume. Masters that join later
+   * read the request when their view opens, so they are not awaited.
+   */
   private async awaitObeyed(): Promise<Partial<Confirmation> | null> {
     const { directory, clock, random } = this.ports;
     const { position, request } = this.record;
@@ -152,13 +165,13 @@ class Confirmer {
       if (isDone || signal.aborted) break;
       if (clock.now() - wokenAtMs >= WAKE_MS) {
         wokenAtMs = clock.now();
-        // Without the wake-up file, root finds the request with its next periodic listing.
+        // A failure is harmless: root also finds the request at its next periodic listing.
         await wakeRoot(directory, run, wakeupId).catch(ignoreFailure);
       }
       await this.pause();
       view = withoutDropped(view, await this.latestView());
     }
-    // A leftover wake-up file must not hide the outcome. Root or `gc` removes it.
+    // Failing to remove the wake-up file must not hide the outcome. Root or `gc` removes it later.
     if (wokenAtMs >= this.sinceMs)
       await directory.remove(wakeupPath(run, wakeupId)).catch(ignoreFailure);
     return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
@@ -169,7 +182,8 @@ class Confirmer {
     do {
       const view = await this.latestView();
       const isOwn = view?.epoch === this.record.state.epoch;
-      // A queued job has no view yet, or only the retirement of the job before it.
+      // A queued job has no view yet. At most, there is the retirement marker of the previous job
+      // in this directory.
       if (view === null || (isRetirement(view) && !isOwn)) return ON_STORED;
       if (isRetirement(view) || !isOwn) return RETIRED;
       const effect = this.watch.isOver(view) ? await this.applyStored(view) : await this.ask(view);
@@ -179,7 +193,10 @@ class Confirmer {
     return null;
   }
 
-  /** Null if a run has begun meanwhile. Without a ledger to write to, the next run applies it. */
+  /**
+   * Applies the request directly to the stored ledger. Returns null if a run has started meanwhile.
+   * If there is no writable ledger yet, the request is left for the next run.
+   */
   private async applyStored(view: View): Promise<Partial<Confirmation> | null> {
     const { ports, record, options } = this;
     if (ports.directory.listFresh(layout.state(view.epoch))?.includes('job.json') !== true)
@@ -199,7 +216,10 @@ class Confirmer {
     }
   }
 
-  /** Null unless root has applied the request. Gives up as soon as no master is left to answer. */
+  /**
+   * Asks root to apply the request, and returns the effect, or null if root did not apply it. Gives
+   * up as soon as no master is left to answer.
+   */
   private async ask(first: View): Promise<Effect | null> {
     const over = new AbortController();
     let view = first;
@@ -230,7 +250,10 @@ class Confirmer {
       : effect;
   }
 
-  /** The effect of a request that another writer has applied. The ledger keeps that of a cancel. */
+  /**
+   * Reads the effect of a request that another process applied. Only the effect of a cancel can be
+   * recovered from the ledger.
+   */
   private async readEffect(view: View, positions: readonly number[]): Promise<Effect> {
     const { request, position } = this.record;
     if (request.kind !== 'cancel') return {};

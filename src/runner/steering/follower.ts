@@ -1,6 +1,7 @@
 /**
- * One master's reading of the log of requests, from its start to its end, across views and
- * incarnations. A stop that binds the master aborts its signals, as a signal to `run` does.
+ * Follows the request log for one master throughout its lifetime, across view changes and rejoins.
+ * A stop request that applies to the master aborts `leave`, `drain` or `now`, with the same effect
+ * as sending a signal to `flockstep run`.
  */
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -32,7 +33,9 @@ export class RequestFollower {
   readonly now: AbortSignal = this.killing.signal;
   private readonly reads = new SerialQueue();
 
-  /** `submission` is the digest of the submission that has started this master, if any. */
+  /**
+   * `submission` is the digest of the `flockstep submit` record that started this master, if any.
+   */
   constructor(submission?: string) {
     this.submission = submission;
   }
@@ -44,7 +47,10 @@ export class RequestFollower {
       : stopFor(this.end.state, { position, memberSince, submission });
   }
 
-  /** Called for each incarnation. Stops that are stored after the first call apply to this master. */
+  /**
+   * Called each time the master joins or rejoins the job. Stops that are stored after the first
+   * call apply to this master.
+   */
   async begin(ports: LogPorts): Promise<void> {
     await ports.directory.makeContainers([layout.requests]);
     const position = await listedPosition(ports.directory);
@@ -53,7 +59,7 @@ export class RequestFollower {
     await this.readUntil(ports, position);
   }
 
-  /** `position` is the end of the log when root opened a view that names this master. */
+  /** `position` is where the log ended when root opened a view that includes this master. */
   async enterView(ports: LogPorts, position: number): Promise<void> {
     await this.readUntil(ports, position);
     this.memberSince ??= position;
@@ -61,8 +67,9 @@ export class RequestFollower {
   }
 
   /**
-   * Reads as far as a fresh listing shows. Where links are refused, a killed command can leave the
-   * last entry incomplete. That is no request, and must not end the job.
+   * Reads up to the last entry in a fresh directory listing. On file systems without hard links, a
+   * killed CLI command can leave that entry incomplete. An incomplete entry is not a request, and
+   * must not fail the job.
    */
   async refresh(ports: LogPorts & { readonly log: Log }): Promise<void> {
     this.listedAtMs = ports.clock.now();
@@ -85,12 +92,15 @@ export class RequestFollower {
     }
   }
 
-  /** For a master that waits to become a member. */
+  /** A rate-limited `refresh`, for a master that is waiting to become a member. */
   async refreshIfDue(ports: LogPorts & { readonly log: Log }): Promise<void> {
     if (ports.clock.now() - this.listedAtMs >= WAITING_LISTING_MS) await this.refresh(ports);
   }
 
-  /** Keeps a master that is bound by a stop from founding a view, which would begin another run. */
+  /**
+   * Throws if a stop applies to this master, so that it cannot create a view and thereby start
+   * another run.
+   */
   async checkNotStopped(ports: LogPorts & { readonly log: Log }): Promise<void> {
     await this.refresh(ports);
     if (this.stop !== null) throw stoppedEarly();
@@ -103,7 +113,7 @@ export class RequestFollower {
     });
   }
 
-  /** Takes an entry that this master has read or written. */
+  /** Advances to an entry that this master has read or written. */
   take({ position, state }: LogEnd): void {
     if (position <= this.end.position) return;
     this.end = { position, state };

@@ -1,8 +1,10 @@
 /**
- * Cancellations of items that no master had listed when the request was stored. Such an item has no
- * key yet, so the request names it, and the transaction that selects the item also cancels it.
+ * Reads held cancellations: requests to cancel items that no master had listed yet. Such an item
+ * has no ledger key, so the request identifies it by name, and the transaction that selects the
+ * item also cancels it.
  *
- * They hold until a run has listed all its inputs, or a later request retries failed items.
+ * A held cancellation stays in effect until a run has listed all its inputs, or a later request
+ * retries failed items.
  */
 import type { HeldCancel } from '../ledger/rules/requests.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
@@ -10,7 +12,7 @@ import { readAddition } from './additions.ts';
 import { CANCELLED } from './cancel.ts';
 import { itemRequests, type LogEnd, type LogPorts } from './log.ts';
 
-/** The key is the name of the item. */
+/** Returns the cancellations that are still in effect, by item name. */
 export const readHeldCancels = async (
   ports: LogPorts,
   end: LogEnd,

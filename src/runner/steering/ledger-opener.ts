@@ -1,8 +1,10 @@
 /**
- * Opens the ledger of a job that began without one, by an entry in the log of requests [P-321].
+ * Creates the ledger of a job that started without one, by appending an `open` entry to the request
+ * log [P-321].
  *
- * Root adds an entry to that log in each view. If the opening comes first, the view's members read
- * of it and fence the shards. If root's entry comes first, no master of an earlier view ever writes.
+ * Root also appends an entry for each new view, so the log orders the two events. If the ledger is
+ * opened first, the members of the new view see that entry and fence the shards against older
+ * writers. If root's entry comes first, no master of an earlier view ever writes to the ledger.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';
@@ -12,7 +14,7 @@ import { appendRequest, type Appending } from './log.ts';
 import type { RequestState } from './rules/state.ts';
 import { createShards } from '../ledger/deferred.ts';
 
-/** Ends an append whose question another entry has decided. */
+/** Thrown to abandon the append if another entry has already opened the ledger or a later view. */
 class AlreadyDecided extends Error {}
 
 export const ledgerOpener = (ports: LedgerPorts, log: RequestFollower): LedgerOpener => ({

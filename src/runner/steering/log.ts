@@ -1,8 +1,9 @@
 /**
- * The log of requests: numbered create-once records, without gaps [P-244]. Creating a record is the
- * commit point of its request. A writer that loses a number reads the winner and decides again.
+ * The request log: a sequence of consecutively numbered files, each of which can be created only
+ * once [P-244]. Creating the file commits its request. A writer that loses the race for a number
+ * reads the winning record, and recomputes its own entry for the next number.
  *
- * Each record holds the state after it, so a reader needs only the last one.
+ * Each record includes the resulting state, so a reader needs only the last one.
  */
 import {
   FlockstepError,
@@ -44,7 +45,7 @@ export const REQUEST_NAME = /^[1-9][0-9]{0,14}\.json$/;
 
 const BOUND = { maxBytes: REQUEST_RECORD_BYTES_MAX };
 
-/** A call that fails with one of these has certainly not created its name. */
+/** A file system call that fails with one of these errors has certainly not created the file. */
 const REFUSALS: ReadonlySet<string> = new Set([...NO_SPACE_ERRNOS, 'EACCES', 'EROFS']);
 
 /** Reads a record that is known to exist. Throws E_RECORD. */
@@ -56,8 +57,8 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
 };
 
 /**
- * Null if the entry is still missing after the visibility timeout. A user has then removed a damaged one,
- * as its error message advises.
+ * Reads an entry, or returns null if it is still missing after the time allowed for it to become
+ * visible. That means a user removed a damaged entry, as the error message for one advises.
  */
 const readUnlessMoved = async (
   ports: LogPorts,
@@ -83,7 +84,7 @@ export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd>
   return { position, state: (await readAt(ports, highestNumber(earlier, REQUEST_NAME))).state };
 };
 
-/** The last position that a fresh listing shows, which may be stale. */
+/** Returns the last position in a new directory listing. Even a new listing may be stale. */
 export const listedPosition = async (directory: SharedDirectory): Promise<number> =>
   highestNumber(await listNames(directory, layout.requests), REQUEST_NAME);
 
@@ -93,7 +94,9 @@ const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promi
   return { position: end.position, state: stateOfNewJob(end.state, { epoch, paused }) };
 };
 
-/** The end of the log as a fresh listing shows it, with the state of this job. */
+/**
+ * Reads the last listed position of the log, and the state that applies there to the job `epoch`.
+ */
 export const readLogEnd = async (ports: LogPorts, epoch: string): Promise<LogEnd> =>
   inJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);
 
@@ -102,7 +105,10 @@ const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): 
   return state.epoch === epoch ? state.lastOnItems : 0;
 };
 
-/** The requests on items of the job of `end` that lie behind `after`, in order. */
+/**
+ * Reads the job's item requests (`cancel`, `add` and retry) from just after position `after` up to
+ * `end`, in log order.
+ */
 export const itemRequests = async (
   ports: LogPorts,
   end: LogEnd,
@@ -130,21 +136,24 @@ export interface Appended {
   readonly before: RequestState;
 }
 
-/** A slow writer of a retired job must not replace the state of the job that has followed it. */
+/**
+ * Throws if another job has started in this directory. A slow writer for a retired job must not
+ * overwrite the new job's state.
+ */
 const checkStillThere = async (ports: LogPorts, epoch: string): Promise<void> => {
   if (((await latestView(ports))?.epoch ?? epoch) === epoch) return;
   const text = 'another job has started in this directory, so the request had no effect';
   throw new FlockstepError('E_UNANSWERED', text);
 };
 
-/** Also true if the file cannot be read. */
+/** True if the file contains exactly `bytes`, or cannot be read. */
 const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): boolean =>
   unlessFailing(() => {
     const found = directory.readFresh(path, BOUND.maxBytes);
     return found !== null && Buffer.compare(found, bytes) === 0;
   }) ?? true;
 
-/** Resolves to false if another record has the number. */
+/** Creates a record. Resolves to false if another record already has its number. */
 const create = async (
   directory: SharedDirectory,
   path: string,
@@ -157,7 +166,8 @@ const create = async (
       'created'
     );
   } catch (error) {
-    // The sync of the name can fail with a refusal too, after the name was created.
+    // Even after one of the `REFUSALS` the file may exist, because the error can come from the sync
+    // that follows its creation.
     if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
       throw error;
     const text = `it is unknown whether the request was stored: ${messageOf(error)}`;
@@ -166,15 +176,25 @@ const create = async (
 };
 
 export interface Appending {
-  /** Null if no job is known, as for a stop of masters that have not met yet. */
+  /**
+   * The job's epoch, or null if there is no job yet, as when stopping masters that are still
+   * waiting for each other.
+   */
   readonly epoch: string | null;
-  /** Gets the state at the end of the log. It may be called again, and may throw to give up. */
+  /**
+   * Builds the entry from the state at the end of the log. It is called again after a lost race,
+   * and may throw to abandon the append.
+   */
   readonly entry: (state: RequestState, position: number) => Entry;
-  /** A failure that may have stored the record becomes E_OUTCOME_UNKNOWN. No other error does. */
+  /**
+   * If true, an error after which the record may exist is reported as E_OUTCOME_UNKNOWN. Other
+   * errors are unchanged.
+   */
   readonly isForUser?: boolean;
   /**
-   * The last position that the ledger has applied. If its entry was moved away, the gap is filled,
-   * because the ledger would refuse a request that took the position again.
+   * The last position that the ledger has applied. If a user removed entries up to that position,
+   * filler entries replace them, because the ledger would reject a request that reused an applied
+   * position.
    */
   readonly applied?: number | undefined;
 }

@@ -1,4 +1,8 @@
-/** Watches the masters of a job through its views, for a command that must know when they are over. */
+/**
+ * Watches a job's masters across view changes, for a CLI command that must wait until they are
+ * gone. A master is gone once it has exited or is presumed dead. The evidence is its register, the
+ * state file that it rewrites on each heartbeat.
+ */
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { paceFor } from '../../coordinator/members/rules/pace.ts';
@@ -20,19 +24,22 @@ export class MemberWatch {
     this.ports = ports;
   }
 
-  /** True once a master has given a sign of life. */
+  /** True once any master's register has changed during the watch. */
   get hasSeenLife(): boolean {
     return [...this.watched.values()].some(({ register }) => register.hasMoved);
   }
 
-  /** True if a master is over only by its silence, so that its commands may still run. */
+  /**
+   * True if a master is presumed dead only because its heartbeats stopped. Its commands may still
+   * be running.
+   */
   get hasSilentMember(): boolean {
     return [...this.watched.values()].some((each) => each.liveness === 'lost' && !each.isMissing);
   }
 
   /**
-   * Counts the members of `view` that are not over, and whose last frame is not `isEnough`. Only
-   * their registers are read.
+   * Counts the members of `view` that are not gone and whose latest published state does not
+   * satisfy `isEnough`. Only the registers of those members are reread.
    */
   countAwaited(view: View, isEnough: (frame: Frame) => boolean): number {
     this.follow(view);
@@ -43,7 +50,10 @@ export class MemberWatch {
       .filter((each) => isAwaited(each.poll())).length;
   }
 
-  /** True if every member of `view` is over. Reads registers only until one is not. */
+  /**
+   * True if every member of `view` is gone. Stops reading registers at the first member that is
+   * not.
+   */
   isOver(view: View): boolean {
     this.follow(view);
     return this.membersOf(view).every((each) => isOver(each) || isOver(each.poll()));
@@ -58,13 +68,14 @@ export class MemberWatch {
     this.view = view;
     const { directory, clockLeadMs } = this.ports;
     const names = new Set(directory.listFresh(layout.registers));
-    // One measurement of the clock serves all members.
+    // The clock offset is measured once for all members.
     let leadMs: number | null = null;
     const ports = { ...this.ports, clockLeadMs: () => (leadMs ??= clockLeadMs?.() ?? null) };
     for (const member of view.members) {
       const { incarnation } = member;
       const known = this.watched.get(incarnation);
-      // A master that was lost is alive again if a later view names it.
+      // A master that was presumed dead gets a new watch, because its presence in a later view
+      // shows that it is alive.
       if (known !== undefined && !isOver(known)) continue;
       const ttlMs = memberTtlOf(directory, { run: view.run, members: [member] });
       const { beatMs } = paceFor(ttlMs, false);

@@ -1,10 +1,12 @@
 /**
- * Decides from outside a job whether a master lives, by watching its register.
+ * Lets a process outside a job decide whether a master is alive, by watching its register: the
+ * state file that the master rewrites on each heartbeat.
  *
- * Silence is timed on this host's monotonic clock. The time before the watch counts only where one
- * clock sets all file times: it is then the age of the register's last write by that clock.
+ * Silence is measured on this host's monotonic clock. Silence before the watch started counts only
+ * if a single clock sets all file times, and is then the age of the register's last write by that
+ * clock.
  *
- * Guarantee: the content of a file that a dead master left never counts as a sign of life.
+ * Guarantee: a file left by a dead master never makes it appear alive, whatever the file contains.
  */
 import { isLost } from '../../coordinator/members/pace.ts';
 import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator/members/peers.ts';
@@ -22,9 +24,15 @@ const POLL_MS = { first: 25, max: 250 };
 const VISIBILITY_MS = 5_000;
 /** On an overloaded machine, a live master may write nothing for this long. */
 export const BUSY_MS = 8_000;
-/** A debugger stops a process too, but only for a moment. */
+/**
+ * A process must stay stopped for this long to count as silent, because a debugger also stops it
+ * briefly.
+ */
 const STOPPED_MS = 200;
-/** The age of a younger write is not worth a measurement of the clock, which writes a file. */
+/**
+ * The clock offset is not measured for a write more recent than this, because the measurement has
+ * to write a file.
+ */
 const RECENT_MS = 2_000;
 
 type Member = View['members'][number];
@@ -38,20 +46,29 @@ export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock' 
 }
 
 /**
- * - `unknown`: the watch has been too short.
+ * The state of a watched master:
+ *
+ * - `unknown`: the watch has been too short to decide.
  * - `alive`: the register has changed during the watch.
- * - `silent`: a live master would have written by now. It may yet go on, so only displays act on this.
- * - `lost`: it has been silent for its member TTL. If it goes on all the same, it needs a new view, and
- *   reads the log of requests before its next command [P-174, P-244].
- * - `ended`: the register says that the master has left or failed.
+ * - `silent`: a live master would have written by now. It may still recover, so this state is used
+ *   only for display.
+ * - `lost`: the master has been silent for its member TTL. If it does recover, it needs a new view,
+ *   and reads the request log before it starts another command [P-174, P-244].
+ * - `ended`: the register shows that the master has left or failed.
  */
 export type Liveness = 'unknown' | 'alive' | 'silent' | 'lost' | 'ended';
 
 interface WatchOptions {
   readonly beatMs: number;
-  /** A display omits this to save reading the master's TTL, and so never sees `lost`. */
+  /**
+   * The master's member TTL. Status displays omit it to save a read, and therefore never get
+   * `lost`.
+   */
   readonly ttlMs?: number;
-  /** False if a listing lacks the register, whose name a client would then cache as missing. */
+  /**
+   * False if the register was absent from the directory listing. Its age is then not read, because
+   * the file system client would cache the name as missing.
+   */
   readonly isListed?: boolean;
 }
 
@@ -84,7 +101,8 @@ export class RegisterWatch {
     const isGone = this.isLocal && this.isMissing;
     this.silentAfterMs = isGone ? BEAT_MS_MAX : (this.isLocal ? BUSY_MS : VISIBILITY_MS) + beatMs;
     pollQuietly(this.register);
-    // The age is read after the first frame, so that it misses no write which the watch misses too.
+    // Read the age after the first poll. In the opposite order, a write between the two reads would
+    // be missed by both.
     this.ageMs = isListed ? this.readAgeMs() : null;
     this.judge(this.sinceMs);
   }
@@ -99,7 +117,8 @@ export class RegisterWatch {
   }
 
   poll(): this {
-    // The time is taken before the read, so that a stall of this process is no silence of the master.
+    // Take the time before the read, so that a stall of this process is not counted as silence of
+    // the master.
     const now = this.ports.clock.now();
     pollQuietly(this.register);
     this.judge(now);
@@ -117,7 +136,8 @@ export class RegisterWatch {
   private isSilent(now: number): boolean {
     const watchedMs = now - this.sinceMs;
     if (this.isStopped && watchedMs >= STOPPED_MS) return true;
-    // An NFS client with a delegation of file times sets them by its own clock.
+    // The file's age counts only on a local disk, because an NFS client with a timestamp delegation
+    // sets file times by its own clock.
     return watchedMs + (this.isLocal ? (this.ageMs ?? 0) : 0) >= this.silentAfterMs;
   }
 
@@ -128,7 +148,8 @@ export class RegisterWatch {
     const sinceOutageMs = this.ports.outages?.sinceLastMs ?? Infinity;
     if (sinceOutageMs < RECONNECT_MS_MAX + ttlMs && !this.isMissing) return false;
     const watchedMs = register.silentForMs(now);
-    // A live master shows itself within this time, even if file times are wrong.
+    // Use the file's age only after watching long enough to see a live master's heartbeat, in case
+    // file times are wrong.
     const isWatched = watchedMs > paceFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
     const earlierMs = isWatched && !register.hasMoved ? (this.ageMs ?? 0) : 0;
     return isLost(watchedMs + earlierMs, ttlMs, () => this.isMissing);
@@ -148,7 +169,10 @@ export class RegisterWatch {
   }
 }
 
-/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. An outage restarts the wait. */
+/**
+ * Calls `poll` at growing intervals until `isEnough` returns true or `limitMs` has passed. A file
+ * system outage restarts the wait.
+ */
 export const watchUntil = async (
   clock: Clock,
   poll: () => void,

@@ -1,8 +1,8 @@
 /**
- * Stores the requests of users, from a command or from a procedure of root.
+ * Appends users' requests to the request log, on behalf of a CLI command or a remote call to root.
  *
- * Guarantee: a function that resolves has stored its request once. One that rejects with
- * E_OUTCOME_UNKNOWN may have stored it, and one that rejects otherwise has not.
+ * Guarantee: if a function resolves, it has stored its request exactly once. If it rejects with
+ * E_OUTCOME_UNKNOWN, the request may have been stored. After any other error, it was not stored.
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -31,7 +31,10 @@ const store = (
   return appendRequest(ports, { epoch, entry: unlessRetired, applied, isForUser: true });
 };
 
-/** `submission` is the digest of the open submission, whose batch jobs the stop binds too. */
+/**
+ * `submission` is the digest of the active `flockstep submit` record, if any. The stop then also
+ * applies to its batch jobs.
+ */
 export const storeStop = (
   ports: WritingPorts,
   epoch: string | null,
@@ -49,7 +52,10 @@ export const storePause = (
 ): Promise<Appended> =>
   store(ports, epoch, () => ({ request: paused ? { kind: 'pause' } : { kind: 'resume' } }));
 
-/** For `applied`, here and below, see `Appending`. */
+/**
+ * Here and below, `applied` is the last log position that the ledger has applied (see
+ * `AppendOptions`).
+ */
 export const storeCancel = (
   ports: WritingPorts,
   epoch: string,
@@ -70,7 +76,11 @@ export const storeHeldCancel = async (
   return store(ports, epoch, () => ({ request }), applied);
 };
 
-/** A run that has not listed its inputs yet has set failed items aside that it may still name. */
+/**
+ * Stores a request to retry all failed items. It refers to the last selection whose inputs were
+ * fully listed, because a run that is still listing has set aside failed items that it may yet
+ * select.
+ */
 export const storeRetry = async (
   ports: WritingPorts,
   epoch: string,
@@ -82,7 +92,10 @@ export const storeRetry = async (
 
 export interface AddOptions {
   readonly retryFailed: boolean;
-  /** The selection that queued batch jobs will begin, perhaps with other input options. */
+  /**
+   * The number of the selection that queued batch jobs will start, possibly with different input
+   * options.
+   */
   readonly nextSelection?: number | undefined;
   readonly applied?: number | undefined;
 }
@@ -117,7 +130,7 @@ export const storeAdd = async (
   try {
     return await storeAddOfList(ports, epoch, addition, options);
   } catch (error) {
-    // A list that no request names has no effect, so it may stay if it cannot be removed.
+    // A failed removal is harmless, because a list has no effect unless a request refers to it.
     if (isFlockstepError(error) && error.code !== 'E_OUTCOME_UNKNOWN')
       await ports.directory.remove(layout.addition(epoch, addition)).catch(ignoreFailure);
     throw error;

@@ -1,4 +1,7 @@
-/** The ledger that a request on items changes: that of root, of a stored job, or of a dry run. */
+/**
+ * The ledger to which an item request (`cancel`, `add` or retry) is applied: root's ledger, the
+ * stored ledger of a job without live masters, or a dry run's copy.
+ */
 import { invariant } from '../../base/errors/assert.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import type { Job, View } from '../../base/records/record-kinds.ts';
@@ -22,15 +25,21 @@ export interface SteeredLedger {
   readonly run: AdditionsRun;
   readonly selector: Selector;
   readonly results: Pick<ResultPort, 'supersede'>;
-  /** False leaves items with a result outside the selection, because their descendants are unknown. */
+  /**
+   * Whether `add` may select items that already have a result. False if the items derived from
+   * their output, which would have to be selected too, are unknown.
+   */
   readonly selectsDone: boolean;
-  /** Brings the output directory in line with a cancelled item. It may be called again. */
+  /**
+   * Updates the output directory after an item is cancelled. It may be called more than once for an
+   * item.
+   */
   readonly onCancelled: (item: string) => Promise<void>;
 }
 
 /**
- * Begins the request at `position` in the shards of these items. They are then read to their ends,
- * and refuse every earlier request.
+ * Prepares the shards of these items for the request at log position `position`. Afterwards, each
+ * shard has been read to its end and rejects all earlier requests.
  */
 export const fenceShardsOf = (
   selector: Selector,
@@ -44,7 +53,10 @@ export const fenceShardsOf = (
   );
 };
 
-/** The logs that a command has read, so that its later steps read only what is new. */
+/**
+ * Caches the shard logs that a CLI command has read, so that later reads fetch only new
+ * transactions.
+ */
 export class StoredLogs {
   #known: { readonly name: string; readonly logs: readonly ShardLog[] } | null = null;
 
@@ -69,9 +81,9 @@ interface Reading {
 }
 
 /**
- * The selector of a stored job whose last view is `view`, read at least up to `positions`. Its writes
- * throw E_EVICTED once a later view has entered their shard, because the masters of that view would
- * not learn of them [P-247].
+ * Opens a `Selector` on the stored ledger of a job whose last view is `view`. Each shard is read at
+ * least up to its entry in `positions`. A write throws E_EVICTED once a later view has written to
+ * the shard, because the masters of that view would not notice the change [P-247].
  */
 export const storedSelector = async (
   ports: LedgerPorts,
@@ -99,7 +111,10 @@ export const storedSelector = async (
   return selector;
 };
 
-/** Opens a deferred ledger in the job's last view, and enters that view in the unwritten shards [P-321]. */
+/**
+ * If the job started without a ledger, creates it in the job's last view, and records that view in
+ * each shard that is still empty [P-321].
+ */
 const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs): Promise<void> => {
   const { epoch, view } = last;
   const job = await readJob(ports, epoch);
@@ -118,7 +133,10 @@ const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs):
   }
 };
 
-/** Null if the last run ended before it had opened every shard: a transaction needs a view. */
+/**
+ * Opens the stored ledger for applying requests. Returns null if the last run ended before
+ * recording its view in every shard, because each transaction must belong to a view.
+ */
 export const storedTarget = async (
   ports: LedgerPorts,
   view: View,
@@ -134,7 +152,8 @@ export const storedTarget = async (
     selector,
     results,
     selectsDone: false,
-    // An item that has begun to run again still has the record of its earlier result.
+    // An item cancelled during a rerun still has the record of its previous result, which is
+    // superseded unless the ledger retains it.
     onCancelled: async (item) => {
       const { grants = 0, retains = false } = selector.stateOf(item) ?? {};
       if (!retains) await results.supersede?.(item, grants);

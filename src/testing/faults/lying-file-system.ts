@@ -34,11 +34,13 @@ type LockMode =
 
 /** The settings of a mount's control file. An omitted setting injects no fault. */
 export interface LyingSettings {
-  /** Applies to flock and to fcntl locks, unless the next two say otherwise. */
+  /** Applies to both flock and fcntl locks, unless overridden by `flock` or `fcntl`. */
   readonly locks?: LockMode;
   readonly flock?: LockMode;
   readonly fcntl?: LockMode;
-  /** Every mount wins the names of a proof with `--lock names`. */
+  /**
+   * Breaks the proof for `--lock names`: exclusive creation of its files succeeds on every mount.
+   */
   readonly names?: 'local';
   readonly 'content-ms'?: number;
   readonly 'attributes-ms'?: number;

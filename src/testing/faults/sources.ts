@@ -20,7 +20,7 @@ export const compile = (what: string, source: string, flags: readonly string[]):
   refuseUsage(`${compilerOf()} cannot build ${what}: ${why}`);
 };
 
-/** Replaces the file atomically, so that a tool never reads a part of its lines. */
+/** Replaces the file atomically, so that a fault tool never reads a partially written file. */
 export const writeLines = (path: string, lines: readonly string[]): void => {
   writeFileSync(`${path}.new`, lines.map((line) => `${line}\n`).join(''));
   renameSync(`${path}.new`, path);

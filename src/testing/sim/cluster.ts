@@ -124,7 +124,9 @@ export class SimulatedMaster {
     this.context.scheduler.schedule(this.context.owner, 0, label, action);
   }
 
-  /** This process's view of the files below `root`, for a program that is no master. */
+  /**
+   * This process's view of the files below `root`, for simulating a program other than a master.
+   */
   directoryAt(root: string): SimulatedDirectory {
     return new SimulatedDirectory(this.context, { root, registerWritten: () => undefined });
   }
@@ -148,7 +150,7 @@ export class SimulatedMaster {
 
 /**
  * Simulated hosts that share one file system, with their processes, faults and virtual time.
- * `simulate` and `startCluster` make one.
+ * `simulate` and `startCluster` each create a world.
  */
 export class SimulatedWorld {
   readonly seed: string;

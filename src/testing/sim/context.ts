@@ -1,6 +1,6 @@
 /**
- * The state that all ports of one simulated process share, and the latency and faults of their
- * operations.
+ * The state shared by all ports (file, lock and clock interfaces) of one simulated process. It also
+ * applies latency and injected faults to their operations.
  */
 import { storeError } from '../../base/errors/errors.ts';
 import type { Faults } from './faults.ts';

@@ -1,7 +1,8 @@
 /**
- * Implements base/ports/corpus.ts in a simulated world. Inputs are below `input/` and results below
- * `output/` of the simulated file system, so they are subject to its visibility delays. Results
- * take the real commit path (runner/commit/result-store.ts).
+ * Simulates a master's access to its inputs and results (the interface in base/ports/corpus.ts).
+ * Inputs are under `input/` and results under `output/` in the simulated file system, so both are
+ * subject to its visibility delays. Results are stored by the real commit code
+ * (runner/commit/result-store.ts).
  */
 import { ResultStore } from '../../runner/commit/result-store.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
@@ -105,7 +106,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       return;
     }
     const { persist = <T>(step: () => Promise<T>): Promise<T> => step() } = share;
-    // Imitates `outlastOutage` in host/inputs/files/reader.ts.
+    // Retries reads that fail with a transient error, as host/inputs/files/reader.ts does during an
+    // outage.
     const outlast = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
       retryOutcome(persist, read, (found) =>
         found?.kind === 'refused' ? momentaryErrnoIn(found.text) : '',
@@ -193,7 +195,10 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     return { kind: 'input', input: { name, id, bytes: bytes.length } };
   }
 
-  /** Stores a content-addressed file. An existing file with other bytes is therefore damaged. */
+  /**
+   * Stores a file that is named after its digest. If the file already exists with different
+   * content, it is damaged.
+   */
   private async store(
     directory: SimulatedDirectory,
     path: string,

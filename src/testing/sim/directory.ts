@@ -1,9 +1,12 @@
 /**
- * Implements base/ports/directory.ts for one simulated process, and keeps that port's guarantees under
- * every fault plan.
+ * Simulates the shared directory (the interface in base/ports/directory.ts) for one process, and
+ * upholds that interface's guarantees under every fault plan.
  *
  * Each step of an operation (write, sync, link, sync-name, verify) is a separate point at which the
  * process may be paused, be killed or get an error.
+ *
+ * A register is the file in which a master publishes its state. It has two fixed-size lines, which
+ * are overwritten alternately.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -41,7 +44,7 @@ const SPACE = 0x20;
  */
 const decodedLines = new WeakMap<ArrayBufferLike, Map<number, LineReading>>();
 
-/** A register before its first write: both lines are allocated, and neither holds a frame. */
+/** The content of a register before its first write: two blank lines. */
 const blankRegister = (capacity: number): Uint8Array => {
   const blank = new Uint8Array(2 * capacity).fill(SPACE);
   blank[capacity - 1] = NEWLINE;

@@ -2,7 +2,10 @@
  * A binary heap of events, ordered by due time, then original due time, then a seeded tie-breaker.
  */
 export interface HeapEntry {
-  /** The earliest time at which the event may run. It is postponed while its owner is stopped. */
+  /**
+   * The earliest time at which the event may run. It is postponed while the event's owner, a
+   * simulated process, is stopped.
+   */
   dueMs: number;
   /** The original due time. When an owner resumes, the events that it missed run in this order. */
   readonly originMs: number;

@@ -4,6 +4,9 @@
  * A fault occurs only if the plan allows it, and at most `budget` times. No delay exceeds its
  * `maxMs`. A world with finite budgets therefore becomes fault-free eventually. The default plan
  * has no faults.
+ *
+ * Several faults affect registers: the two-line files that masters rewrite in place to publish
+ * their state.
  */
 import type { Range, SeededRandom } from './random.ts';
 import { ServerLoad, type FileOperation } from './server.ts';
@@ -64,8 +67,8 @@ export type LockMode =
 export interface LockRule extends Scope {
   readonly mode: LockMode;
   /**
-   * Default: flock and fcntl. For `names`, the mode 'always-grant' also tells every master that it
-   * has created an existing name.
+   * The lock types to which the rule applies. Default: flock and fcntl. For `names`, the mode
+   * 'always-grant' also makes the exclusive creation of an existing file report success.
    */
   readonly kinds?: readonly LockKind[];
 }
@@ -90,7 +93,8 @@ export interface Partition {
 }
 
 /**
- * The delays and faults of a simulated world. A test gives the fields that differ from `NO_FAULTS`.
+ * The delays and faults of a simulated world. A test specifies only the fields that differ from
+ * `NO_FAULTS`.
  */
 export interface FaultPlan {
   /** Duration of each asynchronous operation. This is a setting, not a fault. */
@@ -137,7 +141,7 @@ export interface FaultPlan {
   /** Delay and loss probability of the notifications of register writes on the same host. */
   readonly nudges: { readonly delayMs: Range; readonly lost: number };
   readonly workers: {
-    /** The worker host dies instead of answering. */
+    /** The process that runs a master's commands dies instead of returning a result. */
     readonly crashes: Chance;
     /** The command ignores its timeout and runs until it is killed. */
     readonly hangs: Chance;
@@ -264,7 +268,7 @@ export class Faults {
     return this.current;
   }
 
-  /** Changes the plan from now on. Changes that are already delayed keep their delay. */
+  /** Updates the plan. File system changes that are already delayed keep their delay. */
   update(patch: Partial<FaultPlan>): void {
     this.current = { ...this.current, ...patch };
     this.trace.add(this.clock.now, 'faults', `plan changed: ${Object.keys(patch).join(', ')}`);
@@ -291,7 +295,7 @@ export class Faults {
     this.trace.add(this.clock.now, 'faults', `${name} ${detail}`);
   }
 
-  /** Draws whether this fault occurs now, and if so counts it against its budget. */
+  /** Decides at random whether this fault occurs now, and if so counts it against its budget. */
   strikes(name: ChanceName, chance: Chance, detail: string): boolean {
     if (this.count(name) >= chance.budget || !this.random.chance(chance.probability)) return false;
     this.note(name, detail);

@@ -2,12 +2,12 @@
  * The server of the simulated shared file system, and each client's view of it.
  *
  * The server's state (inodes, names, contents) is separate from the clients' views (visibility
- * delays, cached absences), so a test can inspect the server at any time without disturbing a
- * client.
+ * delays, negative lookup caches), so a test can inspect the server at any time without disturbing
+ * a client.
  *
- * The server arbitrates names: of several links to one name, one succeeds. A client sees its own
- * changes at once, and every other change within the plan's bounds. Permissions, symbolic links and
- * hard links other than those of create-once are not modelled.
+ * If several clients link the same name, exactly one succeeds. A client sees its own changes at
+ * once, and every other change within the fault plan's bounds. Permissions and symbolic links are
+ * not modelled, and hard links only as a way to create a file exclusively.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { Faults } from './faults.ts';
@@ -18,7 +18,10 @@ export interface FileNode {
   readonly kind: 'file';
   readonly inode: number;
   readonly content: History<Uint8Array>;
-  /** The length of one line if the file is a register, otherwise null. */
+  /**
+   * The line length if the file is a register (a master's state file, with two fixed-size lines),
+   * otherwise null.
+   */
   registerCapacity: number | null;
 }
 
@@ -398,7 +401,10 @@ export class SimulatedFiles {
     };
   }
 
-  /** Null if all clients see the change at once, which saves an entry for each of hundreds. */
+  /**
+   * Draws the time at which each client sees the change. Returns null if all see it immediately,
+   * which avoids a map entry for each of possibly hundreds of clients.
+   */
   private drawDelays({ client: writer, delay, path }: Change): Map<number, number> | null {
     const { faults } = this;
     const { now } = this.clock;

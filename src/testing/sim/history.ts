@@ -1,9 +1,9 @@
 /**
- * The version history of a file's content or a directory entry. The server holds the newest
- * version, and each client sees the newest one that has become visible to it.
+ * The version history of a simulated file's content or directory entry. The server holds the newest
+ * version, and each client sees the newest version that has become visible to it.
  *
  * A client's view never moves backwards, and each version is visible to all clients after its
- * delay. Superseded versions are dropped, except for a few that torn reads mix in.
+ * delay. Superseded versions are dropped, except for a few that are needed to simulate torn reads.
  */
 export interface Version<T> {
   readonly value: T;

@@ -7,8 +7,8 @@ import type { ClientIdentity, IdentityPort } from '../../base/ports/identity.ts'
 export class SimulatedClient {
   readonly index: number;
   /**
-   * With false, records are not marked as synthetic, so a test can check what a real identity leads
-   * to.
+   * Whether records mark this client's identity as synthetic. Set it to false to test the behaviour
+   * with a real identity.
    */
   readonly synthetic: boolean;
   private boots = 1;

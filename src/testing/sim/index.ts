@@ -1,4 +1,4 @@
-/** The part of `flockstep/testing` that is the simulation. */
+/** The simulation's exports, which are part of `flockstep/testing`. */
 export { SimulatedClock, NO_SKEW, type ClockSkew } from './clock.ts';
 export {
   SHARED_ROOT,

@@ -1,7 +1,8 @@
 /**
- * Implements base/ports/journal.ts in a simulated world. Each step is a separate operation at which the
- * process may be paused, be killed or get an error. Unsynced writes may be lost when the client
- * crashes. An append that fails with ENOSPC leaves half of its bytes behind, as on a full disk.
+ * Simulates the files of the journal that records remote calls (the interface in
+ * base/ports/journal.ts). Each step is a separate operation at which the process may be paused, be
+ * killed or get an error. Unsynced writes may be lost when the client crashes. An append that fails
+ * with ENOSPC leaves half of its bytes behind, as on a full disk.
  */
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
@@ -13,7 +14,10 @@ import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
 
 const EMPTY = new Uint8Array(0);
 
-/** A journal's directory: `path` is relative to the shared root, `full` to that of the simulated files. */
+/**
+ * A journal's directory. `path` is relative to the shared directory, and `full` to the root of the
+ * simulated file system.
+ */
 type Place = Readonly<Record<'path' | 'full', string>>;
 
 class SimulatedSegment implements SegmentHandle {
@@ -39,7 +43,7 @@ class SimulatedSegment implements SegmentHandle {
     try {
       await this.context.perform('append', path, () => this.grow(bytes));
     } catch (error) {
-      // An error injected after the effect has already written all the bytes.
+      // If the error was injected after the write, all the bytes are already in the file.
       const isWritten = this.length > before;
       if (!isWritten && isFlockstepError(error) && error.code === 'E_NO_SPACE')
         this.grow(bytes.subarray(0, bytes.length >> 1));
@@ -129,7 +133,8 @@ export class SimulatedJournalFiles implements JournalFiles {
   }
 
   async removeLife(life: number): Promise<void> {
-    // The port ignores a failure, because a leftover life record is harmless.
+    // Failures are ignored, because the leftover record of an old journal generation (`life`) is
+    // harmless.
     await this.directory.remove(`${this.path}/lives/${life}.json`).catch(ignoreFailure);
   }
 

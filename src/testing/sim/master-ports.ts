@@ -1,4 +1,6 @@
-/** The ports of one simulated master. */
+/**
+ * The types of a simulated master's ports: its interfaces to files, locks, the clock and workers.
+ */
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';

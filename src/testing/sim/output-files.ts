@@ -1,10 +1,10 @@
 /**
- * Implements base/ports/output-files.ts over the simulated files, so that simulations run the real
- * commit path.
+ * Implements base/ports/output-files.ts on the simulated file system, so that simulations run the
+ * real code that commits results.
  *
  * Each step is a point at which the process may be paused, be killed or get an error. As on Linux,
  * once a file's sync has failed, later syncs report success without making it durable. Simulated
- * commands leave no symbolic links, and only names that are UTF-8.
+ * commands never create symbolic links or names that are not UTF-8.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type {
@@ -24,12 +24,13 @@ import { joinPath, splitPath, type FileNode, type Node } from './files.ts';
 const POLL_MS = 20;
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 
-/** Shared by all processes, as the kernel's state of a file is. */
+/** The files whose sync has failed. Like kernel state, the set is shared by all processes. */
 const syncFailed = new WeakSet<Node>();
 
 /**
- * Reads after fresh listings, because a name that was looked up too early must not stay absent. The
- * listings go from the top down: the absence that the client remembers may be that of a directory.
+ * Reads a file after listing each of its ancestors, which clears failed lookups from the client's
+ * cache. The listings go from the top down, because a parent directory may itself be cached as
+ * missing.
  */
 export const readListed = (
   directory: SimulatedDirectory,
@@ -62,7 +63,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     return Promise.resolve();
   }
 
-  /** Does not draw from the seed. */
+  /** Derives the name from a counter, so that the seeded random stream does not advance. */
   randomName(): string {
     this.#names += 1;
     const { name, scheduler } = this.#context;
@@ -106,7 +107,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     return null;
   }
 
-  /** Simulated files have no times, so the content stands for them. */
+  /** Simulated files have no timestamps, so the content digest serves as the version. */
   async versionOf(path: FilePath): Promise<string | null> {
     const bytes = await this.read(String(path), ANY_SIZE);
     return bytes === null ? null : contentDigest(bytes);
@@ -214,7 +215,8 @@ export class SimulatedOutputFiles implements OutputFiles {
       const node = this.#truth(source);
       if (node === null) return;
       this.#requireParent(target, 'rename');
-      // Simulated removals are durable at once, and a crash must not lose a name that was replaced.
+      // A simulated unlink is durable immediately. If it removed the target, the new link must be
+      // durable too, or a crash could leave the name missing.
       const durable = this.#unlink(target);
       files.link(client, this.#full(target), node, { durable });
       this.#unlink(source);

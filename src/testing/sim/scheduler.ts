@@ -20,9 +20,10 @@ import type { Trace } from './trace.ts';
 const STUCK_EVENTS_MAX = 200_000;
 
 /**
- * A simulated process, or the driver. It can be paused, blocked and killed.
+ * The owner of scheduled events: a simulated process, or the test's own code (the driver). It can
+ * be paused, blocked and killed.
  *
- * @internal Only the `Scheduler` takes it.
+ * @internal Used only as an argument to `Scheduler` methods.
  */
 export interface Owner {
   readonly name: string;
@@ -36,7 +37,7 @@ type MutableOwner = { -readonly [Key in keyof Owner]: Owner[Key] };
 /**
  * A scheduled event that can be cancelled.
  *
- * @internal Only the `Scheduler` makes it.
+ * @internal Created only by the `Scheduler`.
  */
 export interface Timer {
   cancel(): void;
@@ -51,7 +52,7 @@ interface Event extends HeapEntry {
 /**
  * How many events a world has run, and in how much virtual time.
  *
- * @internal Only the `Scheduler` makes it.
+ * @internal Created only by the `Scheduler`.
  */
 export interface RunStatistics {
   readonly events: number;
@@ -93,7 +94,9 @@ export class Scheduler {
     return { events: this.eventCount, virtualMs: this.time };
   }
 
-  /** When the last sleep of the driver and the last pause end. */
+  /**
+   * The virtual time by which all sleeps and pauses that the test has scheduled will have ended.
+   */
   get scriptedUntilMs(): number {
     return this.scriptEndMs;
   }

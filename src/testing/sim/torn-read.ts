@@ -1,8 +1,9 @@
 /**
- * Draws a faulty read of a register, or returns null for a correct read. The faults are:
+ * Simulates a faulty read of a register, the state file whose two lines a master overwrites
+ * alternately. Returns null if this read should be correct. The faults are:
  *
  * - mixed: both lines are intact, but come from different versions;
- * - half: the line that a write changes is partly written, and the other is intact;
+ * - half: the line being written is incomplete, and the other is intact;
  * - stale: the whole register is the previous version.
  *
  * At least one line is always intact, which is why registers alternate between two lines.

@@ -37,7 +37,7 @@ export class Trace {
     return this.hash.copy().digest('hex');
   }
 
-  /** The kept lines: at least the last 2000, or all with `keepAll`. */
+  /** The retained lines: at least the last 2000, or all with `keepAll`. */
   text(): string {
     return this.lines.map((line) => `${line}\n`).join('');
   }

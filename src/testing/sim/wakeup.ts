@@ -1,7 +1,7 @@
 /**
- * Implements the wake-up port for one simulated process. A wait ends when another process on the
- * same client writes a register, as with directory notifications on one host. Otherwise it ends
- * after a backoff that grows with `attempt`.
+ * Implements the `Wakeup` interface for one simulated process. A wait ends when another process on
+ * the same client writes its register (a master's state file), which imitates file change
+ * notifications within a host. Otherwise it ends after a backoff that grows with `attempt`.
  *
  * Every wait takes some virtual time, so that time advances for a caller that spins.
  */
@@ -25,10 +25,10 @@ export class SimulatedWakeup implements Wakeup {
   private readonly context: ProcessContext;
   private readonly clock: SimulatedClock;
   private readonly waiting = new Set<() => void>();
-  /** Set by a nudge that arrives outside a wait. It ends the next wait. */
+  /** Set if `nudge` is called while nothing is waiting, so that the next wait ends immediately. */
   private nudged = false;
   private closed = false;
-  /** The notifications so far, by the path of each followed register. */
+  /** The number of notifications for each register passed to `follow`, by path. */
   private counts = new Map<string, number>();
   private followsOthers = true;
   private others = 0;

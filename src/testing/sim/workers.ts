@@ -1,10 +1,10 @@
 /**
- * The worker pool of one simulated master. A command is a JavaScript function of the input's bytes
- * and the assignment, and states how much virtual time it takes.
+ * The worker pool of one simulated master. A command is a JavaScript function that receives the
+ * input's bytes and the assignment, and returns its outcome and its duration in virtual time.
  *
  * Each worker follows the order READY, ASSIGNMENT, RESULT, READY, and acknowledges STOP once, when
- * idle. The fault plan can make the worker host die, a command hang, a result be repeated late, or
- * a worker ignore STOP.
+ * idle. The fault plan can make the worker host (the process that runs the commands) die, a command
+ * hang, a result be delivered again later, or a worker ignore STOP.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { digestOf } from '../../library/agent/completion.ts';
@@ -31,18 +31,24 @@ export interface SimulatedExecution {
   readonly signal?: string;
   /** Default: 1. With Infinity, the command never ends. */
   readonly durationMs?: number;
-  /** The memory that the command takes at its end. Above an enforced limit, it is killed then. */
+  /**
+   * The command's memory use at the end of its duration. If this exceeds an enforced limit, the
+   * command is killed at that point.
+   */
   readonly memoryBytes?: number;
-  /** With `signal`: the kernel has killed the command for want of memory. */
+  /** Together with `signal`, indicates that the kernel's OOM killer ended the command. */
   readonly lackedMemory?: true;
   /** If set, the command fails to start, with this message. */
   readonly startError?: string;
 }
 
-/** Stands for an item's command: it says what the command would print, leave and take. */
+/**
+ * A stand-in for an item's command. It returns the output, files and duration that the command
+ * would have.
+ */
 export type SimulatedCommand = (input: Uint8Array, assignment: Assignment) => SimulatedExecution;
 
-/** File access by host path, as a command has it. */
+/** File access by host path, as a command would perform it. */
 export interface HostFiles {
   read(hostPath: string): Uint8Array | null;
   write(hostPath: string, bytes: Uint8Array): void;

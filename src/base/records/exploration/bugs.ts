@@ -1,27 +1,30 @@
-/** What a second run says about a crash, and how a bug is named. */
+/**
+ * Describes the diagnosis obtained by rerunning a crashing input, and how crashes are grouped into
+ * bugs and titled.
+ */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import type { Coverage } from '../generated/coverage.ts';
 import type { Finding } from './features.ts';
 
-/** A group of findings, as the coverage log stores it. */
+/** A bug (a group of findings), as stored in the exploration's coverage log. */
 export type BugState = NonNullable<Coverage['bugs']>[number];
 export type Frame = BugState['frames'][number];
-/** The part of a report that tells bugs apart. */
+/** The parts of a crash report that distinguish one bug from another. */
 export type Cause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
 
 export interface Diagnosis extends Cause {
   /** The whole report, in a file on this host. Absent if there is only a signal. */
   readonly report?: { readonly path: string; readonly content: string; readonly bytes: number };
   readonly isOfSanitizerBuild?: true;
-  /** NAME=VALUE: the user's variables with which the program has crashed. */
+  /** The user's environment variables when the program crashed, as NAME=VALUE. */
   readonly variables?: readonly string[];
 }
 
-/** `unexamined` means that the crash was not run again, or that this run gave no answer. */
+/** `unexamined` means that the input was not rerun, or that the rerun was inconclusive. */
 export type Examination = Diagnosis | 'unreproduced' | 'unexamined';
 
-/** What the sanitizer build shows on a file that the coverage build runs well. */
+/** A crash of the sanitizer build on an input that does not crash the coverage build. */
 export interface SanitizerCrash {
   readonly finding: Finding;
   readonly examination: Diagnosis;
@@ -31,7 +34,7 @@ export const FRAMES_MAX = 3;
 
 export const OVERFLOW = 'stack-overflow';
 export const FAILED_CHECK = 'failed-check';
-/** In a stored type, a space and the class of the exception follow. */
+/** When stored, this type is followed by a space and the exception's class name. */
 export const UNCAUGHT = 'uncaught-exception';
 
 export const splitType = (type: string): { type: string; exception?: string } =>
@@ -39,11 +42,17 @@ export const splitType = (type: string): { type: string; exception?: string } =>
     ? { type: UNCAUGHT, exception: type.slice(UNCAUGHT.length + 1) }
     : { type };
 
-/** Leaves out files and lines, so that it is the same on all hosts and survives an edit. */
+/**
+ * A grouping key made of the crash type and function names. It omits files and line numbers, so it
+ * is the same on all hosts and survives source edits.
+ */
 export const familyOf = ({ type, frames }: Cause): string =>
   JSON.stringify([type, ...frames.map((frame) => frame.function)]);
 
-/** Two failed checks in one function are two bugs. Other crashes in one function are one. */
+/**
+ * The line of a failed check (such as an assertion), or 0 for other crashes. Different checks in
+ * one function are thus separate bugs, while other crashes in one function are grouped together.
+ */
 export const siteOf = ({ isCheck, frames }: Cause): number =>
   isCheck === true ? (frames[0]?.line ?? 0) : 0;
 
@@ -60,7 +69,10 @@ export const byLocation = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]):
 
 export const shortHash = (text: string): string => hash('sha256', text).slice(0, 16);
 
-/** As in `parse (app.c:12)`. A place that is known only from a message has its file for a name. */
+/**
+ * Formats a stack frame, such as `parse (app.c:12)`. If the location is known only from an error
+ * message, the file name stands in for the function name.
+ */
 export const frameText = ({ function: name, file, line }: Frame): string => {
   if (file === undefined) return name;
   const suffix = line === undefined ? '' : `:${line}`;

@@ -1,4 +1,7 @@
-/** Stored bugs that were grouped by their stack alone. They keep their ids when a message tells more. */
+/**
+ * Recognizes "coarse" bugs: stored bugs that were grouped by stack trace alone. If a crash message
+ * later gives a more precise cause, the bug is refined but keeps its ID.
+ */
 import { basename } from 'node:path';
 import { FAILED_CHECK, splitType, UNCAUGHT, type Cause, type Frame } from './bugs.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
@@ -7,7 +10,7 @@ import { isFatalHelper, isLogging } from './reporting-frames.ts';
 const isNamedAfterFile = ({ function: name, file }: Frame): boolean =>
   file !== undefined && name === basename(file).replaceAll(/\W/g, '_');
 
-/** Whether another examination of its inputs may give a more exact cause. */
+/** Whether rerunning the bug's inputs might give a more precise cause. */
 export const isCoarse = ({ type, frames, isCheck }: Cause): boolean => {
   const [top] = frames;
   if (type === UNCAUGHT || frames.some(isLogging)) return true;
@@ -16,7 +19,10 @@ export const isCoarse = ({ type, frames, isCheck }: Cause): boolean => {
   return top.line === undefined || isFatalHelper(top) || isNamedAfterFile(top);
 };
 
-/** `cause` is what an input of the stored bug shows now. */
+/**
+ * Whether `cause`, obtained by rerunning one of the stored bug's inputs, is a more precise form of
+ * `stored`.
+ */
 export const isRefinedBy = (stored: Cause, cause: Cause): boolean => {
   if (cause.type === FAILED_CHECK && /^(?:SIG(?:ABRT|ILL|TRAP)|exit-\d+)$/.test(stored.type))
     return true;

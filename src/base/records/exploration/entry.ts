@@ -1,4 +1,7 @@
-/** The entries of the coverage log (runner/explore/log.ts), and the figures that users see of them. */
+/**
+ * Types for the coverage log (runner/explore/log.ts), which records the inputs that an exploration
+ * keeps, and for the statistics shown to users.
+ */
 import type { Coverage } from '../generated/coverage.ts';
 import type { Status } from '../generated/status.ts';
 
@@ -7,7 +10,7 @@ export type KeptInput = Coverage['inputs'][number];
 export type CoverageTotals = Coverage['totals'];
 export type Campaign = NonNullable<Status['campaign']>;
 
-/** Bugs that were found together. `id` and `title` are those of the last. */
+/** A batch of newly found bugs. `id` and `title` describe the last bug in the batch. */
 export type NewBugs = { readonly count: number } & NonNullable<Campaign['newestBug']>;
 
 export const COVERAGE_BYTES_MAX = 256 * 1024 * 1024;
@@ -38,8 +41,8 @@ export const campaignOf = (totals: CoverageTotals, now: number): Campaign => {
 };
 
 /**
- * The flat directory of the output that shows a kept file. A repeated finding is in none: it would
- * end a fuzzer that reads `corpus/`.
+ * The subdirectory of the output directory in which a kept input appears. Duplicate findings appear
+ * nowhere. In particular they stay out of `corpus/`, where they would abort a fuzzer that reads it.
  */
 export const folderOf = ({ finding }: KeptInput): 'corpus' | 'crashes' | 'hangs' | null => {
   if (finding === undefined) return 'corpus';
@@ -47,11 +50,16 @@ export const folderOf = ({ finding }: KeptInput): 'corpus' | 'crashes' | 'hangs'
   return finding.kind === 'crash' ? 'crashes' : 'hangs';
 };
 
-/** The digests of the stored files that belong to a kept one: itself, and its report. */
+/**
+ * The digests of the files stored for a kept input: the input itself and its crash report, if any.
+ */
 export const contentsOf = ({ content, finding }: KeptInput): string[] =>
   finding?.report === undefined ? [content] : [content, finding.report];
 
-/** Where the output directory shows the report of a finding. Each build gives another one. */
+/**
+ * The location of a finding's crash report in the output directory. The name includes the report's
+ * digest, because each build of the target produces a different report.
+ */
 export const reportKeyOf = ({
   content,
   finding,

@@ -1,8 +1,10 @@
 /**
- * A feature is one bit of the coverage map. Each edge has eight, one for each class of hit counts.
- * After them come the bits of signatures: a signature stands for all features of one input.
+ * Parses coverage into features. A feature is one bit of the coverage map. Each edge has eight
+ * bits, one per class (range) of hit counts. The rest of the map holds signature bits, where a
+ * signature is a hash of all the features of one input.
  *
- * Edges and signatures beyond the size of the map share bits, as they do in a fuzzer.
+ * Edge numbers and signatures that exceed the size of the map wrap around and share bits, as in a
+ * fuzzer.
  */
 import { hash } from 'node:crypto';
 
@@ -17,7 +19,7 @@ export interface Finding {
   readonly signal?: string;
 }
 
-/** Leaves out what the coverage log stores beside a finding. */
+/** Copies a finding without the extra fields that the coverage log stores with it. */
 export const plainFinding = ({ kind, signal }: Finding): Finding =>
   signal === undefined ? { kind } : { kind, signal };
 
@@ -30,7 +32,7 @@ export interface Measurement {
 /** The lowest count of each class, as in AFL++. */
 const CLASS_STARTS = [1, 2, 3, 4, 8, 16, 32, 128];
 
-/** The class of each count, up to the start of the last class. */
+/** Maps each hit count to its class, up to the lowest count of the last class. */
 const CLASS_OF = Array.from({ length: 129 }, (_, count) =>
   CLASS_STARTS.findLastIndex((start) => count >= start),
 );
@@ -43,8 +45,9 @@ const EDGE_LINE = /^(\d{1,15})(?::(\d{1,15}))?$/;
 const FINDING_LINE = /^!(crash|hang)(?:\s+(SIG[A-Z0-9+-]{1,16}))?$/;
 
 /**
- * Reads a list of features. A line is `edge:count` as `afl-showmap -r` writes it, `!crash`,
- * `!crash SIGNAL`, `!hang`, or any other text, which names an edge. Equal edges add up.
+ * Parses a list of features. Each line is `edge:count` (as written by `afl-showmap -r`), `!crash`,
+ * `!crash SIGNAL`, `!hang`, or any other text, which is taken as the name of an edge. Counts for
+ * the same edge are summed.
  */
 export const parseFeatures = (text: string): Measurement => {
   const counts = new Map<number, number>();
@@ -70,8 +73,8 @@ const COLON = 0x3a;
 const NEWLINE = 0x0a;
 
 /**
- * Returns the same features as `parseFeatures`. It is many times faster for the maps of
- * `afl-showmap`, whose edges ascend, and of which there is one for each child.
+ * Returns the same features as `parseFeatures`, but is many times faster on `afl-showmap` output,
+ * which is sorted by edge. Speed matters because one map is parsed for every child.
  */
 export const parseMap = (text: string): Measurement['features'] => {
   const features: number[] = [];
@@ -99,8 +102,8 @@ export const signatureFeature = (features: readonly number[]): number =>
   SIGNATURES_FROM + (hash('sha256', features.join(), 'buffer').readUInt32BE() % SIGNATURES_MAX);
 
 /**
- * Hit counts are left out, because those of a hang depend on when it was ended. Without features,
- * only the content tells two findings apart.
+ * A hash used to deduplicate findings. It ignores hit counts, because for a hang they depend on
+ * when the target was killed. If there are no features, the input's content is used instead.
  */
 export const findingSignature = (
   { kind, signal = '' }: Finding,

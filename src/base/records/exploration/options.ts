@@ -1,28 +1,43 @@
-/** The options of a job that explores. */
+/** The options of `flockstep explore`. */
 import type { Coverage } from '../generated/coverage.ts';
 
-/** The programs that measure children and repeat crashes. schemas/coverage.json describes the keys. */
+/**
+ * The builds of the target used to measure coverage and reproduce crashes. schemas/coverage.json
+ * describes the keys.
+ */
 export type CoverageBuild = NonNullable<Coverage['build']>;
 
-/** The name of the shell that gives an executor its input with `--stdin`. Its messages begin with it. */
+/**
+ * The name (`$0`) of the shell that feeds the executor its input under `--stdin`. The shell
+ * prefixes its error messages with this name.
+ */
 export const STDIN_SHELL = 'flockstep-stdin';
 
 export interface HybridOptions {
   /** The sync directory of AFL++, as an absolute path on this host. */
   readonly sync: string;
-  /** The instances of `afl-fuzz` on this host. */
+  /** The number of `afl-fuzz` instances on this host. */
   readonly fuzzers: number;
-  /** Other masters were started with this one on this host, and run some of those instances. */
+  /**
+   * Whether other masters were launched on this host together with this one, and run some of the
+   * `afl-fuzz` instances.
+   */
   readonly sharesHost: boolean;
   readonly fuzzerOptions: readonly string[];
 }
 
 export interface ExploreOptions {
   readonly engine: 'symcc' | 'command';
-  /** Null if the executor lists the features of its children, or if they have none. */
+  /**
+   * Null if the executor reports its children's coverage itself, or if no coverage is available.
+   */
   readonly coverage: CoverageBuild | null;
   readonly keep: 'new' | 'all';
-  /** A child with only a new signature is kept while fewer items wait. Null derives it from the workers. */
+  /**
+   * A child whose coverage is only a new combination of known edges and hit counts is kept while
+   * fewer than this many items are pending. If null, the threshold is derived from the number of
+   * workers.
+   */
   readonly reserve: number | null;
   /** The command gets its input on standard input. */
   readonly readsStdin: boolean;
@@ -30,10 +45,12 @@ export interface ExploreOptions {
   readonly extension?: string;
   /** Each worker has a pruning map for SymCC. */
   readonly prunes: boolean;
-  /** The job stops after this long without a new edge or class. Null: never. */
+  /**
+   * The job stops after this long without a new edge or hit-count range. Null disables the limit.
+   */
   readonly plateauMs: number | null;
   readonly stopsOnFinding: boolean;
-  /** An executor above this resident memory is ended. */
+  /** The executor is killed if its resident memory exceeds this. */
   readonly executorMemoryBytes?: number;
   /** Present if inputs are exchanged with AFL++. The job then stays open until it is stopped. */
   readonly hybrid?: HybridOptions;

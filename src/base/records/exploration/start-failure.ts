@@ -1,6 +1,9 @@
 /** Recognises a program that the dynamic loader, a shell or a wrapper could not start. */
 
-/** The loaders of glibc and musl. After a missing version of a library, glibc exits with 1. */
+/**
+ * Error messages of the glibc and musl dynamic loaders. Note that glibc exits with status 1 when a
+ * library version is missing.
+ */
 const LOADER_TEXTS = [
   'error while loading shared libraries: ',
   'symbol lookup error: ',
@@ -9,5 +12,8 @@ const LOADER_TEXTS = [
 ];
 export const LOADER_ERROR = new RegExp(`(?:${LOADER_TEXTS.join('|')}).*`, 'm');
 
-/** The statuses of the loaders, of a shell, and of wrappers such as `env` and `timeout`. */
+/**
+ * Whether this is an exit status that loaders, shells and wrappers such as `env` and `timeout` use
+ * when they cannot start a program.
+ */
 export const isStartStatus = (status: number | null): boolean => status === 126 || status === 127;

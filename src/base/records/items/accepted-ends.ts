@@ -1,4 +1,4 @@
-/** `--accept-exit`: the ends of a command that count as success. */
+/** Implements `--accept-exit`, which lists the command outcomes that count as success. */
 import { timeText } from '../../strings/error-text.ts';
 import { sizeText } from '../../strings/words.ts';
 
@@ -8,7 +8,7 @@ export type LimitName = 'timeout' | 'memory';
 
 export type AcceptedEnds = 'any' | readonly (number | (typeof ACCEPTED_WORDS)[number])[];
 
-/** `end` is an exit status, or the limit at which the command was ended. */
+/** `end` is an exit status, or the name of the limit that the command was killed for exceeding. */
 export const accepts = (accepted: AcceptedEnds, end: number | LimitName): boolean => {
   const ends: Exclude<AcceptedEnds, 'any'> = accepted === 'any' ? ['any'] : accepted;
   return end === 0 || ends.includes(end) || (typeof end === 'number' && ends.includes('any'));

@@ -17,13 +17,14 @@ export const rankOfName = (name: string, size: number): number =>
   size === 1 ? 0 : createHash('sha256').update(name).digest().readUInt32BE(0) % size;
 
 /**
- * Divides files by the digest of their origin. The ledger keeps that digest even for a done item, so a
- * single `keep` operation can select one master's share.
+ * Assigns a file to a rank by the digest of its origin (the path that identifies it). The ledger
+ * retains that digest even for done items, so one ledger operation (`keep`) can reselect a master's
+ * entire share.
  */
 export const rankOfOrigin = (origin: string, size: number): number =>
   size === 1 ? 0 : nameDigest(origin).readUInt32BE(0) % size;
 
-/** The master that reports a refused input. */
+/** The rank of the master responsible for reporting a rejected input. */
 export const rankOfRefusal = (
   { name, origin }: { readonly name: string; readonly origin?: string },
   size: number,
@@ -38,12 +39,18 @@ export const shareOf = (rank: number, masters: number): Share => ({
   size: Math.min(masters, MASTERS_INLINE_MAX),
 });
 
-/** Whether a master has no share of the inputs. It then reads only the logs in which it works. */
+/**
+ * Whether a master has no share of the inputs. Such a master reads only the ledger shards in which
+ * it works.
+ */
 export const isFollower = (rank: number): boolean => rank >= MASTERS_INLINE_MAX;
 
 export type ListingReport = NonNullable<NonNullable<Frame['work']>['listing']>;
 
-/** A digest of a sequence of texts. It is short, because a register holds several. */
+/**
+ * A digest of a sequence of strings. It is truncated because several must fit in a master's
+ * register (its small state file).
+ */
 export class TextsDigest {
   private readonly hash = createHash('sha256');
 
@@ -55,9 +62,10 @@ export class TextsDigest {
 }
 
 /**
- * The digest of a listing includes the rule by which its inputs are divided. A master that predates `--makes`
- * divides them by name and so gets another digest, and the second scan adds the inputs that were in
- * no master's share [P-155].
+ * Starts the digest by which masters compare their input listings. It includes the partitioning
+ * rule, because releases that predate `--makes` partition by name. Such a master computes a
+ * different digest, which triggers a second scan that adds any inputs left out of every share
+ * [P-155].
  */
 export const listingDigest = (): TextsDigest => {
   const digest = new TextsDigest();
@@ -66,8 +74,9 @@ export const listingDigest = (): TextsDigest => {
 };
 
 /**
- * Returns root's listing once all its shares are in the ledger. `reports` is indexed by rank. Only
- * a founding master's first scan is reported as a share, so no share is counted twice.
+ * Returns the combined report for the root master's listing once all its shares are in the ledger.
+ * `reports` is indexed by rank. No share is counted twice, because only the masters that started
+ * the run report a share, and only for their first scan.
  */
 export const completeListing = (
   reports: readonly (ListingReport | undefined)[],

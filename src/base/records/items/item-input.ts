@@ -51,8 +51,8 @@ export const withInput = <T extends ItemInput>(item: T, input: ItemInput): T => 
 };
 
 /**
- * The text that distinguishes two inputs with equal content: the origin of a file, or else the
- * name.
+ * The identity that distinguishes inputs with equal content: a file's `origin` (its identifying
+ * path), or else the item's name.
  */
 export const identityOf = ({
   name,

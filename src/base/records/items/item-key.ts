@@ -1,9 +1,10 @@
 /**
- * The key of an item, in the ledger and under `results/`.
+ * Computes the keys that identify items in the ledger and under `results/`.
  *
- * The first item with a given content has the content's SHA-256 as its key, so a result can be
- * found from the content alone. A twin has the same content and another identity (item-input.ts),
- * and its key is a digest of both.
+ * The first item with a given content uses the content's SHA-256 as its key, so a result can be
+ * found from the content alone. A further item with the same content but a different path or name
+ * (its identity, see item-input.ts) is called a twin. Its key is a digest of both content and
+ * identity.
  */
 import { hash } from 'node:crypto';
 
@@ -23,8 +24,9 @@ const unhashedSuffix = (identity: string): string =>
   hash('sha256', `flockstep-unhashed-v1\0${identity}`).slice(0, 24);
 
 /**
- * The content digest of a file that is not read. Its end depends on the identity alone, so that the
- * key of a done item still shows that it is of this kind.
+ * A substitute content digest for a file that is identified by size and mtime instead of being
+ * hashed. The suffix depends only on the identity, so such an item can be recognized from its key
+ * even after it is done.
  */
 export const unhashedContent = (
   identity: string,
@@ -36,11 +38,17 @@ export const unhashedContent = (
 export const isUnhashedContent = (identity: string, content: string): boolean =>
   content.endsWith(unhashedSuffix(identity));
 
-/** A run looks each name up when it lists the input, and again when it selects the input's batch. */
+/**
+ * Caches name digests, because each is needed twice: when the input is listed, and when its batch
+ * is selected.
+ */
 const recentDigests = new Map<string, string>();
 const RECENT_DIGESTS_MAX = 4096;
 
-/** A digest as a buffer would allocate memory outside the pool. */
+/**
+ * Returns a binary string, because requesting the digest as a Buffer would allocate outside Node's
+ * buffer pool.
+ */
 const digestText = (name: string): string => {
   const recent = recentDigests.get(name);
   if (recent !== undefined) return recent;

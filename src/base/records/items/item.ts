@@ -1,4 +1,7 @@
-/** The types that describe an item and its lease. The rules that change them are in ledger/rules. */
+/**
+ * Types that describe an item and its lease. The state transitions are in runner/ledger/rules. A
+ * grant is the issuing of one lease, and a revision is one version of the job's command.
+ */
 import type { Revision } from '../generated/revision.ts';
 import type { Transaction } from '../generated/transaction.ts';
 import type { ItemInput } from './item-input.ts';
@@ -19,21 +22,33 @@ export type Usage = NonNullable<AttemptResult['usage']>;
 
 export const FAILURE_CAUSES = ['exit', 'signal', 'timeout', 'memory'] as const;
 
-/** How a command has failed. */
+/** The way in which a command failed. */
 export type FailureCause = (typeof FAILURE_CAUSES)[number];
 
-/** The cause of an attempt in which no command ran, because `--touch` found its output. */
+/**
+ * The `cause` recorded for an attempt in which no command ran, because `--touch` adopted existing
+ * output.
+ */
 export const ADOPTED = 'adopted';
 
-/** The `place` of an earlier step's edited output, which is compared although no word names it. */
+/**
+ * The `place` recorded for an upstream step's edited output. Such a path is checked for changes
+ * even though it does not appear in the command.
+ */
 export const EDITED_OUTPUT = 'edited output';
 
-/** Part of a master's last message, from which `why` learns that `--touch` left items to run. */
+/**
+ * Appears in a master's final message if `--touch` left items to run. `flockstep why` checks for
+ * it.
+ */
 export const AFTER_TOUCH = 'after --touch';
-/** The last message of a master that has run all the items of `--only`. */
+/** The final message of a master that has run all the items selected by `--only`. */
 export const AFTER_ONLY = 'the items of --only have finished';
 
-/** Decodes a master's stored last message: the option that kept it from running the remaining items. */
+/**
+ * Decodes a master's stored final message. Returns the option, if any, that prevented it from
+ * running the remaining items.
+ */
 export const restrictionIn = (message: string): '--touch' | '--only' | null => {
   if (message === AFTER_ONLY) return '--only';
   return message.includes(AFTER_TOUCH) ? '--touch' : null;
@@ -54,25 +69,31 @@ export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
   readonly isOfEarlierRelease?: true;
 };
 
-/** What an attempt has run on, beyond what its revision and its item say. */
+/**
+ * The programs and paths that an attempt depended on, beyond those recorded in its revision and
+ * item.
+ */
 export type AttemptDependencies = Pick<
   AttemptResult,
   'programs' | 'namedFiles' | 'paths' | 'made' | 'inputChanged'
 >;
 
-/** The digest of a program that changed while a command ran. It equals that of no content. */
+/**
+ * A sentinel digest for a program that changed while a command was running. It never matches real
+ * content.
+ */
 export const UNKNOWN_VERSION = '0'.repeat(64);
 
 /** The digest of a program that is not in PATH. */
 export const ABSENT_PROGRAM = 'f'.repeat(64);
 
-/** The name under which the digest of the text of `--setup` stands among the programs. */
+/** The name under which the digest of the `--setup` script is stored in the list of programs. */
 export const SETUP_PROGRAM = '--setup';
 
-/** Begins the name under which an exported Bash function stands among the programs. */
+/** The name prefix of an exported Bash function in the list of programs. */
 export const FUNCTION_PREFIX = 'function ';
 
-/** Ends the name of a program that only the environment of the setup finds. */
+/** The name suffix of a program that is found only in the environment created by `--setup`. */
 export const FROM_SETUP = ' (from --setup)';
 
 export type MadePath = NonNullable<AttemptResult['made']>[number];
@@ -84,51 +105,56 @@ export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'w
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 
 /**
- * The ledger packs a done item into a small row (runner/ledger/rules/item-table.ts), so its name, size
- * and other input fields then read as empty. Its result has them.
+ * An item's state in the ledger. Done items are stored as compact rows
+ * (runner/ledger/rules/item-table.ts), so their name, size and other input fields read as empty.
+ * Read those from the item's result instead.
  */
 export interface ItemState extends ItemInput {
   readonly phase: Phase;
   /**
-   * The number of grants, which is also the token of the last one. It decreases only when the item
-   * returns to a retained result, by grants under which no command has started.
+   * The number of leases granted, which is also the latest token. It decreases only when a rerun is
+   * abandoned and the previous result restored, and then only by leases that never started a
+   * command.
    */
   readonly grants: number;
   /** The grants that count against the attempt limit, which excludes released ones. */
   readonly attempts: number;
-  /** The incarnation that got the last grant; '' while the item is pending. */
+  /** The ID (incarnation) of the master that got the latest lease; '' while the item is pending. */
   readonly owner: string;
-  /** SHA-256 of the sealed result once the item is committing, and '' before. */
+  /** SHA-256 of the serialized result record once the item is committing, and '' before. */
   readonly record: string;
-  /** While committing: the sealed result, if the ledger stores it. */
+  /** While committing: the serialized result record, if it is stored inline in the ledger. */
   readonly sealed?: string;
   /** Why the last attempt failed, or ''. */
   readonly reason: string;
   /**
-   * The revision in which the item last started, under its stored name. Absent if it never started, or
-   * started in format 1, which recorded no revisions.
+   * The revision under which the item last started (`round` is the stored name for a revision).
+   * Absent if it never started, or started in format 1, which recorded no revisions.
    */
   readonly round?: number;
   /** The members that did not find the input. */
   readonly unseenBy?: readonly string[];
-  /** How often the item was leased to a master that was lost. */
+  /** How many times a master was lost while holding the item's lease. */
   readonly losses?: number;
   /** The last selection that named the item (runner/ledger/rules/selection.ts). Absent means 0. */
   readonly selection?: number;
-  /** It keeps the result that it had before a rerun (runner/ledger/rules/retained.ts). */
+  /** The item still retains its result from before a rerun (runner/ledger/rules/retained.ts). */
   readonly retains?: true;
   readonly cancelled?: true;
-  /** The stored request that cancelled it has ended a lease. */
+  /** The item was leased when a `cancel` request cancelled it. */
   readonly wasLeased?: true;
-  /** The position of the last stored request that cancelled or retried it. */
+  /** The position, in the request log, of the last request that cancelled or retried the item. */
   readonly request?: number;
-  /** How often its command was ended because a master stopped. */
+  /** How many times the item's command was killed because its master stopped. */
   readonly interruptions?: number;
-  /** How many of those attempts had the whole time of their master. */
+  /** How many of those interrupted attempts had their master's entire time limit available. */
   readonly overruns?: number;
-  /** The wait that the last failure asked for, until the next grant. */
+  /** The retry delay set by the last failure. Cleared by the next lease. */
   readonly delay?: Delay;
-  /** For each resource, how many values of its list the item has run out of. */
+  /**
+   * For each resource with a list of increasing limits, how many of those limits the item has
+   * exceeded.
+   */
   readonly exhausted?: NonNullable<OperationOf<'fail'>['exhausted']>;
 }
 
@@ -167,7 +193,7 @@ export interface LedgerCounts {
   readonly earlier?: number;
   /** Failed items that the selection inherited from an earlier run. */
   readonly failedBefore?: number;
-  /** Pending items whose last failure asked for a wait, which may be over. */
+  /** Pending items that have a retry delay, whether or not it has elapsed. */
   readonly delayed?: number;
 }
 
@@ -176,7 +202,7 @@ export interface CommittingItem {
   readonly item: string;
   readonly token: number;
   readonly record: string;
-  /** The sealed result. If it is absent, the result is in the stage. */
+  /** The serialized result record. If absent, the record is in the attempt's staging directory. */
   readonly sealed?: string;
   readonly owner: string;
 }

@@ -1,18 +1,22 @@
 /**
- * How a call of `Cluster.map` is stored as an item. The item has no content, because every program
- * that may run it has the value. Its key alone tells it from other items.
+ * Defines how a `Cluster.map` call is stored as an item. The item has no content, because every
+ * program that could run the call already has its argument. Such items are recognized by their
+ * key's suffix.
  */
 import { hash } from 'node:crypto';
 
 /** "flockmap" in ASCII. */
 const KEY_ENDING = '666c6f636b6d6170';
 
-/** The parameter that shows the value to users. With a hyphen, it becomes no environment variable. */
+/**
+ * The parameter that displays the call's argument to users. The hyphen prevents it from being
+ * exported as an environment variable.
+ */
 export const SHOWN_VALUE = 'map-value';
 
 /**
- * Begins the reason of a call whose error is in the record of its failure. It is stored, so it must not
- * change.
+ * The prefix of the failure reason of a call that threw. The error itself is in the item's failure
+ * record. This text is stored, so it must not change.
  */
 export const THREW = 'threw ';
 

@@ -1,4 +1,7 @@
-/** What single items need, where a column of their values says so, and what masters can offer. */
+/**
+ * Per-item resource requirements, which are read from the item's columns, and the capacities of
+ * masters.
+ */
 import type { Parameters } from './item.ts';
 
 export const RESOURCES = ['cpus', 'memoryBytes', 'gpus'] as const;
@@ -8,18 +11,24 @@ export type Resources = Readonly<Record<(typeof RESOURCES)[number], number>>;
 export const NO_RESOURCES: Resources = { cpus: 0, memoryBytes: 0, gpus: 0 };
 
 export interface Needs extends Resources {
-  /** Replaces the job's time limit of one attempt. */
+  /** Overrides the job's per-attempt time limit. */
   readonly timeoutMs?: number;
-  /** The whole lists, if `memoryBytes` and `timeoutMs` are the first of several values. */
+  /**
+   * The full lists of increasing limits, if several values were given. `memoryBytes` and
+   * `timeoutMs` are their first entries.
+   */
   readonly memorySteps?: readonly number[];
   readonly timeoutSteps?: readonly number[];
 }
 
-/** The value at this position of a list whose last value repeats; 0 if the list is empty. */
+/**
+ * Returns the limit at `position`, the last limit if `position` is past the end, or 0 if the list
+ * is empty.
+ */
 export const stepOf = (steps: readonly number[], position = 0): number =>
   steps[Math.min(position, steps.length - 1)] ?? 0;
 
-/** What an item needs once it has run out of memory this often. */
+/** An item's requirements after it has run out of memory `times` times. */
 export const raisedNeeds = (needs: Needs, times: number | undefined): Resources =>
   needs.memorySteps === undefined
     ? needs
@@ -36,11 +45,12 @@ export interface ItemNeeds {
   readonly columns?: readonly NeedColumn[];
   /** The needs of an item with these values, or why they cannot be read. */
   readonly of: (values: readonly Parameters[number][]) => Needs | { readonly refusal: string };
-  /** A notice if one of these values probably means something else than its writer thinks. */
+  /** Returns a warning if one of these values is probably not what the user intended. */
   readonly noticeOf?: (values: readonly Parameters[number][]) => string | null;
   /**
-   * What the running commands of this master may hold together. It is 0, like the needs, for a
-   * resource that no column gives, and absent if only the time limit comes from a column.
+   * The total resources available to this master's running commands. For a resource that does not
+   * come from a column, both the capacity and the requirements are 0. Absent if only the time limit
+   * comes from a column.
    */
   readonly capacity?: Resources;
   /**
@@ -52,7 +62,10 @@ export interface ItemNeeds {
   readonly timeoutColumn?: string;
 }
 
-/** Why the needs of one of these items cannot be read; null if all can. */
+/**
+ * Returns an error message for the first item whose requirements are invalid, or null if all are
+ * valid.
+ */
 export const whyUnreadable = (
   needs: ItemNeeds | undefined,
   items: readonly { readonly name: string | null; readonly parameters?: Parameters }[],
@@ -76,7 +89,7 @@ const combined = (amountOf: (resource: keyof Resources) => number): Resources =>
 export const without = (room: Resources, needs: Resources): Resources =>
   combined((resource) => room[resource] - needs[resource]);
 
-/** The capacities that no other one contains. They are few, however many hosts there are. */
+/** Drops each capacity that fits within another one. Few remain, however many hosts there are. */
 export const largestOf = (capacities: readonly Resources[]): Resources[] => {
   let largest: Resources[] = [];
   for (const capacity of capacities)

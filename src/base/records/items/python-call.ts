@@ -3,20 +3,24 @@ import { hash } from 'node:crypto';
 import type { Parameters } from './item.ts';
 import { parseJson } from '../../strings/json.ts';
 
-/** The executor's folder in the output directory. */
+/** The executor's subdirectory of the output directory. */
 export const PYTHON_FOLDER = 'python';
 
-/** The names of an item's two values. With a hyphen, they do not become environment variables. */
+/**
+ * The names of an item's two values. The hyphen prevents them from being exported as environment
+ * variables.
+ */
 export const FUNCTION = 'python-function';
 export const ARGUMENTS = 'python-arguments';
 
-/** Whether the text of a command is that of an executor's worker. */
+/** Whether the command runs a Python executor's worker. */
 export const isWorkerCommand = (command: string): boolean =>
   command.endsWith(` {${FUNCTION}} {${ARGUMENTS}}`);
 
 /**
- * Each version of a call is an item of its own, whose key has four parts: 12 digits that depend on
- * the rest, 32 of the call's identity, 16 of its version, and 4 that count its earlier results.
+ * Each version of a call is a separate item. Its key has four parts, in hex digits: a hash of the
+ * other three parts (12), the call's identity (32), its version (16) and the number of earlier
+ * results (4).
  */
 export const callKeyOf = (identity: string, version: string, generation: number): string => {
   const parts = identity + version + generation.toString(16).padStart(4, '0');
@@ -27,11 +31,17 @@ export const identityIn = (key: string): string => key.slice(12, 44);
 export const versionIn = (key: string): string => key.slice(44, 60);
 export const generationIn = (key: string): number => parseInt(key.slice(60), 16);
 
-/** The file that a packed value names. Undefined if the value is in the text itself. */
+/**
+ * The name of the pickle file that a serialized value refers to, or undefined if the value is
+ * inline.
+ */
 export const pickleNameIn = (packed = ''): string | undefined =>
   /^@([0-9a-f]{32})$/.exec(packed)?.[1];
 
-/** The name of the function's file, and the arguments. Null for the item of a command. */
+/**
+ * Returns the name of the function's file and the serialized arguments, or null if the item is not
+ * a Python call.
+ */
 export const callOf = ({
   parameters,
 }: {
@@ -43,11 +53,17 @@ export const callOf = ({
   return /^[0-9a-f]{32}$/.test(file) ? { function: file, arguments: valueOf(ARGUMENTS) } : null;
 };
 
-/** A pickle that is being written. No writer uses such a name twice. */
+/**
+ * Whether this is the temporary name of a pickle that is being written. Such names are never
+ * reused.
+ */
 export const isPartialPickle = (name: string): boolean =>
   /^[0-9a-f]{32}\.[0-9a-f]{16}\.tmp$/.test(name);
 
-/** `relative` is given for a relative name, from the folder that holds the output directory. */
+/**
+ * A file used by a call. `stamp` identifies its version, normally by size and mtime. If the call
+ * used a relative name, `relative` is the path from the parent of the output directory.
+ */
 export type UsedFile = readonly [
   path: string,
   stamp: string,
@@ -55,45 +71,63 @@ export type UsedFile = readonly [
   digest?: string | null,
 ];
 
-/** What the last line of a call has besides its result (src/python/flockstep/_executor/outcome.py). */
+/**
+ * The fields, other than the result, of the JSON line that ends a call's output
+ * (src/python/flockstep/_executor/outcome.py).
+ */
 export interface OutcomeFields {
   readonly pickle?: string;
   /** A module was edited between the call's submission and its run. */
   readonly edited?: boolean;
-  /** The files that the call has read or that its arguments name, as it found them. */
+  /**
+   * The files that the call read or that its arguments name, in the state in which the call found
+   * them.
+   */
   readonly files?: readonly UsedFile[];
   readonly written?: readonly UsedFile[];
-  /** The stamp of a folder is a digest of its names. */
+  /** The directories that the call listed. The stamp is a digest of the entry names. */
   readonly listed?: readonly UsedFile[];
   /** The symbolic links that the call has resolved. The stamp is a digest of the link's text. */
   readonly links?: readonly UsedFile[];
-  /** Directories that are arguments or declared. The stamp has digests of what is below them. */
+  /**
+   * Directories that were passed as arguments or declared. The stamp contains digests of their
+   * contents.
+   */
   readonly directories?: readonly UsedFile[];
   /**
-   * The directories that have changed during the call, as the call left them. The stamp is "absent" for
-   * one that was empty before.
+   * The directories that changed during the call, in their final state. The stamp is "absent" if
+   * the directory was empty before the call.
    */
   readonly filled?: readonly UsedFile[];
-  /** The folder that held the output directory, if an absolute path lies in it. */
+  /**
+   * The parent of the output directory at the time of the call. Set if a recorded absolute path is
+   * inside it.
+   */
   readonly project?: string;
   /** A digest of the script's options, if the user's code has read them in the worker. */
   readonly argv?: string;
-  /** A digest of which containers in the arguments were one object, if any were. */
+  /**
+   * A digest of the aliasing among the arguments: which containers were the same object. Absent if
+   * none were.
+   */
   readonly shared?: string;
 }
 
 /** The last line of a call lies within this many bytes of the end of its output. */
 export const OUTCOME_BYTES_MAX = 256 * 1024;
 
-/** Null if the line was cut. */
+/** Returns null if the line was truncated. */
 export const outcomeFieldsIn = (line: string): OutcomeFields | null =>
   (parseJson(line) ?? null) as OutcomeFields | null;
 
 const RESULT_KEY = '{"result": ';
-/** A string, whose end may be cut off, or a character that structures JSON. */
+/** Matches a JSON string (possibly truncated), bracket, brace or comma. */
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|[[\]{},]/g;
 
-/** The returned value in the beginning of a call's last line: a string as text, and otherwise JSON. */
+/**
+ * Extracts the return value from a call's last line, which may be truncated. Strings are returned
+ * unquoted, and other values as JSON.
+ */
 export const valueTextIn = (line: string): string => {
   if (!line.startsWith(RESULT_KEY)) return '';
   const rest = line.slice(RESULT_KEY.length);

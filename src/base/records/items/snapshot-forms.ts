@@ -1,10 +1,12 @@
 /**
- * The two ways to store the lines of a shard (runner/ledger/rules/snapshot-lines.ts) after a header:
+ * The two encodings of the lines that follow the header of a ledger shard's snapshot
+ * (runner/ledger/rules/snapshot-lines.ts). A one-letter tag gives the type of a line.
  *
- *   text      Each line ends with a newline. A tagged line is its tag and the base64 of its bytes.
- *             The header's SHA-256 covers all of it.
- *   binary    Each line is tag (1) ‖ length (4) ‖ CRC-32 of its bytes (4) ‖ bytes. The header's SHA-256
- *             covers the first nine bytes of each, so that a reader neither decodes nor hashes the rest.
+ * - Text: each line ends with a newline. A tagged line is its tag followed by the base64 of its
+ *   bytes. The header's SHA-256 covers all the text.
+ * - Binary: each line is tag (1) ‖ length (4) ‖ CRC-32 of its bytes (4) ‖ bytes. The header's
+ *   SHA-256 covers only the first nine bytes of each line, so readers need not decode or hash the
+ *   rest.
  */
 import type { Hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
@@ -12,7 +14,10 @@ import { crc32 } from 'node:zlib';
 export const NEWLINE = 0x0a;
 const HEAD_BYTES = 9;
 
-/** Stands for the tag of an item line, and of a done line of an older version. */
+/**
+ * The pseudo-tag for lines stored verbatim in the text encoding: single items, and rows of done
+ * items from older versions.
+ */
 export const UNTAGGED = 'i';
 
 export interface Line {
@@ -20,10 +25,10 @@ export interface Line {
   readonly bytes: Buffer;
 }
 
-/** Both functions update `sum` with what the header's SHA-256 covers. */
+/** Both methods feed `sum` the bytes that the header's SHA-256 covers. */
 export interface Form {
   write(line: Line, sum: Hash): Buffer[];
-  /** Null if the line at `start` is not whole. */
+  /** Returns null if the line at `start` is incomplete or damaged. */
   read(body: Buffer, start: number, sum: Hash): (Line & { readonly end: number }) | null;
 }
 

@@ -1,5 +1,7 @@
 /**
- * The rule for stored stamps, which host/fs/file-stamp.ts takes. It is here because pure rules apply it.
+ * Compares file stamps. A stamp is a file's size and mtime, which reveal a change without reading
+ * the file. host/fs/file-stamp.ts reads stamps from disk; the comparison is here so that I/O-free
+ * code can use it.
  */
 
 export interface Stamp {
@@ -8,10 +10,13 @@ export interface Stamp {
 }
 
 const SECOND_NS = 1_000_000_000n;
-/** A copy keeps a time exactly, or cuts it to 100 ns (SMB), microseconds (utimes) or seconds (tar, scp). */
+/**
+ * Copying a file may preserve its mtime exactly, or truncate it to 100 ns (SMB), microseconds
+ * (utimes) or seconds (tar, scp).
+ */
 const PRECISIONS_NS = [1n, 100n, 1_000n, SECOND_NS];
 
-/** Whether a file is the one that was stamped, or a copy of it that has kept its time. */
+/** Whether a file matches the stored stamp, allowing for an mtime that was truncated by copying. */
 export const matchesStamp = (stored: Stamp, now: Stamp): boolean => {
   if (stored.bytes !== now.bytes) return false;
   const nowNs = BigInt(now.modifiedNs);
@@ -19,7 +24,10 @@ export const matchesStamp = (stored: Stamp, now: Stamp): boolean => {
   return cutNs >= 0n && PRECISIONS_NS.some((unit) => cutNs < unit && nowNs % unit === 0n);
 };
 
-/** The time that a copy by tar has. It serves where only a digest of a stamp is kept. */
+/**
+ * Truncates an mtime to seconds, as tar does. Used where only a digest of the stamp is stored, so
+ * `matchesStamp` cannot be applied.
+ */
 export const cutToSeconds = (ns: bigint): bigint => ns - (ns % SECOND_NS);
 
 /** Reads a stamp as Python workers write it. Null for any other text, such as "absent". */

@@ -14,7 +14,7 @@ export const ITEM_NUMBER = '#';
 export const numberIn = (parameters: Parameters = []): number =>
   Number(parameters.find(({ name }) => name === ITEM_NUMBER)?.value ?? Infinity);
 
-/** The column that has the name of the file, if `:::` multiplies files. */
+/** The column that holds the file name when input files are combined with `:::` values. */
 export const FILE = 'file';
 
 type Parameter = Parameters[number];
@@ -24,15 +24,15 @@ export const inputFileOf = (parameters?: Parameters): Required<Parameter> | unde
   parameters?.find((each): each is Required<Parameter> => each.origin !== undefined);
 
 /**
- * The limit for the values of an item, joined by spaces. A command gets them in one variable, and
- * Linux takes 128 KiB for that, with its name and its NUL.
+ * The size limit for an item's values, joined by spaces. The command receives them in one
+ * environment variable, which Linux limits to 128 KiB including the name and the trailing NUL.
  */
 export const VALUES_BYTES_MAX = 128 * 1024 - 'FLOCKSTEP_INPUT=\0'.length;
 
-/** Only a job with the capability `long-values` has such a value. */
+/** Storing a value this long requires the format capability `long-values`. */
 export const isLongValue = ({ value }: Parameter): boolean => value.length > 4096;
 
-/** Empty if the item is only a file. */
+/** The item's parameters, excluding its position. Empty for a file without values. */
 export const valuesOf = (parameters: Parameters = []): Parameters =>
   parameters.filter(({ name }) => name !== ITEM_NUMBER);
 
@@ -45,14 +45,14 @@ export const differingColumns = (one: Parameters, other: Parameters): string[] =
   );
 };
 
-/** Null if the item is a file. */
+/** The item's values joined by spaces, or null if the item is a file. */
 export const textOfValues = (parameters?: Parameters): string | null => {
   const values = valuesOf(parameters);
   const isFile = values.length === 0 || inputFileOf(values) !== undefined;
   return isFile ? null : values.map(({ value }) => value).join(' ');
 };
 
-/** The content digest of an item of values. */
+/** The content digest of an item that consists of values. */
 export const digestOfValues = (parameters: Parameters): string =>
   hash(
     'sha256',
@@ -67,7 +67,10 @@ const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
 const RESERVED =
   /^(?:FLOCKSTEP_|LD_|BASH|PYTHON|PERL|RUBY|NODE_|JAVA_)|^(?:PATH|HOME|ENV|IFS|SHELL|SHELLOPTS)$/;
 
-/** Whether a valid variable name is unavailable to values, because it is inherited or reserved. */
+/**
+ * Whether `name` is a valid variable name that a column must not set, because it is inherited or
+ * reserved.
+ */
 export const isTakenVariable = (name: string, inherited: ReadonlySet<string>): boolean =>
   VARIABLE.test(name) && (inherited.has(name) || RESERVED.test(name));
 

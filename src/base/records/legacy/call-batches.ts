@@ -1,12 +1,12 @@
 /**
- * Calls and replies in the registers of format 1, which stored them in one list per session and
- * omitted the fields that the frame holds. No release writes this form now, but `inspect` still shows
- * such registers.
+ * Decodes the calls and replies in format 1 registers (the masters' state files). That format
+ * stored one list per session, and omitted fields already present in the enclosing record (the
+ * frame). It is no longer written, but `inspect` can still display it.
  */
 import { sealText } from '../envelope.ts';
 import type { Frame } from '../record-kinds.ts';
 
-// The values that this release used. They must not follow later changes in calls/rules.
+// The values used by format 1. They must stay fixed even if the current RPC constants change.
 const RPC_VERSION = 2;
 const PROGRAM = 0x2046_4c4b;
 const PROGRAM_VERSION = 1;
@@ -23,13 +23,13 @@ export interface BatchedMail {
   readonly peer: string;
   readonly kind: 'call' | 'reply';
   readonly name: string;
-  /** The sealed envelope. It is not validated here, but when it is opened. */
+  /** The serialized envelope, including its digest. It is validated later, when it is parsed. */
   readonly text: string;
 }
 
 /**
- * Rebuilds the envelopes, in the key order that their verifiers cover. Returns null if `batch` is no
- * such list.
+ * Rebuilds the envelopes, with the key order over which their authentication codes were computed.
+ * Returns null if `batch` is not a list in the legacy format.
  */
 export const unpackBatch = (
   batch: unknown,

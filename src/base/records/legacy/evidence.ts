@@ -1,4 +1,7 @@
-/** Evidence of version 1, whose proof had other phases: the clients held a single lock in turn. */
+/**
+ * Supports version 1 of the stored evidence of a lock proof. That proof had different phases: the
+ * clients took turns holding a single lock.
+ */
 import type { Evidence } from '../generated/evidence.ts';
 
 const STEPS_OF_TURN = ['open', 'held', 'excluded', 'released', 'reacquired'];

@@ -7,7 +7,10 @@ import type { Job } from '../generated/job.ts';
 export interface IdentityRule {
   /** False if inputs with equal content are one item, as in every job of version 1. */
   readonly isNamed: boolean;
-  /** True if a file is identified by its name instead of its origin, as before version 3. */
+  /**
+   * True if a file is identified by its item name instead of its path (`origin`), as in jobs before
+   * version 3.
+   */
   readonly byName: boolean;
 }
 

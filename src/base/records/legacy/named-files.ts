@@ -1,17 +1,17 @@
-/** Reads the `namedFiles` of version 0.1.0 as the `paths` that replace them. */
+/** Converts the `namedFiles` field written by version 0.1.0 to the current `paths` field. */
 import type { AttemptResult, ComparedPath } from '../items/item.ts';
 import { valuesOf } from '../items/values.ts';
 
 /**
- * Converts the entries of `namedFiles` so that each path is compared as those releases compared it:
+ * Converts `namedFiles`, preserving the old rules for comparing each path. The meaning depends on
+ * the file's entries:
  *
- *   entries of the file                          meaning
- *   one, not `written`                           the command only read the file
- *   two, of which the second is `written`        the command rewrote the file
- *   one, `written`, and a value names the file   the file is compared with its state after the command
- *   one, `written`, of any other file            the file is output
+ * - One, not `written`: the command only read the file.
+ * - Two, the second `written`: the command rewrote the file.
+ * - One, `written`, and an item value names the file: compare with its state after the command.
+ * - One, `written`, for any other file: the file is output.
  *
- * For a failed item, a value without an entry counts as a path that was absent.
+ * For a failed item, a value with no entry is treated as a path that did not exist.
  */
 export const pathsOf = (result: AttemptResult, hasFailed: boolean): readonly ComparedPath[] => {
   const { paths, namedFiles = [], parameters } = result;

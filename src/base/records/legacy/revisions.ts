@@ -1,6 +1,7 @@
 /**
- * Revisions that do not record their programs (version 1), their shell functions (up to 0.3.0), or the
- * programs that those functions call (up to 0.4.0).
+ * Upgrades old revision records. A revision is one version of a job's command. Old records omit the
+ * command's programs (record version 1), its shell functions (up to 0.3.0), or the programs that
+ * those functions call (up to 0.4.0).
  */
 import type { Revision } from '../generated/revision.ts';
 import { ABSENT_PROGRAM, FUNCTION_PREFIX, SETUP_PROGRAM } from '../items/item.ts';
@@ -8,9 +9,10 @@ import { ABSENT_PROGRAM, FUNCTION_PREFIX, SETUP_PROGRAM } from '../items/item.ts
 type Programs = NonNullable<Revision['programs']>;
 
 /**
- * Gives each revision that lacks programs those of the next revision with the same command line, or none.
- * Likewise, a command that calls functions gets each program that it lacks from the next revision that has it.
- * `revisions` are all revisions of a job, oldest first.
+ * Fills in missing programs. A revision with no program list inherits the list of the next revision
+ * with the same command line, if any. If the command calls shell functions, individual missing
+ * programs are inherited in the same way. `revisions` must be all the job's revisions, oldest
+ * first.
  */
 export const upgradeRevisions = <T extends Pick<Revision, 'sha256' | 'programs'>>(
   revisions: readonly T[],
@@ -29,7 +31,8 @@ export const upgradeRevisions = <T extends Pick<Revision, 'sha256' | 'programs'>
         sha256 !== ABSENT_PROGRAM &&
         !own.some((each) => each.name === name && each.sha256 !== ABSENT_PROGRAM),
     );
-    // Of two entries with one name, the later counts, so a function that was absent stays so.
+    // When two entries share a name, the later one wins, so a function recorded as absent stays
+    // absent.
     const programs = [...inherited, ...own];
     byCommand.set(revision.sha256, programs);
     return { ...revision, programs };

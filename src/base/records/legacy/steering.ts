@@ -1,4 +1,7 @@
-/** Format 4 had no log of requests. It marked a pause and accepted additions by empty directories. */
+/**
+ * Reads pauses and additions from jobs in format 4. That format had no request log, and used empty
+ * directories to mark a pause and each accepted `add`.
+ */
 
 const ACCEPTED = /^([0-9a-f]{64})\.([0-9]{1,10})$/;
 

@@ -1,14 +1,14 @@
 /**
- * The versions of a record kind that this release reads: the one that it writes, and every earlier one.
+ * Lists the record versions that this release reads: the version it writes and all earlier ones.
  *
  * A stored record is never rewritten, and its digest is verified over the stored bytes before any
- * upgrade. Most versions only add optional keys, so an old record is also a valid current one. The other
- * files of this folder convert the rest. The exception is version 1 of a submission, whose batch jobs
- * jobs/batch steers in another way.
+ * upgrade. Most versions only add optional keys, so an old record is also a valid current one. The
+ * other files in this directory convert the rest. The exception is a version 1 submission, whose
+ * batch jobs are handled separately in jobs/batch.
  *
- * Three rules of old jobs cannot be converted, because they decided what is stored. They are read as
- * values: the identity rule of a job (identity-rule.ts), `lone` of a view operation
- * (runner/ledger/rules/ledger.ts), and an absent `stored` of an item
+ * Three behaviours of old jobs cannot be converted, because the stored data depends on them. The
+ * code checks for them at run time instead: the job's identity rule (identity-rule.ts), the `lone`
+ * field of a view operation (runner/ledger/rules/ledger.ts), and items without a `stored` field
  * (host/inputs/files/file-inputs.ts).
  */
 

@@ -1,4 +1,7 @@
-/** The names that mean something to a shell itself, from the manuals of bash, dash, zsh and ksh. */
+/**
+ * The builtins, keywords and special variables of shells, taken from the manuals of bash, dash, zsh
+ * and ksh.
+ */
 
 const names = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
@@ -20,20 +23,23 @@ export const isBuiltin = (name: string, shell: string): boolean =>
 
 /** Builtins that take each argument as text or as the name of a file. */
 export const TAKE_TEXT = names(': . cd chdir echo false hash popd pushd pwd set source true type');
-/** Builtins whose arguments are at worst arithmetic. */
+/** Builtins that may evaluate their arguments as arithmetic, but never as commands. */
 export const TAKE_NUMBERS = names('break continue exit getopts kill return shift unset wait');
 /** Builtins that run the command that follows their options. */
 export const RUN_COMMAND = names('- builtin command exec nocorrect noglob');
 export const DECLARE = names('declare export local readonly typeset');
 
-/** Variables whose assignment is arithmetic. */
+/** Variables whose assigned values are evaluated as arithmetic. */
 export const NUMERIC_VARIABLES = names(`
   BASHPID COLUMNS HISTCMD HISTSIZE LINENO LINES MAILCHECK OPTIND RANDOM SAVEHIST SECONDS SHLVL
   SRANDOM TMOUT`);
 /** Variables whose value a shell expands or runs. */
 export const CODE_VARIABLES = names('BASH_ALIASES BASH_ENV ENV PROMPT_COMMAND PS0 PS1 PS2 PS4');
 
-/** Variables that a shell itself fills with text of the script, such as a match or an argument. */
+/**
+ * Variables that the shell itself sets from text in the script, such as a regex match or an
+ * argument.
+ */
 export const SET_BY_SHELL = new RegExp(
   String.raw`^(?:_|(?:BASH|ZSH)_(?!VERSI)\w+|OPTARG|FUNCNAME|COMPREPLY|MATCH|match|reply|argv|` +
     String.raw`func\w*(?:stack|trace)|functions|commands|jobtexts|history)$`,
@@ -44,9 +50,9 @@ export const DIRECTORY_VARIABLES = names('DIRSTACK OLDPWD PWD dirstack');
 export const PRINT_STATE = names(`
   alias declare export hash history jobs local printenv readonly set trap typeset`);
 
-/** Finds a shell, or a builtin that evaluates an argument after some option. */
+/** Matches a shell, or a builtin that evaluates an argument when given a certain option. */
 export const EVALUATOR_BY_OPTION =
   /(?<![\w.-])(?:(?:r?ba|da|a|z|m?k)?sh|SHELL|BASH|compgen|export|mapfile|printf|readarray|readonly|test)(?![\w./-])/;
-/** Finds a command that evaluates its arguments, or may. */
+/** Matches a command that may evaluate its arguments. */
 export const EVALUATOR =
   /(?<![\w.-])(?:eval|trap|alias|let|declare|typeset|local|read|unset|ssh)(?![\w./-])/;

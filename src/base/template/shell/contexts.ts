@@ -1,12 +1,13 @@
 /**
- * Decides what each placeholder of a shell script may hold.
+ * Decides which text can safely be substituted for each placeholder in a shell script. Each
+ * occurrence (a site) collects restrictions (`limits`) according to how the script uses it.
  *
- * A text with special characters is accepted only in a word whose use is recognised here: an
- * argument of a program, the file of a redirection, the value of a variable, and the like. Every
- * other word, and all that follows a construct that shells read differently, takes plain text only.
+ * Special characters are allowed only in words whose use is recognized here, such as a program's
+ * argument, a redirection target or a variable's value. All other words accept only plain text, as
+ * does everything after a construct that different shells parse differently.
  *
- * Not guaranteed: what a program or a sourced file does with its arguments, and text that reaches
- * the shell through a file.
+ * The analysis does not cover what a program or sourced file does with its arguments, or text that
+ * reaches the shell through a file.
  */
 import * as builtins from './builtins.ts';
 import { ARGUMENTS, Flow, INPUT, UNNAMED, givesText, outputOf, wordReading } from './flow.ts';
@@ -29,7 +30,7 @@ const UNKNOWN: ShellContext = { quoting: 'none', limits: [LIMITS.unknown] };
 const DEPTH_MAX = 4;
 const ASSIGNMENT = /^([A-Za-z_]\w*)(?:\[(.*?)\])?\+?=/s;
 const DESCRIPTOR_FILE = /^\/(?:dev\/stdin$|(?:dev|proc\/[^/]+)\/fd\/)/;
-/** Finds a construct through which the output of any command may become the input of another. */
+/** Matches constructs that can feed any command's output to another command. */
 const REDIRECTS_TO_COMMAND = />\(|\bcoproc\b/;
 const COMPARES_NUMBERS = /^-(?:eq|ne|lt|le|gt|ge)$/;
 const COMPARES_TEXT = /^(?:[=!]?=|=~|[<>]|-nt|-ot|-ef)$/;
@@ -44,7 +45,10 @@ const accept = (words: readonly Word[], ...limits: Limit[]): void => {
   }
 };
 
-/** Whether `name=text` gives a name to an ordinary program, perhaps with plain arguments. */
+/**
+ * Whether the alias definition `name=text` refers to an ordinary program, possibly with plain
+ * arguments.
+ */
 const namesProgram = ({ value }: Word): boolean => {
   const [, text] = /^[\w-]+=([\w./][\w ./=+-]*)$/.exec(value.replace(`=${EXPANDED}/`, '=/')) ?? [];
   const isSpecial = (part: string): boolean =>
@@ -52,20 +56,20 @@ const namesProgram = ({ value }: Word): boolean => {
   return text !== undefined && !text.split(' ').some(isSpecial);
 };
 
-/** What the scripts inside a script share with it. */
+/** Analysis state shared by a script and the scripts nested in it. */
 interface Whole {
   readonly flow: Flow;
-  /** The variables whose assignment is arithmetic, or names another variable. */
+  /** Numeric variables and namerefs, whose assigned values the shell evaluates. */
   readonly numeric: Set<string>;
   readonly arrays: Set<string>;
-  /** The arguments of `declare` and its like, by variable. */
+  /** The arguments of `declare` and similar builtins, each with its variable name. */
   readonly declared: [string, Word][];
   /** The commands whose name comes from an expansion. */
   readonly unnamed: { name: Word; rest: readonly Word[] }[];
   hasAlias: boolean;
 }
 
-/** The uses of the words of one script. */
+/** Analyzes how one script uses each of its words. */
 class Uses {
   private readonly shell: string;
   private readonly whole: Whole;
@@ -77,7 +81,10 @@ class Uses {
     this.depth = depth;
   }
 
-  /** The place of each SLOT. Limits are added to them until the whole script has been read. */
+  /**
+   * Returns the context of each placeholder. Restrictions may still be added to these until the
+   * outermost script has been analyzed.
+   */
   contextsIn(script: string): ShellContext[] {
     const scanner = new Scanner(script, this.shell);
     scanner.scan();
@@ -124,7 +131,10 @@ class Uses {
         this.whole.flow.evaluate(each, LIMITS.subscript);
   }
 
-  /** Words that may be the name of a variable, whose subscript would be arithmetic. */
+  /**
+   * Handles words that may be variable names, in which a subscript would be evaluated as
+   * arithmetic.
+   */
   private variableNames(words: readonly Word[]): void {
     this.arithmetic(
       words.filter(({ value, isPattern }) => isPattern || !/^[-+]?\w*$/.test(value)),
@@ -132,7 +142,10 @@ class Uses {
     );
   }
 
-  /** Words that are text, unless an expansion before them gives an option such as -v. */
+  /**
+   * Handles words that are normally plain text, but become variable names if a preceding word
+   * expands to an option such as -v.
+   */
   private mayBeName(words: readonly Word[]): void {
     accept(words, LIMITS.subscript);
     for (const word of words) this.whole.flow.evaluate(word, LIMITS.subscript);
@@ -182,9 +195,9 @@ class Uses {
     if (this.whole.flow.functions.has(name)) this.call(rest, redirections);
     if (first.text === '[' || (isLiteral(first) && builtins.isBuiltin(name, this.shell)))
       return this.builtin(name, rest, redirections);
-    // For bash, a subscript may have spaces. It also takes {name} before < or > as a variable.
+    // bash allows spaces in a subscript, and treats {name} before < or > as a variable.
     if (/^[\w\0]+\[|^[\w\0]+\+?=/.test(first.text)) return this.variableNames(words);
-    // In the text of eval, an expansion may give the name in an assignment.
+    // Inside eval, the variable name of an assignment may come from an expansion.
     if (ASSIGNMENT.test(name.replaceAll(EXPANDED, '_'))) this.whole.flow.assign(UNNAMED, [first]);
     const mayBeVariable = first.sites[0]?.quoting === 'descriptor';
     const isPath = name.includes('/');
@@ -223,7 +236,10 @@ class Uses {
     if (startsShell(values)) this.passToShell(words, values);
   }
 
-  /** Any word around the script of an inner shell may become its argument or its variable. */
+  /**
+   * When a command starts a nested shell, any word other than the script may become an argument or
+   * variable of that shell.
+   */
   private passToShell(words: readonly Word[], values: readonly string[]): void {
     const { flow } = this.whole;
     const scripts = scriptsIn(values).map(({ index }) => index);
@@ -239,7 +255,7 @@ class Uses {
       this.mayBeCode([wordReading([INPUT])]);
   }
 
-  /** Words that a shell joins by spaces and reads as a script. */
+  /** Handles words that a shell joins with spaces and runs as a script. */
   private code(words: readonly Word[], shell = this.shell): void {
     this.mayBeCode(words);
     const sites: readonly Site[] = words.flatMap((word) => word.sites);
@@ -255,7 +271,7 @@ class Uses {
     for (const word of words) this.whole.flow.evaluate(word, LIMITS.evaluatedLater);
   }
 
-  /** The command reads a script from its standard input. */
+  /** Handles a command that reads a script from standard input. */
   private input(redirections: readonly Redirection[]): void {
     const last = redirections.findLast(({ operator }) => operator.startsWith('<'));
     if (last === undefined || last.operator === '<&') this.mayBeCode([wordReading([INPUT])]);
@@ -268,7 +284,10 @@ class Uses {
     else if (DESCRIPTOR_FILE.test(word?.value ?? '')) this.mayBeCode([wordReading([INPUT])]);
   }
 
-  /** The words that no branch accepts stay unrecognised. */
+  /**
+   * Handles a builtin. Words not passed to `accept` remain unrecognized, and so allow only plain
+   * text.
+   */
   private builtin(name: string, words: Word[], redirections: readonly Redirection[]): void {
     const { flow } = this.whole;
     const operands = words[0]?.value === '--' ? words.slice(1) : words;
@@ -293,7 +312,7 @@ class Uses {
     else if (name === 'test' || name === '[') this.test(words);
     else if (name === 'printf') this.printf(words);
     else if (name === 'print') this.mayBeCode(words);
-    // An alias can change how the shell reads all that follows, unless it only names a program.
+    // An alias can change how the rest of the script is parsed, unless it merely names a program.
     else if (name === 'alias') this.whole.hasAlias ||= !words.every(namesProgram);
     else if (name === 'compgen' && words[0]?.value === '-G') accept(words.slice(1, 2));
     else if (/^(?:read|mapfile|readarray)$/.test(name)) this.read(words);
@@ -312,14 +331,15 @@ class Uses {
     const options = valuesOf(words).filter((value) => /^[-+]/.test(value));
     // `export -n` only removes the export.
     const isNumeric = /[^-+aAglprux]/.test(options.join('')) && builtin !== 'export';
-    // With a reference, any variable may be another.
+    // Once a nameref is declared, any variable may alias any other.
     if (isNumeric && options.join('').includes('n'))
       this.whole.flow.assign(UNNAMED, [wordReading([ANYTHING])]);
     for (const word of words) {
       const name = /^\w+/.exec(word.value)?.[0] ?? '';
       if (isNumeric) this.whole.numeric.add(name);
       if (/a/i.test(options.join(''))) this.whole.arrays.add(name);
-      // The builtin finds the subscript after the quotes are gone, and a text can then close it.
+      // The builtin parses the subscript after quote removal, so substituted text could close the
+      // bracket.
       if (!/^\w+(?:\[\w+\])?\+?=/.test(word.value)) {
         this.variableNames([word]);
         if (!/^[-+]?\w*$/.test(word.value)) this.whole.flow.assign(UNNAMED, [word]);
@@ -330,7 +350,7 @@ class Uses {
     }
   }
 
-  /** Only the operand of -v is more than text. Any word that is not literal may become -v. */
+  /** `test` evaluates only the operand of -v, but any non-literal word could expand to -v. */
   private test(words: readonly Word[]): void {
     for (const [at, word] of words.entries()) {
       const before = words[at - 1];
@@ -381,26 +401,33 @@ class Uses {
   }
 }
 
-/** The hyphen of `${name:-word}` is no part of the word. */
+/**
+ * Whether any word matches `pattern`. In `${name:-word}`, the hyphen is separated from `word`
+ * first.
+ */
 const mentions = (words: readonly Word[], pattern: RegExp): boolean =>
   words.some(({ text }) => pattern.test(text.replaceAll(/\$\{\w+:?-/g, '$& ')));
 
-/** What a command may evaluate whose `name` is computed from the words `origins`. */
+/**
+ * Returns the words that may be evaluated by a command whose `name` is computed from the words in
+ * `origins`.
+ */
 const mayBeEvaluated = (name: Word, origins: Word[], rest: readonly Word[]): readonly Word[] => {
   if (mentions(origins, builtins.EVALUATOR_BY_OPTION)) {
     const hasOperand = rest.some(({ value }) => !value.startsWith('-'));
     return hasOperand ? rest : [...rest, wordReading([INPUT])];
   }
   if (name.value !== EXPANDED || name.text.includes("$'")) return rest;
-  // Without quotes the name may vanish, so that a later word is the command.
+  // An unquoted name may expand to nothing, so that a later word becomes the command.
   if (!name.text.startsWith('"') && mentions(rest, builtins.EVALUATOR)) return rest;
-  // The environment may name a shell.
+  // The name may come from an environment variable that names a shell, so treat `-c` arguments as
+  // code.
   return rest.filter(
     ({ value }, at) => /^-[a-z]*c$/.test(rest[at - 1]?.value ?? '') && /\s/.test(value),
   );
 };
 
-/** Adds the limits that depend on what the script does with a variable elsewhere. */
+/** Adds the restrictions that depend on how a variable is used elsewhere in the script. */
 const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): void => {
   const limit = (words: readonly Word[], own: Limit, later = own): void => {
     for (const site of words.flatMap(sitesOf)) site.limits.push(own);
@@ -429,7 +456,7 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): 
   }
 };
 
-/** The place of each SLOT in `script`, in their order. */
+/** Returns the context of each placeholder (PLACEHOLDER_MARK) in `script`, in order. */
 export const contextsIn = (script: string, shell: string): ShellContext[] => {
   const whole: Whole = {
     flow: new Flow(),

@@ -1,18 +1,22 @@
 /**
- * Follows the text of placeholders through variables, functions and pipes to the places that
- * evaluate it. The order of commands is ignored, and a program is assumed to print its arguments.
- * A value whose origin is not followed counts as every word of the script.
+ * Taint analysis for shell scripts: tracks placeholder text through variables, functions and pipes
+ * to the places that evaluate it. The analysis is conservative. It ignores command order, assumes
+ * that programs print their arguments, and assumes that a value of unknown origin may contain any
+ * word of the script.
  */
 import { PRINT_STATE, SET_BY_SHELL } from './builtins.ts';
 import { LIMITS, type Limit } from './quoting.ts';
 import { ANYTHING, newWord, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Word } from './syntax.ts';
 
-/** All positional parameters count as this one variable. */
+/** A pseudo-variable for all positional parameters. */
 export const ARGUMENTS = '@';
-/** Whatever any command of the script may find on its standard input counts as this variable. */
+/** A pseudo-variable for the standard input of every command in the script. */
 export const INPUT = '<';
-/** What is assigned to a variable whose name is computed. Every variable may hold it. */
+/**
+ * A pseudo-variable for values assigned to a computed variable name. Any variable may hold these
+ * values.
+ */
 export const UNNAMED = '=';
 
 const keyOf = (variable: string): string => (/^[\d*]/.test(variable) ? ARGUMENTS : variable);
@@ -28,13 +32,13 @@ export const givesText = ({ operator, target }: Redirection): boolean =>
 
 /** The words whose text a command may print. The name of a redirected file is not among them. */
 const printedBy = ({ words, redirections }: Command): Word[] => {
-  // This command quotes its arguments for a shell.
+  // `printf %q` shell-quotes its arguments, so its output is safe.
   if (words[0]?.value === 'printf' && /^(?:[^%\0]*%q)+[^%\0]*$/.test(words[1]?.value ?? ''))
     return [];
   return [...words, ...redirections.filter(givesText).map(({ target }) => target)];
 };
 
-/** Leaves out the commands whose output only `wc` reads. */
+/** Omits commands whose output is piped into `wc`, which prints only counts. */
 const printing = (commands: readonly Command[]): Command[] =>
   commands.filter(({ isPiped }, at) => !isPiped || commands[at + 1]?.words[0]?.value !== 'wc');
 
@@ -46,7 +50,7 @@ const stateShownBy = ({ words }: Command, functions: ReadonlySet<string>): strin
   return name === 'env' && rest.every((value) => value.startsWith('-')) ? [ANYTHING] : [];
 };
 
-/** Whether the first of the commands is a filter that has no file to read. */
+/** Whether the first command is a filter without a file operand, and so reads standard input. */
 const readsInput = ([first]: readonly Command[]): boolean => {
   if (first === undefined || first.redirections.some(({ operator }) => operator.startsWith('<')))
     return false;
@@ -75,19 +79,22 @@ export class Flow {
     return this.assigned.get(keyOf(variable)) ?? [];
   }
 
-  /** Notes that the shell evaluates what the expansions of `word` give. */
+  /** Records that the shell evaluates the results of the expansions in `word`. */
   evaluate(word: Word, limit: Limit): void {
     this.evaluated.push({ word, limit });
   }
 
-  /** Limits each site whose text can reach an evaluated expansion. */
+  /** Restricts every placeholder whose text can reach an evaluated expansion. */
   applyLimits(): void {
     for (const { word, limit } of this.evaluated)
       for (const source of this.originsOf(word, limit))
         for (const site of sitesOf(source)) site.limits.push(limit);
   }
 
-  /** All words whose text can reach the expansions of `word`, which `limit` says are evaluated. */
+  /**
+   * All words whose text can reach the expansions in `word`. Passing `limit` means that the text is
+   * evaluated, so variables named in it are followed too.
+   */
   originsOf(word: Word, limit?: Limit): Word[] {
     const sources = new Set(this.sourcesOf(word));
     for (const source of sources) {

@@ -1,4 +1,4 @@
-/** Finds the scripts in a command: the arguments that a shell reads as code because of its -c. */
+/** Finds the shell scripts in a command, such as the argument of `sh -c`. */
 import { EXPANDED } from './syntax.ts';
 import { baseName } from '../../strings/paths.ts';
 
@@ -46,7 +46,7 @@ export const isShell = (name: string): boolean => SHELL.test(name);
 
 /** How many arguments after a cluster of short options are values of its -o and -O. */
 const valuesAfter = (cluster: string, shell: string): number =>
-  // The Korn shells and zsh take the rest of the cluster as the value, if there is a rest.
+  // ksh and zsh treat any characters after `o` in the cluster as its value.
   /[zk]sh$/.test(shell) ? Number(/^[^o]*o$/.test(cluster)) : cluster.split(/o/i).length - 1;
 
 /** The position of a shell's first operand, and whether one of its options is -c. */
@@ -69,8 +69,8 @@ const operandAfter = (
 };
 
 /**
- * A shell may follow any program. After an unknown one the script must look like code, because
- * `grep bash -c {}` starts no shell.
+ * Finds each `SHELL -c SCRIPT` in the arguments. If it follows a program that is not a known
+ * wrapper, the script must also look like code, because `grep bash -c {}` does not start a shell.
  */
 export const scriptsIn = (words: readonly string[]): Script[] => {
   const scripts: Script[] = [];
@@ -94,7 +94,10 @@ const programIn = (words: readonly string[], pattern: RegExp): number =>
     pattern.test(baseName(word)),
   );
 
-/** Whether the command is a shell with -s, or with neither -c nor the file of a script. */
+/**
+ * Whether the command is a shell that reads its script from standard input: it has -s, or has
+ * neither -c nor a script file.
+ */
 export const readsScriptFromInput = (words: readonly string[]): boolean => {
   const start = programIn(words, SHELL);
   if (start < 0) return false;
@@ -104,32 +107,36 @@ export const readsScriptFromInput = (words: readonly string[]): boolean => {
   );
 };
 
-/** The positions of the words that may name a file of code for the command, if it is a shell. */
+/** If the command is a shell, returns the indexes of the words that may name a script file. */
 export const scriptFilesIn = (words: readonly string[]): number[] => {
   const start = programIn(words, SHELL);
   if (start < 0) return [];
   const { at, hasScript } = operandAfter(words, start);
-  // An expansion may give options, so that the file comes later.
+  // An expansion may yield options, so any later word could be the file.
   const last = hasScript ? at - 1 : words[at] === EXPANDED ? words.length : at;
   return [...words.keys()].filter((index) => index > start && index <= last);
 };
 
-/** Whether the command is or starts a shell, which gets arguments and variables from its words. */
+/**
+ * Whether the command is a shell or starts one. The command's words may then become that shell's
+ * arguments and variables.
+ */
 export const startsShell = (words: readonly string[]): boolean =>
   programIn(words, SHELL) >= 0 || scriptsIn(words).length > 0;
 
 const TAKES_CODE = /^(?:su|runuser|sg|flock|script|t?csh|fish)$/;
 
 /**
- * The positions of the words after a -c that may be code although `scriptsIn` does not know it: for
- * other programs that start a shell, and for a shell whose options come from a variable.
+ * The indexes of -c arguments that may be code but that `scriptsIn` misses. This covers programs
+ * such as `su` that start a shell, and shells whose options come from a variable.
  */
 export const codeAfterOption = (words: readonly string[]): number[] => {
   const shell = programIn(words, SHELL);
   const isUnread = shell >= 0 && words[shell + 1] === EXPANDED;
   const start = isUnread ? shell : programIn(words, TAKES_CODE);
   const isOption = (at: number): boolean => /^(?:-[a-z]*c|--command)$/.test(words[at] ?? '');
-  // flock takes -c only after its file. A later one belongs to the command that it runs.
+  // flock accepts -c only directly after its lock file. A later -c belongs to the command that it
+  // runs.
   const isOwn = (at: number): boolean =>
     baseName(words[start] ?? '') !== 'flock' ||
     words.slice(start + 1, at).filter((word) => !/^-|^[\d.]+$/.test(word)).length <= 1;
@@ -138,10 +145,13 @@ export const codeAfterOption = (words: readonly string[]): number[] => {
   );
 };
 
-/** A cluster of options of ssh whose last takes the next word as its value. */
+/** Matches a cluster of ssh options in which the last option takes the next word as its value. */
 const SSH_TAKES_VALUE = /^-[^BbcDEeFIiJLlmOoPpQRSWw]*[BbcDEeFIiJLlmOoPpQRSWw]$/;
 
-/** Where the options of ssh begin, and the words that it joins for the remote shell. */
+/**
+ * The indexes at which ssh's options and its remote command start, or null if the command is not
+ * ssh.
+ */
 export const remoteCommandIn = (
   words: readonly string[],
 ): { readonly options: number; readonly command: number } | null => {
@@ -152,6 +162,6 @@ export const remoteCommandIn = (
     while (words[at]?.startsWith('-') === true) at += SSH_TAKES_VALUE.test(words[at] ?? '') ? 2 : 1;
     return at;
   };
-  // Options may stand on both sides of the destination.
+  // Options may appear before and after the destination.
   return { options, command: Math.min(words.length, afterOptions(afterOptions(options) + 1)) };
 };

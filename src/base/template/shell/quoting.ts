@@ -1,28 +1,39 @@
-/** Writes a text into one place of a shell script, so that the shell reads it as that text. */
+/** Quotes text for a given context in a shell script, so that the shell reads it literally. */
 
-/** A construct in which quoting cannot protect every text. */
+/** A restriction on the text allowed in a shell construct where quoting alone is not enough. */
 export interface Limit {
   /** Completes the sentence "the placeholder appears …". */
   readonly where: string;
   readonly refuses: (text: string) => boolean;
-  /** The safe spelling, if it is not enough to pass the placeholder as an argument. */
+  /**
+   * Suggests a safe alternative, for cases where passing the placeholder as an argument would not
+   * help.
+   */
   readonly remedy?: ((placeholder: string) => string) | undefined;
 }
 
 export interface ShellContext {
   /**
-   * `QUOTED_IF` says how the kinds outside quotes differ. 'operand' and
-   * 'pattern' are inside `${…}`. With 'none' the limits alone protect the script.
+   * The quoting in effect. `QUOTED_IF` lists the unquoted contexts. 'operand' and 'pattern' are
+   * inside `${…}`. With 'none', no quotes are added, and only `limits` protect the script.
    */
   readonly quoting: Unquoted | 'single' | 'double' | 'operand' | 'pattern' | 'comment' | 'none';
   readonly limits: readonly Limit[];
-  /** Directly after `$name`, which the text must not lengthen. */
+  /**
+   * The placeholder directly follows `$name`, so its text must not become part of the variable
+   * name.
+   */
   readonly followsVariable?: boolean;
-  /** The place in the script that `eval`, `trap` or another shell makes of this word. */
+  /**
+   * The placeholder's context in the nested script, if `eval`, `trap` or another shell runs this
+   * word as code.
+   */
   readonly inner?: ShellContext;
 }
 
-/** Texts that need quotes outside quotes, although they have no special character. */
+/**
+ * For each unquoted context, the text that needs quoting even though it has no special character.
+ */
 const QUOTED_IF = {
   bare: /^$/,
   /** Directly before < or >, digits would name a file descriptor. */
@@ -33,13 +44,16 @@ const QUOTED_IF = {
 
 type Unquoted = keyof typeof QUOTED_IF;
 
-/** Finds a character that is special somewhere in a script. zsh expands a leading =. */
+/** Matches any character that is special in some shell context. zsh expands a leading =. */
 const SPECIAL = /[^\w@%+=:,./\u0080-\uffff-]|^=/;
-/** Finds a character with which a text could run a command if a shell read it as code. */
+/** Matches characters that could run a command if the text were evaluated as code. */
 const EXECUTES = /[$`\\;&|<>\p{Cc}]/u;
-/** Arithmetic runs a command only by expanding a subscript, whose brackets the script may have. */
+/**
+ * Matches text that could run a command in arithmetic. That requires an expansion inside a
+ * subscript, but the script itself may supply the brackets.
+ */
 const EXECUTES_AS_NUMBER = /`|\$[({[]|[[\]].*\$|\$.*\]/s;
-/** Finds what bash changes when it expands a word once more. */
+/** Matches text that would change if bash expanded it a second time. */
 const EXPANDS = /[$`\\"'*?[{<>\p{Cc}]|^~/u;
 
 const refusing = (where: string, pattern: RegExp, remedy?: Limit['remedy']): Limit => ({
@@ -65,13 +79,13 @@ export const LIMITS = {
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
   duplicatedLater: refusing('in text that reaches >&', EXPANDS, withoutDuplication),
-  // Without a text, the backslash would escape the character after it.
+  // Empty text is rejected too, because the backslash would then escape the next character.
   escaped: refusing('after a backslash or a dollar sign', new RegExp(`^$|${SPECIAL.source}`)),
   evaluated: refusing('in text that is evaluated a second time', EXECUTES, quotedVariable),
   evaluatedLater: refusing('in text that is evaluated later', EXECUTES, quotedVariable),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
   group: refusing('in the parentheses of a pattern', EXECUTES),
-  // bash 5.2 adds a byte before U+0001 there.
+  // In such an element, bash 5.2 inserts an extra byte before U+0001.
   keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
   subscript: refusing('in text that may reach arithmetic', EXECUTES_AS_NUMBER, numberFromProgram),
@@ -89,7 +103,10 @@ export const LIMITS = {
   ),
 } as const;
 
-/** Refuses a text if it makes a bad value of the word whose text around the slots is `pieces`. */
+/**
+ * Rejects text if `isBad` holds for the word after substitution. `pieces` are the word's literal
+ * parts, split at the placeholders.
+ */
 export const refusingValue = (
   where: string,
   pieces: readonly string[],
@@ -107,10 +124,13 @@ export const duplicationLimit = (pieces: readonly string[]): Limit => ({
 });
 
 /**
- * A here-document is often the input of another shell. No text may make the delimiter of one of the
- * `lines`, which are split at their slots. Inside $(…), bash also ends the document at a line that
- * begins with the delimiter and has a closing parenthesis. dash loses a byte that is not ASCII
- * after the beginning of the delimiter.
+ * The restriction for a here-document, whose `lines` are split at their placeholders. It rejects
+ * text that:
+ * - could run a command, because the document is often the input of another shell
+ * - turns a line into the delimiter
+ * - makes a line start with the delimiter and contain `)`, which ends the document in bash inside
+ *   $(…)
+ * - puts a non-ASCII byte after a prefix of the delimiter, because dash drops that byte
  */
 export const hereDocumentLimit = (
   delimiter: string,
@@ -124,7 +144,7 @@ export const hereDocumentLimit = (
     const ascii = line.slice(0, Math.max(0, line.search(/\P{ASCII}/u)));
     if (mayBeDash && /\P{ASCII}/u.test(text) && ascii !== '' && delimiter.startsWith(ascii))
       return true;
-    // The other slots of the line may have other texts.
+    // Other placeholders on this line may expand to different text, so be conservative.
     return pieces.length > 2 && [...pieces, text].every((part) => delimiter.includes(part));
   };
   return {
@@ -133,7 +153,7 @@ export const hereDocumentLimit = (
   };
 };
 
-/** The first limit of the place, or of a script inside it, that refuses `text`. */
+/** The first restriction that rejects `text`, in this context or in a nested script. */
 export const limitAgainst = (text: string, { limits, inner }: ShellContext): Limit | undefined =>
   limits.find(({ refuses }) => refuses(text)) ?? (inner && limitAgainst(text, inner));
 
@@ -144,8 +164,9 @@ const quotedOnce = (text: string, { quoting }: ShellContext): string | null => {
     case 'single':
       return insideSingleQuotes(text);
     case 'double':
-      // Not backslashes: in locales such as GBK, one can become part of the character before it.
-      // The brackets would be a subscript after a variable in zsh.
+      // Use single quotes rather than backslashes: in locales such as GBK, a backslash can merge
+      // with the preceding byte. `[` is quoted because zsh reads it as a subscript after a
+      // variable.
       return /[$`\\"[]/.test(text) ? `"'${insideSingleQuotes(text)}'"` : text;
     case 'operand':
       return text.includes(' ') ? `"${text}"` : text;
@@ -162,12 +183,16 @@ const quotedOnce = (text: string, { quoting }: ShellContext): string | null => {
   }
 };
 
-/** The caller has checked the limits of the place. Returns null where the text must be left out. */
+/**
+ * Quotes `text` for its context. The caller must first check `findViolatedRestriction`. Returns
+ * null if the text must not be substituted.
+ */
 export const quoted = (text: string, context: ShellContext): string | null => {
   const forInner = context.inner === undefined ? text : quoted(text, context.inner);
   const result = forInner === null ? null : quotedOnce(forInner, context);
   if (result === null || context.followsVariable !== true || result.startsWith('/')) return result;
-  // Quotes are text in a here-document, so there an empty expansion ends the name.
+  // End the preceding variable name with `""`. In a here-document, where quotes are literal, use an
+  // empty expansion instead.
   return `${context.quoting === 'none' ? '${0+}' : '""'}${result}`;
 };
 

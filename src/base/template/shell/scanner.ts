@@ -10,7 +10,10 @@ import { ENDS_WORD, WordScanner } from './word-scanner.ts';
 const BEFORE_COMMAND = /^(?:[!{}]|if|then|elif|else|fi|while|until|do|done|time|-p|--|coproc)$/;
 const REDIRECTION = /(?:\d+|\{\w+\})?(?:<<<|<<-?|<[&>]|>[&>|]|[<>](?!\())|&>>?/y;
 const DELIMITER = /(?:'[^'\n]*'|"[^"\\\n]*"|\\.|[^\s;&|<>()'"\\])+/y;
-/** A continued line inside an operator or an expansion, which the shell joins first. */
+/**
+ * Matches a line continuation inside an operator or expansion. The shell removes it before
+ * tokenizing.
+ */
 const SPLIT_TOKEN = /\$\w*\\\n[\w({['"]|\$\\\n|[<>]\\\n[<>&(|]|\(\\\n\(/;
 const COMPOUND_AFTER_NAME = /\w+[ \t]+(?=[{(]\s|(?:if|while|until|for|case|\[\[)\s)/y;
 
@@ -59,7 +62,10 @@ export class Scanner extends WordScanner {
     if (closer !== null) this.isBalanced = false;
   }
 
-  /** After a compound command, every command since `first` counts as a part of it. */
+  /**
+   * Marks the command before a pipe as piped. If that is a compound command, conservatively marks
+   * all commands from index `first`.
+   */
   private pipe(first: number): void {
     const isCompound = /(?:[)}]|\b(?:done|fi|esac))\s*(?:2>&1\s*)?\|$/.test(
       this.script.slice(0, this.at),
@@ -91,7 +97,7 @@ export class Scanner extends WordScanner {
     for (; ; this.skipBlanks()) {
       if (this.redirection(command)) continue;
       if (!this.isAtWord) break;
-      // For dash, `&>` is `&` and `>`, so that another command begins here.
+      // dash parses `&>` as `&` followed by `>`, so it would start a new command here.
       if (redirections.at(-1)?.operator.startsWith('&') === true && !/(?:ba|z)sh$/.test(this.shell))
         this.ambiguous();
       const word = this.word();
@@ -106,7 +112,10 @@ export class Scanner extends WordScanner {
     this.commands.push(command);
   }
 
-  /** Scans what belongs to a reserved word. False if `text` is none. */
+  /**
+   * Scans the construct that a reserved word introduces. Returns false if `text` is not a reserved
+   * word.
+   */
   private reservedWord(text: string): boolean {
     if (text === '[[') this.conditional();
     else if (text === 'case') this.branches();
@@ -123,7 +132,7 @@ export class Scanner extends WordScanner {
   private elements({ elements }: Word): void {
     for (this.skipLines(); this.isAtWord; this.skipLines()) elements.push(this.word());
     this.expect(')');
-    // With more text after the parenthesis, bash assigns a string.
+    // If more text follows the closing parenthesis, bash assigns a string instead of an array.
     if (this.isAtWord) this.ambiguous();
   }
 
@@ -142,7 +151,7 @@ export class Scanner extends WordScanner {
     this.isBalanced = false;
   }
 
-  /** Parentheses and bars belong to the word after `=~`. */
+  /** Scans the regular expression after `=~`, in which parentheses and `|` are part of the word. */
   private regex(): Word {
     const first = this.sites.size;
     const word = this.collect(() => {

@@ -1,4 +1,7 @@
-/** The commands in the scripts of a command line, with their paths as seen from the working directory. */
+/**
+ * Lists the commands inside a command line's shell scripts. It tracks `cd`, so that their paths are
+ * relative to the initial working directory.
+ */
 import { isAbsolute, join } from 'node:path';
 import type { Environment } from '../../records/environment.ts';
 import { DECLARE } from './builtins.ts';
@@ -10,19 +13,19 @@ import { EXPANDED, type Word } from './syntax.ts';
 export const INTERPRETER =
   /^(?:(?:ba|da|z|k)?sh|python[\d.]*|perl|ruby|node|Rscript|julia|lua|tclsh|php)$/;
 
-/** A shell looks for such a program in PATH. */
+/** Matches a bare program name, which the shell looks up in PATH. */
 export const PROGRAM_NAME = /^\w[\w.+-]*$/;
 
-/** These name no program in PATH. */
+/** Builtins, keywords and module commands, which are not programs in PATH. */
 const OF_SHELL: ReadonlySet<string> = new Set([
   ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
   ...'return local break continue command umask ulimit pushd popd module ml'.split(' '),
 ]);
 
 /**
- * The definition of an exported Bash function. Bash names its variable `BASH_FUNC_NAME%%`, and Red Hat's builds
- * of Bash 4 end it with `()`. Functions that sites export, such as Lmod's, are left out, because
- * their text differs between hosts.
+ * Returns the definition of an exported Bash function. Bash stores it in the variable
+ * `BASH_FUNC_NAME%%`, or `BASH_FUNC_NAME()` in Red Hat's builds of Bash 4. Functions exported by
+ * the cluster's setup, such as Lmod's, are ignored because their text differs between hosts.
  */
 export const exportedFunction = (name: string, environment: Environment): string | undefined =>
   OF_SHELL.has(name)
@@ -34,22 +37,25 @@ export interface ScriptCommand {
   /** The targets of its redirections. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** Those of `writes` to which it does not append. */
+  /** The `writes` that overwrite the file rather than append to it. */
   readonly replaces?: readonly string[];
-  /** The command is repeated for a directory to which the script may have returned. */
+  /**
+   * This is a speculative copy of a command, resolved against an earlier directory to which the
+   * script may have returned.
+   */
   readonly isGuess?: boolean;
 }
 
 const VARIABLE = /\$(?:(\d|\w+)|\{(\w+)\}|\((pwd)\))/g;
-/** After these, a script may be back in a directory that it has left. */
+/** Matches constructs with which a script may return to a previous directory. */
 const RETURNS = /[(`]|\bpopd\b|\bcd +-(?!\w)|pwd/i;
-/** After these, `$1` may be something else than the script's argument. */
+/** Matches constructs after which `$1` may no longer be the script's first argument. */
 const SHIFTS = /\bshift\b|\bset\b[^;\n]* --|\( *\)|\bfunction\b/;
 
 /** Words that may precede the name of a function in its call. */
 const BEFORE_COMMAND = /^(?:\w+=|time$)/;
 
-/** The value of a word, with `~` and the variables that are known replaced. */
+/** The value of a word after expanding `~` and any variables with known values. */
 const valueOf = ({ text, value }: Word, variable: (name: string) => string | undefined): string => {
   if (!value.includes(EXPANDED) && !text.startsWith('~/')) return value;
   const names = Array.from(text.matchAll(VARIABLE), (match) => match.slice(1).join(''));
@@ -85,7 +91,10 @@ export const inDirectory = (
   replaces: replaces.map((path) => below(directory, path)),
 });
 
-/** Includes the bodies of the exported functions that a script calls. `callers` are those being read. */
+/**
+ * Yields the commands of each script, including those in the exported functions that it calls.
+ * `callers` lists the functions being expanded, to prevent infinite recursion.
+ */
 export function* scriptCommands(
   words: readonly string[],
   environment: Environment,

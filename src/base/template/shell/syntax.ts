@@ -6,26 +6,35 @@ export const SLOT = '\0';
 /** Stands for the result of an expansion in the value of a word. */
 export const EXPANDED = '\u0001';
 
-/** A variable that holds every word of the script. It stands for a value of unknown origin. */
+/**
+ * A pseudo-variable for values of unknown origin, which are assumed to contain every word of the
+ * script.
+ */
 export const ANYTHING = '?';
 
-/** The place of a slot while it is being determined. */
+/** One occurrence of a placeholder. Its context is filled in as the script is analyzed. */
 export interface Site extends ShellContext {
   quoting: ShellContext['quoting'];
   readonly limits: Limit[];
   inner?: ShellContext;
-  /** Set when the use of its word is known. Other sites take only plain text. */
+  /**
+   * Set once the analysis recognizes how the enclosing word is used. Unrecognized sites accept only
+   * plain text.
+   */
   isRecognised: boolean;
 }
 
 export interface Word {
-  /** As it stands in the script. */
+  /** The word as written in the script. */
   text: string;
-  /** After the removal of quotes, with SLOT and EXPANDED. */
+  /**
+   * The word after quote removal, with PLACEHOLDER_MARK for each placeholder and EXPANDED for each
+   * expansion.
+   */
   value: string;
   /** Whether it has unquoted wildcards or braces, so that it may become other words. */
   isPattern: boolean;
-  /** One for each SLOT of `value`. */
+  /** One entry per placeholder in `value`. */
   readonly sites: Site[];
   /** The sites inside its `${…}` and `$'…'`. */
   readonly enclosedSites: Site[];
@@ -45,8 +54,8 @@ export interface Redirection {
 
 export interface Command {
   /**
-   * 'conditional' has the words and operators between `[[` and `]]`, 'case' the subject or patterns
-   * of a case command, and 'arithmetic' one expression.
+   * Determines the meaning of `words`. For 'conditional', they are the words and operators between
+   * `[[` and `]]`; for 'case', the subject and patterns; for 'arithmetic', one expression.
    */
   readonly kind: 'simple' | 'conditional' | 'case' | 'arithmetic';
   readonly words: Word[];

@@ -10,26 +10,31 @@ export const ENDS_WORD = /[ \t\n;&|<>()]/;
 /** A parenthesis directly after one of these words is an operator. */
 const BEFORE_OPERATOR = /^(?:[!{]|\[\[|if|then|elif|else|while|until|do|for|in|time|coproc|)$/;
 const VARIABLE = /[A-Za-z_]\w*|[\d@*]/y;
-/** zsh reads a letter after the colon as a modifier. */
+/**
+ * Matches a placeholder that could extend the preceding variable name. A colon may intervene,
+ * because zsh reads a letter after it as a modifier.
+ */
 const BEFORE_SLOT = /\d*:?(?:\\\n)*\0/y;
 const BEFORE_REDIRECTION = /[\d\0]*[<>]/y;
 /** The text of a `${…}` up to a place where a slash or a percent sign would be an operator. */
 const BEFORE_PATTERN = /^\w+(?:\/\/?[^/]*|%)$/;
-/** Finds what a `${…}` evaluates: a subscript and an offset. */
+/**
+ * Captures the parts of a `${…}` that are evaluated as arithmetic: the subscript and the offset.
+ */
 const EVALUATED_PART = /^[!#]?\w+\[([^\]]*)\](?::([^-=+?].*))?|^!?(?:\w+|[@*]):([^-=+?].*)/s;
-/** `${!name}` takes the value of `name` as a variable, with its subscript. */
+/** `${!name}` treats the value of `name` as a variable name, and evaluates any subscript in it. */
 const INDIRECT = /^!(\w+\b(?!\[[@*]\])|[@*])/;
-/** The beginning of a `${…}` that gives a number, or a text that is quoted for a shell. */
+/** Matches the start of a `${…}` that expands to a number or to shell-quoted text. */
 const GIVES_NO_CODE = /[#?$-]|!\}|\w+@Q\}/y;
-/** The beginning of a `${…}` that gives the values or the keys of one variable. */
+/** Matches the start of a `${…}` that expands to the values or keys of one variable. */
 const GIVES_VARIABLE = /\w+|[@*]|!\w+(?=\[[@*]\]\})/y;
 
 export abstract class WordScanner {
-  /** The key is the position in the script. */
+  /** The occurrences of placeholders, keyed by offset in the script. */
   readonly sites = new Map<number, Site>();
   readonly commands: Command[] = [];
   isBalanced = true;
-  /** The position of the first construct that shells read differently. */
+  /** The offset of the first construct that different shells parse differently. */
   ambiguousFrom = Infinity;
   protected readonly script: string;
   protected readonly shell: string;
@@ -37,11 +42,11 @@ export abstract class WordScanner {
   /** The end of the script, or of the backquotes or here-document that are being scanned. */
   protected end: number;
   protected current = newWord();
-  /** The limits of the enclosing backquotes and here-documents. */
+  /** The restrictions that enclosing backquotes and here-documents impose on substituted text. */
   private enclosing: readonly Limit[] = [];
-  /** The commands that belong to a word. */
+  /** The commands already attributed to a word's command or process substitution. */
   private readonly substituted = new Set<Command>();
-  /** The position of a slot that would lengthen the name of a variable. */
+  /** The offset of a placeholder whose text would extend the preceding variable name. */
   private afterVariable = -1;
 
   constructor(script: string, shell: string) {
@@ -91,7 +96,9 @@ export abstract class WordScanner {
     return Math.min(at, this.end);
   }
 
-  /** Adds one character to the current word, and records its site if it is a slot. */
+  /**
+   * Adds one character to the current word. If it is a placeholder, records its context in `sites`.
+   */
   protected step(quoting: ShellContext['quoting'], limits: readonly Limit[] = []): void {
     if (this.next === SLOT) {
       const site = {
@@ -115,7 +122,10 @@ export abstract class WordScanner {
     while (this.at < end) this.step(quoting, limits);
   }
 
-  /** Scans a part whose end the shell finds before it parses the part. */
+  /**
+   * Scans a region, such as backquotes or a here-document, whose end the shell locates before
+   * parsing its contents.
+   */
   protected within(end: number, limit: Limit, scan: () => void): void {
     const outer = { end: this.end, enclosing: this.enclosing };
     this.end = end;
@@ -126,7 +136,7 @@ export abstract class WordScanner {
     this.enclosing = outer.enclosing;
   }
 
-  /** Makes a word of what `scan` passes. */
+  /** Runs `scan` and returns the text that it consumes as a word. */
   protected collect(scan: () => void, word = newWord()): Word {
     const { at, current } = this;
     this.current = word;
@@ -136,7 +146,7 @@ export abstract class WordScanner {
     return word;
   }
 
-  /** Makes one expansion of the current word of what `scan` passes. */
+  /** Runs `scan` and adds the text that it consumes to the current word, as a single expansion. */
   private enclose(scan: () => void): Word {
     const part = this.collect(scan);
     this.current.value += EXPANDED;
@@ -194,7 +204,8 @@ export abstract class WordScanner {
     }
     if (this.take("$'")) {
       const end = this.findUnescaped("'");
-      // Older versions of dash read a dollar sign and ordinary single quotes.
+      // Older versions of dash parse `$'…'` as a dollar sign followed by an ordinary single-quoted
+      // string.
       if (end !== this.find("'") && !/(?:ba|z|k)sh$/.test(this.shell)) this.ambiguous();
       this.enclose(() => this.stepTo(end, 'none', [...limits, LIMITS.dollarQuotes]));
     } else if (this.take("'")) this.stepTo(this.find("'"), 'single', limits);
@@ -203,7 +214,10 @@ export abstract class WordScanner {
     return true;
   }
 
-  /** Scans what begins here with a backslash, a dollar sign or a backquote, if anything does. */
+  /**
+   * Scans a backslash escape, a `$` expansion or a backquoted command. Returns false if none starts
+   * here.
+   */
   protected expansion(limits: readonly Limit[], isQuoted: boolean, escapes = /[$`"\\]/): boolean {
     if (this.take('\\\n')) return true;
     if (this.take('\\')) {

@@ -1,15 +1,17 @@
 /**
- * One call of `iterate`, on the agent's side [P-310]. The client only runs `until` and `step`.
+ * The agent's side of one `iterate` call [P-310]. The client (the library in the user's program)
+ * only runs `until` and `step`.
  *
- *   meet         all recover, and tell each other their program and their failure
- *   ┌─ share     rank 0 names the state; this collective also says that every step has returned
+ *   meet         all members recover, then exchange program identities and failures
+ *   ┌─ share     rank 0 announces the state; this also confirms that all steps returned
  *   │  until     each client reads the state; rank 0 then stores it
- *   │  decide    rank 0 says whether it is the last; this collective also says that it is stored
+ *   │  decide    rank 0 announces whether the state is final, after storing it
  *   └─ step
  *
- * After any failure a member goes back to the meeting, where its recovery fails the others' operations.
+ * After any failure, a member returns to the `meet` phase (the meeting). Starting a recovery there
+ * makes the other members' operations fail, so they return too.
  *
- * A member that is alone has nobody to share a state with, so its client holds the states that are not stored.
+ * A lone member need not share its states, so they stay in the client unless they must be stored.
  */
 import { FlockstepError, boundedText, knownCode, hasCode } from '../../../base/errors/errors.ts';
 import { contentDigest } from '../../../base/records/content.ts';
@@ -40,13 +42,16 @@ import { verdictOf, type Failure, type MemberStatus, type MeetingVerdict } from 
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
 export type Report = AgentRequestOf<'iterate'>;
-/** Yields what the client must do, and gets its report. */
+/** A generator that yields instructions to the client and receives the client's reports. */
 type Dialogue<T> = AsyncGenerator<Instruction, T, Report>;
 type Payload = AgentRequestOf<'exchange'>['payload'];
 type MessageOf<T> = Extract<IterationMessage, { type: T }>;
 type Checksum = Pick<MessageOf<'state'>, 'crc32'>;
 
-/** With its quotes escaped once more, a state of this size still fits the envelope of a collective. */
+/**
+ * The largest state that is sent inline. It fits in a collective's envelope even after a second
+ * round of JSON escaping.
+ */
 const INLINE_BYTES_MAX = 16 * 1024;
 
 export interface ComputationContext extends GroupContext {
@@ -55,12 +60,15 @@ export interface ComputationContext extends GroupContext {
 
 /** Why a member has gone back to the meeting. */
 interface Setback {
-  /** The members of the round. If they have changed by the meeting, the failure does not count. */
+  /**
+   * The members of the failed round. If the membership has changed by the time of the meeting, the
+   * failure is ignored.
+   */
   readonly roster: Roster;
   readonly failure?: Failure;
-  /** The file of a state that an earlier round had made, and that cannot be read. */
+  /** The name of an unreadable state file from an earlier round. */
   readonly damaged?: string;
-  /** Whether this member's `until` has said that the current state is the last. */
+  /** Whether this member's `until` accepted the current state as final. */
   readonly isAfterLast?: boolean;
 }
 
@@ -77,18 +85,18 @@ const failureOf = (error: unknown): Failure => {
 const isHeld = ({ round, value }: State): boolean => round > 0 && value === undefined;
 
 export class Computation {
-  /** The wait of the client's open request. */
+  /** The deadline and abort signal of the client's pending request. */
   wait: Wait;
-  /** The state of the current round, and in the end the last one. */
+  /** The state of the current round, or the final state once the computation has finished. */
   state: State = { round: 0 };
   readonly leader: Leader;
   private readonly context: ComputationContext;
   private readonly begun: Begun;
-  /** The program that has begun the computation, which names its files. */
+  /** The identity of the program that started the computation. File names are derived from it. */
   private program: Program;
-  /** The open operations that steps have begun. */
+  /** The pending group operations started by `step`. */
   private readonly operations = new Set<Wait>();
-  /** Whether one of them has failed because of another member, since the last meeting. */
+  /** Whether one of `operations` has failed because of another member since the last meeting. */
   private isDisturbed = false;
   private recovery = 0;
 
@@ -107,7 +115,8 @@ export class Computation {
     await directory.makeDirectory(layout.iterations(epoch));
     this.program = await withRetry(directory, () => this.continuedProgram());
     let setback: Setback | null = null;
-    // Members that were started together meet, so that the answer of rank 0 to `until` counts.
+    // Members that were started together always meet first, so that they all follow the result of
+    // rank 0's `until`.
     const isOnItsOwn = !rosters.isFounder || rosters.first.ids.length === 1;
     let isOver = isOnItsOwn && (yield* this.takeFinished(0));
     while (!isOver) {
@@ -142,7 +151,10 @@ export class Computation {
     }
   }
 
-  /** An open collective would hold up the meeting, and a receive take a message of the repeated round. */
+  /**
+   * Cancels the step's operations. A pending collective would block the meeting, and a pending
+   * receive could consume a message meant for the repeated round.
+   */
   cancelOperations(): void {
     for (const wait of this.operations) wait.cancel();
   }
@@ -154,13 +166,17 @@ export class Computation {
     const continued = continuedRecord(this.begun, records);
     if (continued !== undefined || caller?.legacy === undefined)
       return continued?.program ?? program;
-    // If 0.2.0 has stored the computation and all its records are damaged, rank 0 must report that.
+    // If release 0.2.0 stored this computation and all its records are damaged, use the legacy
+    // identity, so that rank 0 finds and reports the damage.
     const legacy = { ...program, ...caller.legacy };
     const isReadable = records.some((record) => keyOf(record.program) === keyOf(legacy));
     return !isReadable && listIterations(directory, epoch).has(keyOf(legacy)) ? legacy : program;
   }
 
-  /** Members that were started together share their output, so rank 0 warns for them. */
+  /**
+   * Warns if the members' programs use different values. Members that were started together share
+   * an output stream, so only rank 0 warns on their behalf.
+   */
   private compareMembers(roster: Roster, statuses: readonly MemberStatus[]): void {
     const { rosters } = this.context;
     if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
@@ -169,8 +185,8 @@ export class Computation {
   }
 
   /**
-   * A member that finds the computation finished needs no other one, and holds up none. `until` is asked
-   * again, because the program may want more rounds than before.
+   * Adopts the stored final state if the computation has already finished, without involving the
+   * other members. `until` is called again, because the program may now want more rounds.
    */
   private async *takeFinished(timeoutMs: number): Dialogue<boolean> {
     const { clock, notify } = this.context.agent;
@@ -186,18 +202,24 @@ export class Computation {
     }
   }
 
-  /** A member that joins once the last state is stored takes that state, and comes to no meeting. */
+  /**
+   * Whether this member already has the stored final state, and can skip the meeting. A member that
+   * joins after that state was stored adopts it directly, and would never attend.
+   */
   private holdsLastState({ isAfterLast = false }: Setback): boolean {
     return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
   }
 
-  /** Rank 0 reads the records again after the meeting, and reports what is wrong with them. */
+  /** Ignores read errors. Rank 0 rereads the records after the meeting and reports any problems. */
   private records(): Iteration[] {
     const { directory, epoch } = this.context.link;
     return unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
   }
 
-  /** Members of 0.2.0 would fail on this member's description, and cannot read its pickled states. */
+  /**
+   * Refuses to join members of release 0.2.0, which would reject this member's status message and
+   * cannot read its pickled states.
+   */
   private refuseIfOthersAreOlder({ ids }: Roster): void {
     const { isFounder } = this.context.rosters;
     if (isFounder || this.begun.caller === undefined || this.state.round > 0) return;
@@ -223,7 +245,8 @@ export class Computation {
       try {
         this.recovery = (await collectives.recover(0, this.wait)).recovery;
       } catch (error) {
-        // The members may be a collective apart, which does no harm, because all take the state of rank 0.
+        // A mismatch means that some members completed one more collective than others. That is
+        // harmless here, because all of them adopt rank 0's state.
         if (hasCode(error, 'E_EXCHANGE') && error.details.reason === 'mismatch') continue;
         throw error;
       }
@@ -315,7 +338,10 @@ export class Computation {
     return this.context.store.crc32Support.isUnanimous() ? { crc32: packed.crc32 } : {};
   }
 
-  /** Gives the current state its value, if the client holds that. Returns the client's error. */
+  /**
+   * Fetches the value of the current state if only the client has it. Returns the client's error,
+   * if any.
+   */
   private async *fetchHeldState(): Dialogue<Report['error']> {
     if (!isHeld(this.state)) return undefined;
     const report = yield { action: 'send', rank: 0 };
@@ -323,7 +349,7 @@ export class Computation {
     return report.error;
   }
 
-  /** Lets the client read a state, and pass it to `until`. */
+  /** Instructs the client to read a state and pass it to `until`. */
   private async *offer(
     state: State,
     crc32?: number,
@@ -363,13 +389,16 @@ export class Computation {
     return { roster, failure: { ...error, isConsequence: this.isDisturbed } };
   }
 
-  /** A failure without a name is the agent's own, and no exception of the program. */
+  /**
+   * Ends the computation with a failure. A failure without a `name` comes from the agent, not from
+   * an exception in the program.
+   */
   private async failWith(
     { rank, failure }: MeetingVerdict & { kind: 'failed' },
     roster: Roster,
   ): Promise<Instruction> {
     const { name, code } = failure;
-    // A step must not follow the advice of a failed collective.
+    // Remove the advice to call recover(), which a step must not do.
     const message = failure.message.replace(`; ${RECOVER}`, '');
     const who = nameIn(roster, roster.ids[rank] ?? '');
     if (name === undefined)
@@ -379,7 +408,10 @@ export class Computation {
     return { action: 'throw', rank, host: roster.hosts[rank] ?? '', error };
   }
 
-  /** The others wait for every member, so this one must leave, whatever its program does with the error. */
+  /**
+   * Leaves the group and throws. If this member stayed and its program caught the error, the others
+   * would wait for it forever.
+   */
   private refuse(difference: string): never {
     this.context.agent.leave();
     const remedy = 'run the same program, or use another directory';
@@ -390,7 +422,7 @@ export class Computation {
   }
 }
 
-/** Identifies a finished computation with its last state. */
+/** A digest that identifies a finished computation and its final state. */
 const digestOf = (program: Program, { value }: State): string => {
   const content = value !== undefined && 'file' in value ? value.sha256 : JSON.stringify(value);
   return contentDigest(Buffer.from(`${keyOf(program)} ${content}`));

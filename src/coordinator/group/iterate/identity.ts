@@ -1,8 +1,9 @@
 /**
- * Decides which calls of `iterate` are the same computation.
+ * Decides whether two calls of `iterate` are the same computation.
  *
- * A computation keeps the `program` with which it began, because its files are named after that.
- * `caller` describes the program that runs it now. Release 0.2.0 and its clients give no `caller`.
+ * `program` identifies the program that started the computation. It never changes, because file
+ * names are derived from it. `caller` describes the program that is running the computation now.
+ * Release 0.2.0 and its client libraries do not set `caller`.
  */
 import type { Iteration } from './records.ts';
 
@@ -17,7 +18,9 @@ const PART_NAMES = {
 } as const;
 type Part = keyof typeof PART_NAMES;
 
-/** Starts the name of an entry of `firstParts` that holds a digest which survives library upgrades. */
+/**
+ * The name prefix of those `firstParts` entries whose digests are stable across library upgrades.
+ */
 export const LASTING_MARK = '=';
 
 const lastingDigest = (part: Part, caller: Identity['caller']): string | undefined =>
@@ -44,7 +47,10 @@ export const differenceOf = (own: Identity, other: Identity): string =>
     .map((part) => `another ${PART_NAMES[part]}`)
     .join(' and ');
 
-/** The stored computation that `own` continues. In `records`, the one that has run last comes first. */
+/**
+ * Finds the stored computation that `own` continues. `records` must list the most recently run
+ * computation first.
+ */
 export const continuedRecord = (
   own: Identity,
   records: readonly Iteration[],
@@ -53,7 +59,8 @@ export const continuedRecord = (
     (record) => record.state.round > 0 && differenceOf(own, record) === '',
   );
   if (last === undefined || before === undefined || own.caller?.compareCode !== false) return last;
-  // A user learns of the option from a run that has begun anew, and then wants the rounds before it.
+  // Users typically discover `compareCode` after a code change has restarted their computation.
+  // When they turn it off, resume the computation from before the restart if it has more rounds.
   const hasBegunAnew = last.caller?.compareCode === true && last.program.step === own.caller.step;
   return hasBegunAnew && before.state.round > last.state.round ? before : last;
 };

@@ -1,4 +1,7 @@
-/** Passes a client's `iterate` requests to its computation, and keeps other operations out of its way. */
+/**
+ * Routes the program's `iterate` requests to the running computation, and prevents other group
+ * operations from interfering with it.
+ */
 import { contentDigest } from '../../../base/records/content.ts';
 import { FlockstepError, refuseUsage, hasCode } from '../../../base/errors/errors.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -14,14 +17,17 @@ import { UsedValueCheck } from './used-values.ts';
 interface Running {
   readonly computation: Computation;
   readonly dialogue: AsyncGenerator<Instruction, Instruction, Report>;
-  /** What the client does. Null while it waits for an instruction. */
+  /** The instruction that the program is executing, or null while it waits for the next one. */
   action: Instruction['action'] | null;
 }
 
 export class Iterations {
   private readonly context: ComputationContext;
   private running: Running | null = null;
-  /** The computations that this program has finished. A later one may use their last states. */
+  /**
+   * The count and digest of the computations that this program has finished. They are part of the
+   * next computation's identity, because it may use their final states.
+   */
   private finished = { count: 0, digest: '' };
   private calls = 0;
 
@@ -29,7 +35,7 @@ export class Iterations {
     this.context = context;
   }
 
-  /** What `status` shows. Only rank 0 has it. */
+  /** The progress shown by `status`. Available only on rank 0. */
   get progress(): MemberState['iteration'] {
     if (this.running === null) return undefined;
     const { leader, state } = this.running.computation;
@@ -58,18 +64,21 @@ export class Iterations {
     }
   }
 
-  /** The program has left `iterate` without a last instruction, as after Ctrl-C. */
+  /**
+   * Called when the program leaves `iterate` before the final instruction, for example after
+   * Ctrl-C.
+   */
   abandon(): void {
     this.running?.computation.cancelOperations();
     this.running = null;
   }
 
-  /** Runs an operation between members. Throws E_USAGE for one that would disturb the rounds. */
+  /** Runs a group operation. Throws E_USAGE if it would interfere with a running `iterate`. */
   async beside<T>({ type }: GroupOperation, wait: Wait, perform: () => Promise<T>): Promise<T> {
     const { running } = this;
     if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
-    // A lock belongs to no round, so a repeated round must not end the wait for it.
+    // Locks are independent of rounds, so repeating a round must not cancel a pending lock request.
     if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
     if (running.action !== 'step')
@@ -79,7 +88,10 @@ export class Iterations {
     return running.computation.inStep(wait, perform);
   }
 
-  /** The usual advice to recover does not help a member that has joined a running computation. */
+  /**
+   * Rethrows the error, with a specific message if this member joined while the others were in
+   * `iterate`. The usual advice to recover would not help in that case.
+   */
   private explainFailedCollective(error: unknown): never {
     if (!hasCode(error, 'E_EXCHANGE')) throw error;
     const { link, rosters } = this.context;
@@ -106,7 +118,7 @@ export class Iterations {
     const { first, step, version } = given;
     const program = { position: count + 1, first, step, version, earlier };
     this.calls += 1;
-    // A client of 0.2.0 gives none of these.
+    // Client libraries of release 0.2.0 send none of these fields.
     const caller =
       (compareCode ?? legacy ?? used) === undefined
         ? undefined

@@ -1,4 +1,4 @@
-/** What rank 0 does for a computation: it chooses the state to go on from, and stores the new ones. */
+/** Rank 0's duties in `iterate`: choosing the state to resume from, and storing new states. */
 import type { Identity } from './identity.ts';
 import { beginsAnewNotice, finishedNotice, noticesOfOthers, resumedNotice } from './notices.ts';
 import type { UsedValueCheck } from './used-values.ts';
@@ -11,7 +11,7 @@ import type { Roster } from '../rosters.ts';
 
 export interface Begun extends Identity {
   readonly used: UsedValueCheck;
-  /** Whether the client can keep a state until the agent asks for it. */
+  /** Whether the program can keep a state in its own memory until the agent requests it. */
   readonly canHold: boolean;
   readonly storeIntervalMs: number;
   /** Counts this member's calls of `iterate`. */
@@ -19,13 +19,16 @@ export interface Begun extends Identity {
 }
 
 export class Leader {
-  /** The number of members in the last meeting at which this one was rank 0. */
+  /** The size of the group when this member last started or resumed rounds as rank 0. */
   members = 0;
   private readonly context: GroupContext;
   private readonly begun: Begun;
   private opened: StateStore | null = null;
   private storedAtMs = 0;
-  /** Whether the notice about a finished computation waits for the answer of `until`. */
+  /**
+   * Whether a notice is pending for a stored final state. The result of `until` determines whether
+   * it reports a finished or a resumed computation.
+   */
   private isNoticeDue = false;
 
   constructor(context: GroupContext, begun: Begun) {
@@ -43,8 +46,9 @@ export class Leader {
   }
 
   /**
-   * Resolves to the state of the next round. `held` is this member's own, which may be newer than the
-   * stored one. No other member has a newer one, because rank 0 is the oldest.
+   * Returns the state that the next round starts from. `held` is this member's current state, which
+   * may be newer than the stored one. No other member can have a newer state, because rank 0 is the
+   * oldest member.
    */
   async resume(
     program: Program,
@@ -74,7 +78,7 @@ export class Leader {
     return this.context.clock.now() - this.storedAtMs >= this.begun.storeIntervalMs;
   }
 
-  /** Takes the answer of `until`, and says whether the state must be stored. */
+  /** Handles the result of `until`. Returns whether the state must be stored. */
   judge({ round }: State, isLast: boolean): boolean {
     const { newest } = this;
     const { notify } = this.context.agent;
@@ -87,7 +91,8 @@ export class Leader {
   async save(state: State, isLast: boolean): Promise<void> {
     const { clock } = this.context;
     const { newest, members } = this;
-    // A state that is stored once more keeps the values with which it was made.
+    // When a state is stored again, keep the record of the values that it was originally computed
+    // with.
     const used = newest?.state.round === state.round ? (newest.used ?? []) : this.begun.used.values;
     const at = Math.round(clock.wall());
     try {
@@ -99,7 +104,10 @@ export class Leader {
     this.storedAtMs = clock.now();
   }
 
-  /** The text is for `why`. The program must get its exception even if the text cannot be stored. */
+  /**
+   * Stores the failure for `flockstep why`. Write errors are ignored, so that the program still
+   * gets its original exception.
+   */
   async saveFailure(text: string): Promise<void> {
     await this.opened?.saveFailure(text).catch(ignoreFailure);
   }
@@ -110,7 +118,8 @@ export class Leader {
     const records = newestRecords(link.directory, link.epoch, program.position);
     this.opened = await StateStore.open({ ...link, ...this.begun, program, view, clock, notify });
     const round = this.newest?.state.round ?? 0;
-    // If each new rank 0 waited a whole interval, short batch jobs would never store a state.
+    // If this member has unstored rounds, store the next state immediately. If every new rank 0
+    // waited a full interval, short batch jobs would never store one.
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
     this.isNoticeDue = this.newest?.isLast === true;
     if (held.round > 0 && !this.isNoticeDue) return;

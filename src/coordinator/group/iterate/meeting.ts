@@ -1,4 +1,7 @@
-/** What a member does after the members of `iterate` have told each other where they are [P-310]. */
+/**
+ * Decides what a member does after a meeting: the exchange of statuses that the members of
+ * `iterate` perform at the start and after every failure [P-310].
+ */
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { differenceOf } from './identity.ts';
 import type { Program } from './records.ts';
@@ -7,19 +10,26 @@ export type MemberStatus = Extract<IterationMessage, { type: 'standing' }>;
 export type Failure = NonNullable<MemberStatus['failure']>;
 
 export type MeetingVerdict =
-  /** All run the same program, and compute the next round. */
+  /** All members run the same program, and can compute the next round. */
   | { readonly kind: 'compute'; readonly program: Program }
   /** Another member must leave or catch up first. */
   | { readonly kind: 'meet-again' }
-  /** The others are in a later call of `iterate`, so this one is over if it is theirs. */
+  /**
+   * The others have reached a later call of `iterate`. If they run the same program, they have
+   * already finished this member's computation.
+   */
   | { readonly kind: 'behind' }
   | { readonly kind: 'refused'; readonly difference: string }
   | { readonly kind: 'failed'; readonly rank: number; readonly failure: Failure };
 
-/** `statuses` are by rank. The oldest member has the lowest rank, so a running program prevails. */
+/**
+ * `statuses` is indexed by rank. If programs differ, the lowest rank wins. That is the oldest
+ * member, so a joiner cannot displace a running program.
+ */
 export const verdictOf = (statuses: readonly MemberStatus[], own: MemberStatus): MeetingVerdict => {
   const failures = statuses.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
-  // A member that cannot read the state fails the others' collective, and all go back to an earlier state.
+  // A member that cannot read the state makes the others' collective fail. Ignore those secondary
+  // failures, because all members will fall back to an earlier state.
   const isDamaged = statuses.some(({ damaged }) => damaged !== undefined);
   const cause = failures.find(({ failure }) => !failure.isConsequence);
   const failed = isDamaged ? cause : (cause ?? failures[0]);

@@ -1,4 +1,4 @@
-/** The lines that tell a user which stored computation goes on, or why none does. */
+/** Notices that explain which stored `iterate` computation is resumed, or why none is. */
 import { printable } from '../../../base/strings/words.ts';
 import { differenceOf, differingParts, LASTING_MARK, type Identity } from './identity.ts';
 import { keyOf, type Iteration, type Program } from './records.ts';
@@ -19,7 +19,10 @@ const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['f
   return fields?.length === 0 && caller?.firstParts?.length !== 0 ? undefined : fields;
 };
 
-/** For example " (`best` is new)". Empty unless both programs have described their first state. */
+/**
+ * Describes how the first state has changed, for example " (`best` is new)". Empty unless both
+ * programs have described their first state.
+ */
 const changesOfFirst = (own: Identity, stored: Identity): string => {
   const [now, before] = [own, stored].map(fieldsOfFirst);
   if (now === undefined || before === undefined) return '';
@@ -34,7 +37,10 @@ const changesOfFirst = (own: Identity, stored: Identity): string => {
   return changes.length === 0 ? '' : ` (${printable(changes.join(', '))})`;
 };
 
-/** The line for a computation that continues none of `records`. Null if there is nothing to say. */
+/**
+ * The notice for a computation that restarts because it matches none of `records`. Null if no
+ * notice is needed.
+ */
 export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): string | null => {
   const withRounds = records.filter(({ state }) => state.round > 0);
   const edited = withRounds.find((record) => differingParts(own, record).join() === 'step');
@@ -53,7 +59,7 @@ export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): 
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
 
-/** The lines about the other computations in `records`, for a program that continues `program`. */
+/** Notices about the other computations in `records`, shown when `program` is resumed. */
 export const noticesOfOthers = (
   own: Identity,
   program: Program,

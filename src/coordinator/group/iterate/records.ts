@@ -1,10 +1,11 @@
 /**
- * Finds what the computations of `iterate` have stored. All share one folder:
+ * Finds the files stored by `iterate`. All computations share one directory:
  *
- *   <key>.<n>.json   a record, of which the highest number counts
- *   <key>.<file>     a state that does not fit a record
+ *   <key>.<n>.json   a record; the highest number is the current one
+ *   <key>.<file>     a state that is too large for a record
  *
- * A key is the position of the call among those of its program, and a digest of that program.
+ * A key consists of the call's position among the program's `iterate` calls and a digest of the
+ * program.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
@@ -14,7 +15,10 @@ import { layout } from '../../../base/records/layout.ts';
 
 export type { Iteration };
 export type Program = Iteration['program'];
-/** What the rounds up to `round` have made. Round 0 has no value, because each member has the first state. */
+/**
+ * The state after `round` rounds. Round 0 stores no value, because every member already has the
+ * first state.
+ */
 export type State = Iteration['state'];
 
 export interface ListedFiles {
@@ -23,7 +27,7 @@ export interface ListedFiles {
   readonly values: readonly string[];
 }
 
-/** The newest one, and one to fall back to. */
+/** How many states are retained: the newest, and one to fall back to. */
 export const STATES_KEPT = 2;
 
 const NAME = /^([1-9][0-9]*-[0-9a-f]{32})\.(?:([1-9][0-9]*)\.json|(.*\.value))$/;
@@ -33,7 +37,7 @@ export const keyOf = ({ position, first, step, version, earlier }: Program): str
   return `${position}-${digest.slice(0, 32)}`;
 };
 
-/** By key. */
+/** Lists the stored files, grouped by key. */
 export const listIterations = (
   directory: SharedDirectory,
   epoch: string,
@@ -52,9 +56,9 @@ export const listIterations = (
 };
 
 /**
- * The newest record of each computation, or of those at one position. The one that has run last comes
- * first. It waits for nothing, and leaves out a computation whose newest record it cannot read,
- * unless `fallsBack` lets an older record stand in.
+ * Reads the newest record of each computation, most recently run first. `position` optionally
+ * selects one `iterate` call of the program. Reads are not retried. A computation whose newest
+ * record is unreadable is skipped, unless `fallsBack` allows an older record to be used.
  */
 export const newestRecords = (
   directory: SharedDirectory,

@@ -1,9 +1,10 @@
 /**
- * Stores the states of one computation [P-311, P-312].
+ * Stores the states of one `iterate` computation [P-311, P-312].
  *
- * Each record is created once, under the next number. A new rank 0 takes that number with a copy of the
- * newest record. So it learns from the server what was stored last, and a dropped rank 0 finds its own
- * next number taken. A state's file is durable before a record names it.
+ * Records are numbered consecutively, and each number can be created only once. A new rank 0 starts
+ * by copying the newest record to the next number. Success proves that it has seen the latest
+ * state, and also fences off the previous rank 0, whose next write finds its number taken. A
+ * state's file is made durable before any record refers to it.
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
@@ -18,7 +19,10 @@ import type { Identity } from './identity.ts';
 import { keyOf, listIterations, STATES_KEPT, type Iteration, type State } from './records.ts';
 import type { MemberLink } from '../member-link.ts';
 
-/** More records than states are kept, so that a listing which is some rounds old still leads to the newest. */
+/**
+ * More records than states are retained, so that a directory listing that is a few rounds stale
+ * still leads to the newest record.
+ */
 const RECORDS_KEPT = 8;
 
 export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;
@@ -38,7 +42,7 @@ const superseded = (): FlockstepError =>
   new FlockstepError('E_EVICTED', 'another member has taken over the stored state');
 
 export class StateStore {
-  /** The newest first. Empty only if all were found damaged. */
+  /** The stored states, newest first. Empty only if all of them are damaged. */
   stored: readonly Stored[] = [];
   private readonly context: StoreContext;
   private readonly key: string;
@@ -51,7 +55,10 @@ export class StateStore {
     this.key = keyOf(context.program);
   }
 
-  /** From then on, no earlier rank 0 can store a state. Throws E_RECORD if all records are damaged. */
+  /**
+   * Takes over the store, after which no previous rank 0 can store a state. Throws E_RECORD if all
+   * records are damaged.
+   */
   static async open(context: StoreContext): Promise<StateStore> {
     const store = new StateStore(context);
     const first = { state: { round: 0 }, isLast: false, members: 0, at: 0 };
@@ -64,8 +71,8 @@ export class StateStore {
   }
 
   /**
-   * Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. After any
-   * other failure the store must be opened anew, because the record may or may not exist.
+   * Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. After
+   * any other failure, the store must be reopened, because the record may or may not exist.
    */
   async save(stored: Stored): Promise<void> {
     const file = fileOf(stored.state);
@@ -78,7 +85,9 @@ export class StateStore {
     this.stored = [stored, ...earlier].slice(0, STATES_KEPT);
   }
 
-  /** Repeats the newest record with the exception that has ended the computation. */
+  /**
+   * Appends a copy of the newest record, annotated with the exception that ended the computation.
+   */
   async saveFailure(failure: string): Promise<void> {
     const [newest] = this.stored;
     if (newest !== undefined) await this.append(newest, failure);
@@ -96,7 +105,10 @@ export class StateStore {
     this.stored = this.stored.filter(({ state }) => fileOf(state) !== file);
   }
 
-  /** Removes the files of other states. All members must have read `current`. */
+  /**
+   * Removes all state files except those of `current` and the retained states. All members must
+   * have read `current` first.
+   */
   async sweep(current: State): Promise<void> {
     const kept = [current, ...this.stored.map(({ state }) => state)].map(fileOf);
     for (const file of this.values) {
@@ -106,7 +118,10 @@ export class StateStore {
     }
   }
 
-  /** Tries the next number. Resolves to false if another member has used it, or a higher one. */
+  /**
+   * Writes a record under the next number. Returns false if another member has already used that
+   * number or a higher one.
+   */
   private async append(stored: Stored, failure?: string): Promise<boolean> {
     const { directory, id, view, call, program, caller } = this.context;
     const { state, isLast, members, at, used } = stored;
@@ -122,7 +137,8 @@ export class StateStore {
     const path = this.recordPath(this.number);
     const { outcome } = await directory.createOnce(path, bytes);
     if (outcome !== 'created') return false;
-    // A number is also free once its record has been removed.
+    // Creation also succeeds if the number was used before and its record has been pruned, so check
+    // for higher numbers.
     const numbers = await this.list();
     if (numbers.some((number) => number > this.number)) {
       await this.remove(path);
@@ -133,7 +149,7 @@ export class StateStore {
     return true;
   }
 
-  /** The newest states that the records up to this store's number name. */
+  /** Reads the newest states from the records numbered up to `this.number`. */
   private async read(): Promise<Stored[]> {
     const { directory, view, notify } = this.context;
     const older = (await this.list()).filter((number) => number < this.number);
@@ -179,7 +195,7 @@ export class StateStore {
     return numbers;
   }
 
-  /** A file that stays is listed again, and removed then. */
+  /** Errors are ignored: a file that remains is found by the next listing and removed then. */
   private remove(path: string): Promise<void> {
     return this.context.directory.remove(path).catch(ignoreFailure);
   }

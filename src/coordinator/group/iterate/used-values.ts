@@ -1,4 +1,7 @@
-/** Warns if the values that a step uses differ from those of the stored state, or of another member. */
+/**
+ * Warns if the variables that an `iterate` step uses have different values than when the state was
+ * stored, or than on another member.
+ */
 import { contentDigest } from '../../../base/records/content.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { Iteration } from './records.ts';
@@ -6,18 +9,23 @@ import type { Iteration } from './records.ts';
 type UsedValues = NonNullable<Iteration['used']>;
 type UsedValue = UsedValues[number];
 
-/** With its quotes escaped once more, a list of this size still fits the envelope of a collective. */
+/**
+ * A list of this size fits in a collective's envelope even after a second round of JSON escaping.
+ */
 const LIST_BYTES_MAX = 16 * 1024;
 /** Leaves room for the advice within the length of a notice. */
 const CLAUSES_CHARACTERS_MAX = 380;
 const STEP = 'the step function';
 const NUMBER_OR_BOOLEAN = /^(true|false|nan|[-+]?(inf(inity)?|[\d.]+(e[-+]?\d+)?))$/i;
 
-/** Any other text may be a secret, and stored states are as readable as the job. */
+/**
+ * Keeps a value's text only if it is a number or boolean. Other text may be a secret, and anyone
+ * who can read the job can read stored states.
+ */
 const withSafeText = ({ text, ...value }: UsedValue): UsedValue =>
   text !== undefined && NUMBER_OR_BOOLEAN.test(text) ? { ...value, text } : value;
 
-/** The values beyond the limit are compared as one. */
+/** Limits the size of the list by merging all excess values into a single digest. */
 const bounded = (values: UsedValues): UsedValues => {
   let bytes = 0;
   for (const [index, value] of values.entries()) {
@@ -40,20 +48,24 @@ interface Wording {
   readonly withTexts: (other: string) => string;
   readonly withoutTexts: string;
   readonly purpose: string;
-  /** The line for a step function that may differ, which is no warning. */
+  /**
+   * The notice shown instead of a warning when the step function differs and `compareCode: false`
+   * allows it.
+   */
   readonly ofOtherStep: string;
 }
 
 export class UsedValueCheck {
-  /** What this member stores, and tells the others. */
+  /** The values that this member stores and sends to the others. */
   readonly values: UsedValues;
   private readonly notify: (text: string) => void;
   private readonly mayStepDiffer: boolean;
-  /** The names of which no further warning is given. */
+  /** The names that have already been reported. Each is reported only once. */
   private readonly settled = new Set<string>();
 
   constructor(caller: Iteration['caller'], values: UsedValues, notify: (text: string) => void) {
-    // A program that compares its code may meet rounds of an edited one, which does not.
+    // Include the step's digest even if this program compares code, because an edited program with
+    // `compareCode: false` may have computed some of the rounds.
     const step = caller === undefined ? [] : [{ name: STEP, digest: caller.step }];
     this.values = bounded([...step, ...values.map(withSafeText)]);
     this.notify = notify;
@@ -79,7 +91,10 @@ export class UsedValueCheck {
     });
   }
 
-  /** A value that only one side has follows from a difference of code, which has its own entry. */
+  /**
+   * Skips values that only one side has. They result from a code change, which the step function's
+   * own entry reports.
+   */
   private compare(others: UsedValues, wording: Wording): void {
     const byName = new Map(others.map((other) => [other.name, other]));
     const clauses: string[] = [];

@@ -5,17 +5,20 @@ import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
 import type { GroupContext } from '../context.ts';
 
 export const LOCK_PROCEDURE = 'flockstep.lock';
-/** The length of each list in a call or a reply. Both then fit into a register. */
+/**
+ * The maximum length of each list in a call or reply. It keeps both small enough to be sent inline
+ * in a register (a master's state file).
+ */
 export const LOCK_BATCH_MAX = 24;
 
 export type LockCallOf<Type extends LockCall['type']> = Extract<LockCall, { type: Type }>;
 
-/** `unsupported` stands for an agent of 0.4.0 or earlier. */
+/** `unsupported` means that the callee runs release 0.4.0 or earlier, which has no named locks. */
 export type LockCallOutcome = LockReply | { readonly type: 'unsupported' };
 
 /**
- * Reports any failure as `again`, because a call that may have taken effect must be repeated until it is
- * answered or its member is gone. Stays pending if this member ends first.
+ * Reports any failure as `again`, because a call that may have taken effect must be retried until
+ * it is answered or the callee is gone. Never settles if this member shuts down first.
  */
 export const callLockProcedure = async (
   { link, rosters, clock }: GroupContext,

@@ -1,4 +1,7 @@
-/** The locks that an agent holds or awaits for its program, and the errors that the program gets. */
+/**
+ * Tracks the named locks that an agent holds or awaits for its program, and builds the errors that
+ * the program sees. A block is the code that the program runs while it holds a lock.
+ */
 import { deferred } from '../../../base/async/queues.ts';
 import { unlessAborted, within } from '../../../base/async/waiting.ts';
 import { FlockstepError, hasCode, refuseUsage } from '../../../base/errors/errors.ts';
@@ -21,7 +24,10 @@ export interface Holding {
   readonly sinceMs: number;
 }
 
-/** How long a leaving member waits for its blocks. One may never end, or may itself await the leave. */
+/**
+ * How long a leaving member waits for its running blocks. The wait is bounded, because a block may
+ * never end, or may itself be waiting for the member to leave.
+ */
 const LEAVE_GRACE_MS = 5_000;
 
 const leavingError = (name: string): FlockstepError =>
@@ -34,7 +40,7 @@ export class NamedLocks {
   private readonly context: GroupContext;
   private readonly server: LockServer;
   private readonly requester: LockRequester;
-  /** Those that wait or hold, by the id of the program's request. */
+  /** The requests that hold or await a lock, keyed by the program's request id. */
   private readonly requests = new Map<number, { request: LockRequest; wait: Wait }>();
   private readonly holdings = new Map<number, Holding>();
   private readonly blocksEnded = deferred();
@@ -51,7 +57,7 @@ export class NamedLocks {
     });
   }
 
-  /** The oldest first. */
+  /** The locks currently held, oldest first. */
   get held(): Holding[] {
     return [...this.holdings.values()];
   }
@@ -76,7 +82,10 @@ export class NamedLocks {
     this.blocksEnded.resolve();
   }
 
-  /** Resolves to the token. After a failure, the request is withdrawn even if root has granted it. */
+  /**
+   * Resolves to the lock's fencing token. On failure, the request is withdrawn even if root has
+   * already granted it.
+   */
   async acquire(lock: AgentRequestOf<'lock'>, wait: Wait): Promise<number> {
     const { id, name, deadlineMs, inside = [] } = lock;
     if (this.requests.has(id)) refuseUsage(`id ${id} is in use until its lock is released`);
@@ -101,8 +110,8 @@ export class NamedLocks {
   }
 
   /**
-   * Ends a request in any state. It resolves when root has acknowledged that, which shows that this
-   * member was not evicted while it held the lock [P-269].
+   * Releases a lock or withdraws a pending request. Resolves on root's acknowledgement, which
+   * proves that this member was not evicted while it held the lock [P-269].
    */
   async release(id: number): Promise<void> {
     const entry = this.requests.get(id);

@@ -1,7 +1,8 @@
 /**
- * A member's end of named locks: it sends its requests to root, and reports them to a new root
- * [P-267, P-268]. However many requests it has, it makes two calls at a time: one update, and one
- * watch for grants.
+ * A member's side of named locks. It sends lock requests to root, and reports the outstanding ones
+ * when a new root takes over [P-267, P-268]. Regardless of the number of requests, at most two
+ * calls are in flight: an `update` that adds and removes requests, and a `watch` that waits for
+ * grants.
  */
 import { deferred, type Deferred } from '../../../base/async/queues.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
@@ -70,7 +71,10 @@ export class LockRequester {
     await removal.promise;
   }
 
-  /** Answers only in the new root's view, in which no former root can add to the report. */
+  /**
+   * Reports this member's requests to a new root. Waits for that root's view first, so that a reply
+   * from the previous root cannot make the report incomplete.
+   */
   async report({ view, after }: LockCallOf<'report'>, signal: AbortSignal): Promise<LockReply> {
     await this.context.rosters.reach(view, signal);
     if (signal.aborted) return { type: 'again' };
@@ -89,7 +93,8 @@ export class LockRequester {
     this.isUpdating = true;
     while (this.unanswered.size > 0 || this.removals.size > 0) {
       const remove = firstBatch(this.removals.keys());
-      // A request must not overtake a removal, or it could find its own member in the way.
+      // A new request must not overtake a removal, or it could be blocked by a lock that this
+      // member has already released.
       const added = remove.length < this.removals.size ? [] : firstBatch(this.unanswered);
       this.lastSequence += 1;
       const decisions = await this.callRoot({
@@ -125,10 +130,12 @@ export class LockRequester {
     const { link, rosters, clock } = this.context;
     const root = rosters.rootId;
     const reply = await callLockProcedure(this.context, root, call);
-    // After a pause, the reply may be older than this member's eviction.
+    // If this process stalled, it may have been evicted since root replied. Wait until its
+    // membership is confirmed.
     const nextPauseMs = doublingPauses(1, HEARTBEAT_MS);
     while (!link.calls.mayAnswer) await clock.sleep(nextPauseMs());
-    // The new root may already have this member's report.
+    // Discard a reply from a previous root, because this member may already have reported its
+    // requests to the new one.
     if (rosters.rootId !== root) return null;
     if (reply.type === 'unsupported') {
       for (const request of [...this.unanswered, ...this.queued]) this.refuse(request, reply.type);
@@ -144,7 +151,8 @@ export class LockRequester {
     if (request === undefined) return;
     if (!('token' in decision)) return this.refuse(request, decision.state);
     request.token = decision.token;
-    // The grant of a watch can overtake the reply to the update.
+    // A grant delivered by `watch` can arrive before the reply to `update`, so queue the request
+    // only on its first decision.
     if (this.unanswered.delete(request)) this.queued.add(request);
     if (decision.state !== 'granted') return;
     this.queued.delete(request);

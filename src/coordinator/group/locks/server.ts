@@ -1,4 +1,4 @@
-/** Root's end of named locks: it builds the table, and answers the members' calls from it [P-267]. */
+/** Root's side of named locks. Maintains the lock table and answers the members' calls [P-267]. */
 import { Condition } from '../../../base/async/waiting.ts';
 import type { LockReply } from '../../../base/records/generated/lock-reply.ts';
 import type { CallContext } from '../../rpc/index.ts';
@@ -13,7 +13,7 @@ export class LockServer {
   private readonly changed = new Condition();
   /** The sequence number of each member's latest update. */
   private readonly sequences = new Map<string, number>();
-  /** Null until this member is root and knows what earlier roots have decided. */
+  /** Null until this member is root and has recovered the decisions of previous roots. */
   private table: LockTable | null;
   private rebuilding: Promise<void> | null = null;
 
@@ -34,18 +34,19 @@ export class LockServer {
     const { rosters } = this.context;
     const table = await this.awaitTable(call.view, signal);
     if (table === null || !rosters.has(from)) return AGAIN;
-    // A call with an unknown outcome may run late, and must not bring back a removed request.
+    // Ignore stale updates. A delayed call must not restore a request that has since been removed.
     if (call.sequence < (this.sequences.get(from) ?? 0)) return AGAIN;
     this.sequences.set(from, call.sequence);
     for (const serial of call.remove) table.remove(from, serial);
     const decisions = call.add.map((request) => table.add(from, request, rosters.view));
-    // The member repeats an update until it has the reply, so these grants need no other delivery.
+    // The member retries an update until it gets the reply, so `watch` need not deliver these
+    // grants again.
     for (const { serial } of decisions) table.confirm(from, serial);
     if (call.remove.length > 0) this.changed.notifyAll();
     return { type: 'decided', decisions };
   }
 
-  /** Holds the call until the member is granted a lock, or no longer waits for any. */
+  /** Blocks until the member is granted a lock, or is no longer waiting for any. */
   async watch(call: LockCallOf<'watch'>, { from, signal }: CallContext): Promise<LockReply> {
     const table = await this.awaitTable(call.view, signal);
     if (table === null) return AGAIN;
@@ -58,7 +59,10 @@ export class LockServer {
     return AGAIN;
   }
 
-  /** `view` is one in which this member is root. Null if `signal` aborts first. */
+  /**
+   * Waits until this member has entered `view`, in which it is root, and has built the table.
+   * Returns null if `signal` aborts first.
+   */
   private async awaitTable(view: number, signal: AbortSignal): Promise<LockTable | null> {
     await this.context.rosters.reach(view, signal);
     while (this.table === null && !signal.aborted) {
@@ -68,7 +72,10 @@ export class LockServer {
     return signal.aborted ? null : this.table;
   }
 
-  /** A member that joins meanwhile has known no other root, so it has nothing to report. */
+  /**
+   * Rebuilds the table from the members' reports. Members that join in the meantime need not be
+   * asked, because they never had another root.
+   */
   private async rebuild(): Promise<void> {
     const { rosters } = this.context;
     const reports = await Promise.all(rosters.current.ids.map((id) => this.collectReport(id)));

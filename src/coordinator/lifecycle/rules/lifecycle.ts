@@ -1,5 +1,6 @@
 /**
- * The lifecycle of a master as a pure state machine: an event yields the next state and effects.
+ * The lifecycle of a master as a pure state machine: each event yields the next state and a list of
+ * effects.
  *
  *   from                         event        to
  *   opening                      proved       working
@@ -11,10 +12,12 @@
  *   any                          failed       failing
  *
  * Guarantee: a result may be published only in `working`, or under the previous view's proof while
- * the next view opens. Commands start from the first proof on, also without a valid one, unless this
- * master may have been evicted [P-174, P-175]. A stop request is never withdrawn, and the first cause
- * of a failure wins [P-80]. Not guaranteed: that a new view ends a suspension; otherwise its deadline
- * fails the master.
+ * the next view opens. After the first proof, commands may start even while no proof is valid,
+ * unless this master may have been evicted [P-174, P-175]. A stop request is never withdrawn, and
+ * the first cause of a failure wins [P-80].
+ *
+ * A suspension is not guaranteed to end in a new view. If none arrives by the deadline, the master
+ * fails.
  */
 import { check } from '../../../base/errors/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
@@ -25,7 +28,7 @@ export type Stage =
   | 'working'
   /** The proof of this view is no longer valid; results wait for the next view. */
   | 'suspended'
-  /** A newer view names this master; exchanges of the old view are void. */
+  /** A newer view includes this master, and messages from the old view are no longer valid. */
   | 'changing'
   /** No work is left for this master; the final statistics are exchanged. */
   | 'finishing'
@@ -44,7 +47,9 @@ export interface MasterState {
   readonly stage: Stage;
   /** False if no further view can follow: with `--fail-fast` and no outage timeout [P-183]. */
   readonly mayChange: boolean;
-  /** True if the current view came from a rendezvous, not from a view change. */
+  /**
+   * True if the current view is the first of a run, rather than the result of a membership change.
+   */
   readonly isFounded: boolean;
   readonly stopRequest: StopRequest;
   /** True once the master has worked in some view, and so may hold leases. */
@@ -72,7 +77,7 @@ export type LifecycleEvent =
     }
   | { readonly kind: 'superseded' }
   | { readonly kind: 'entered' }
-  /** Pauses the work that continued in the previous view. */
+  /** Pauses any work that is still running from the previous view. */
   | { readonly kind: 'halted' }
   | { readonly kind: 'stop-requested'; readonly stopRequest: StopRequest }
   | { readonly kind: 'finished' }
@@ -123,7 +128,7 @@ export const isEnding = ({ stage }: Pick<MasterState, 'stage'>): boolean =>
 /** True if this master would lose leases by being evicted. */
 export const holdsWork = (state: MasterState): boolean => state.hasWorked && !isEnding(state);
 
-/** The lifecycle to publish in the register, or null to keep the current one. */
+/** The lifecycle state to publish to the other masters, or null to leave it unchanged. */
 export const lifecycleOf = (state: MasterState): Frame['lifecycle'] | null => {
   switch (state.stage) {
     case 'opening':
@@ -168,7 +173,7 @@ const suspend = (
     return unchanged(state.mayPublish ? { ...state, mayPublish: false } : state);
   if (!state.mayChange) return fail(state, cause);
   const isUnopened = state.stage === 'opening';
-  // If all founding members are alive and still failed to open the view, another view will not
+  // If a run's first view failed to open although all its members are alive, another view will not
   // help.
   const isRetryUseless = isUnopened && state.isFounded && !expectsViewChange;
   if (isRetryUseless) return fail(state, cause);

@@ -20,17 +20,23 @@ export interface PollFacts {
   readonly largeView: { readonly rootSilentMs: number; readonly awaitsItems: boolean } | null;
 }
 
-/** Root's upper bound is higher, because it reads every member's register. */
+/**
+ * The interval until the next poll. Root has a higher upper bound, because each of its polls reads
+ * a file from every member.
+ */
 export const pollIntervalFor = ({ beatMs, pollMs }: Pace, facts: PollFacts): number => {
   const { isRoot, largeView } = facts;
-  // Root is about to request a renewal. No worker waits for it, so the base interval suffices.
+  // Root is about to request a renewal of the lock proof. That blocks no worker, so polling once
+  // per heartbeat is fast enough.
   if (!isRoot && facts.isRenewalDue) return HEARTBEAT_MS;
   const isAwaited = facts.isWaitingForPeers || (isRoot && facts.hasIdleWorkers);
-  // Helpers that find logs changed restart their backoff, but a silent root has no news for them.
+  // Changes to the ledger can keep resetting a member's backoff, but polling an unresponsive root
+  // quickly achieves nothing.
   const isRootSilent = largeView !== null && largeView.rootSilentMs > 2 * beatMs;
   const initialMs = isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS;
   const leastMs = Math.max(facts.floorMs, initialMs);
-  // News of the first items passes through root, their owner and root again, so backoff adds up.
+  // Cap the interval while inputs are being added. The first items are announced through root, the
+  // shard's owner and root again, and the delays at each hop add up.
   const importMs = largeView?.awaitsItems === true ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity;
   const mostMs = Math.min(isRoot ? beatMs : pollMs, importMs);
   return nextPollMs(facts.waitedMs, { leastMs, mostMs });

@@ -1,26 +1,30 @@
 /**
  * Quiescence: a two-phase commit by which the masters agree that no work is left [P-60 to P-65].
  *
- * Root opens a ballot when every master reports idle and all know the same ledger positions, that
- * is, the highest transaction number in each shard. Each peer then stops writing transactions and
- * votes with the digest of its positions [P-69]. Root commits only if every vote is yes and carries
- * root's digest: then no master has written beyond those positions, and each shard's owner has read
- * that far and found no open item. Any no aborts the ballot and unfreezes the masters. A commit is
- * irreversible, so a vote retracted after it is a control failure.
+ * Root opens a ballot when every master reports that it is idle and all have the same ledger
+ * positions (the highest transaction number in each shard). Each peer then freezes, that is, stops
+ * writing transactions, and votes with the digest of its positions [P-69]. Root commits only if
+ * every vote is "yes" and matches root's digest. This proves that no master has written beyond
+ * those positions, and that each shard's owner has read up to them and found no unfinished item.
+ * Any "no" aborts the ballot and unfreezes the masters. A commit is irreversible, so retracting a
+ * vote afterwards is a fatal error.
  *
- * Nothing here depends on a directory listing: positions come from registers and transactions. The
- * functions are pure; the caller applies their effects.
+ * Nothing here depends on a directory listing: positions come from the masters' registers (their
+ * state files) and from transactions. The functions are pure; the caller applies their effects.
  */
 import { check } from '../../../base/errors/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
-/** A frame stores it under the key `probe`. */
+/** Stored in root's register under the key `probe`. */
 export type Ballot = NonNullable<Frame['probe']>;
 export type Vote = NonNullable<Frame['vote']>;
 
 /** This master's own state. */
 export interface OwnState {
-  /** Nothing is running or queued, the import is complete and its own shards have no open item. */
+  /**
+   * True if nothing is running or queued, all inputs have been added, and the shards that this
+   * master owns have no unfinished item.
+   */
   readonly idle: boolean;
   /** Digest of the highest known position in each shard. Equal digests mean equal transactions. */
   readonly ledger: string;

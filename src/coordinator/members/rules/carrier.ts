@@ -1,44 +1,46 @@
 /**
- * Decides how a register's frames reach their readers: rewritten in place, as files with fresh
- * names found by listing, or both [P-15 to P-17].
+ * Chooses the write mode (stored as `carrier`) of a register, the file in which a master publishes
+ * its state. Each update, or frame, is rewritten in place, written to a file with a fresh name, or
+ * both [P-15 to P-17].
  *
- * Neither carrier is best everywhere. A rewrite appears late where clients cache data (a second on
+ * Neither mode is best everywhere. A rewrite appears late where clients cache data (a second on
  * GlusterFS and SMB), and a new name appears late where they cache listings (up to minutes on
- * NFSv3). So a writer starts with both, each reader reports which carrier was late, and the writer
- * keeps one that was late for no reader.
+ * NFSv3). So a writer starts with both, each reader reports which mode was late, and the writer
+ * settles on a mode that was late for no reader.
  *
- * Guarantee: a carrier counts as late only if a read misses a frame that was written before one
- * which the other carrier had already shown, timed on the reader's own clock. A busy machine, a
- * slow server or a stalled writer therefore proves nothing. Not guaranteed: that a carrier which
- * was not late stays so.
+ * Guarantee: a mode counts as late only if a read misses a frame that the other mode has already
+ * proved to exist. The delay is timed on the reader's own clock. A busy machine, slow server or
+ * stalled writer therefore cannot make a mode look late. However, a mode that was on time during
+ * the comparison may become late afterwards.
  */
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
-/** The carrier that a writer announces for its following frames. */
+/** The write mode that a writer announces for its subsequent frames. */
 export type Carrier = Frame['carrier']['uses'];
-/** A reader's report: the carrier that it prefers, 'either' or 'unknown'. */
+/** A reader's report: its preferred write mode, 'either' or 'unknown'. */
 export type CarrierReport = Frame['carrier']['sees'];
 export type CarrierWay = 'in-place' | 'fresh-name';
 export const CARRIER_OPTIONS = ['auto', 'in-place', 'fresh-name', 'both'] as const;
 export type CarrierOption = (typeof CARRIER_OPTIONS)[number];
 
 /**
- * A carrier that hides a write for this long is late. This is several times the slowest round trip.
+ * A mode is late if a write stays invisible for this long. This is several times the slowest round
+ * trip.
  */
 export const CARRIER_LATE_MS = 100;
 /**
  * Minimum duration of a comparison: long enough to expose a cache with a lifetime of one second.
  */
 export const CARRIER_WINDOW_MS = 1_000;
-/** Minimum number of frames that a comparison must see on both carriers. */
+/** The minimum number of frames that a comparison must see in both modes. */
 export const CARRIER_FRAMES = 4;
 
 interface WayDelay {
-  /** Highest sequence number that this carrier has shown. */
+  /** The highest sequence number seen in this mode. */
   readonly shown: number;
   /**
-   * A sequence number known to be written but not yet shown (0 if none), and since when that is
-   * known.
+   * A sequence number that is known to be written but is not yet visible (0 if none), and the time
+   * at which that became known.
    */
   readonly due: number;
   readonly dueSinceMs: number;
@@ -58,15 +60,15 @@ const NO_DELAY: WayDelay = {
   totalMs: 0,
 };
 
-/** One reader's measurements of one writer that uses both carriers. */
+/** One reader's measurements of one writer that uses both modes. */
 export interface CarrierMeasurement {
   readonly inPlace: WayDelay;
   readonly freshName: WayDelay;
   /** The last frame seen in place that was also written to a frame file. */
   readonly lastInPlace: number;
   /**
-   * Number of frames seen on both carriers, the last one's sequence number and the first one's
-   * time.
+   * The number of frames seen in both modes, the sequence number of the last, and the time of the
+   * first.
    */
   readonly compared: number;
   readonly comparedTo: number;
@@ -82,7 +84,7 @@ export const NO_MEASUREMENT: CarrierMeasurement = {
   comparedFromMs: 0,
 };
 
-/** One read of one carrier: when it began and ended, and the frame that it found. */
+/** One read in one mode: when it started and ended, and the frame that it found. */
 export interface CarrierRead {
   readonly way: CarrierWay;
   readonly beganMs: number;
@@ -107,8 +109,8 @@ const afterRead = (measurement: WayDelay, { beganMs, sequence }: CarrierRead): W
 };
 
 /**
- * Records that `sequence` is known to be written to this carrier, so that missing it counts as
- * delay.
+ * Records that `sequence` is known to have been written in this mode, so that a read that misses it
+ * counts as a delay.
  */
 const expect = (measurement: WayDelay, sequence: number, sinceMs: number): WayDelay =>
   measurement.due > 0 || measurement.shown >= sequence
@@ -116,9 +118,9 @@ const expect = (measurement: WayDelay, sequence: number, sinceMs: number): WayDe
     : { ...measurement, due: sequence, dueSinceMs: sinceMs };
 
 /**
- * Adds a read to the measurements. A writer that uses both carriers writes in place first. So a
- * frame found in a frame file is already written in place. A frame found in place may not have its
- * file yet, but the frame seen in place before it has.
+ * Adds a read to the measurements. A writer that uses both modes writes in place first. So if a
+ * frame is found in its own file, it has also been written in place. If a frame is found in place,
+ * its file may not exist yet, but the previous frame's file must.
  */
 export const recordRead = (
   measurement: CarrierMeasurement,
@@ -180,7 +182,7 @@ export interface CarrierFacts {
   readonly reports: readonly CarrierReport[];
 }
 
-/** The carrier for a writer's following frames [P-17]. */
+/** The write mode for a writer's subsequent frames [P-17]. */
 export const chooseCarrier = ({ elsewhere, readsQuickly, reports }: CarrierFacts): Carrier => {
   if (elsewhere === 0) return 'in-place';
   if (elsewhere === null) return readsQuickly ? 'in-place' : 'both';

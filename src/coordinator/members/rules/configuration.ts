@@ -1,15 +1,15 @@
 /**
- * The options that all masters of a run must share. Masters must not work together if they would
- * judge a result differently, use other shards, or renew the proof at other times. Paths and worker
- * counts may differ between hosts and are left out.
+ * Computes a digest of the options that all masters of a run must share. Masters must not work
+ * together if they would evaluate results differently, use different shards or renew the proof at
+ * different times. Paths and worker counts may differ between hosts and are left out.
  *
- * Each option has its own digits in the digest, so a master can name the options that differ. Two
- * values of an option may collide, because it gets only 24 bits: the digest guards against
- * mistakes.
+ * Each option occupies its own digits of the digest, so a master can report which options differ.
+ * With only 24 bits per option, collisions are possible. That is acceptable, because the digest
+ * only guards against mistakes.
  */
 import { createHash } from 'node:crypto';
 
-/** The options as users know them, in the order in which their parts appear in the digest. */
+/** The user-facing option names, in the order in which they appear in the digest. */
 const OPTIONS = [
   'the command',
   '--feedback',

@@ -1,9 +1,12 @@
 /**
- * Extracts the messages and the decision of an exchange phase from frames [P-30].
+ * Extracts the messages of an exchange from frames, the states that masters publish [P-30]. An
+ * exchange is a barrier: in each phase, every master contributes a message, and root publishes the
+ * collected messages or a failure as its decision.
  *
- * The token binds epoch, generation and view digest, and thereby every member's incarnation, so no
- * message of an earlier process can be mistaken for a current one [P-31]. A message with another
- * token or phase counts as not yet written.
+ * Messages carry a token derived from the epoch, the proof's generation and the view's digest. The
+ * view contains every member's unique id, so a message from an earlier process cannot be mistaken
+ * for a current one [P-31]. A message with a different token or phase is treated as not yet
+ * written.
  */
 import type { Frame } from '../../../base/records/record-kinds.ts';
 

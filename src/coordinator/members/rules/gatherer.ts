@@ -1,16 +1,21 @@
 /**
- * Decides which candidate gathers the others: it polls all registers, and they poll only its own
- * [P-190]. The choice affects only the cost. Candidates may disagree on it, because views are
- * create-once.
+ * Chooses the gatherer among the candidates (masters waiting to form a view). The gatherer polls
+ * every candidate's state file, and the others poll only the gatherer's [P-190]. This is only an
+ * optimization. It is safe for candidates to disagree on the gatherer, because each view can be
+ * created only once.
  */
 
-/** What an observer knows of a candidate. It is `unknown` until it advances or stays silent. */
+/**
+ * A candidate's observed liveness. It is `unknown` until the candidate either writes an update or
+ * times out.
+ */
 export type Presence = 'unknown' | 'advancing' | 'silent' | 'ended';
 
 /**
- * The candidates that an observer polls, of those that precede it. The list is empty if none of them
- * may be alive, so that the observer gathers. Each dead one lets it try one more at a time, which
- * passes the records of earlier starts in a logarithmic number of steps.
+ * Selects which of the candidates with higher precedence the observer should poll. An empty list
+ * means that all of them are dead, so the observer is the gatherer. Each dead candidate allows one
+ * more to be polled concurrently, so records left over from earlier runs are skipped in a
+ * logarithmic number of steps.
  */
 export const possibleGatherers = (
   preceding: readonly string[],
@@ -32,8 +37,9 @@ export const possibleGatherers = (
 };
 
 /**
- * The silent candidates that have answered a live one, or another that is returned. A follower answers
- * only its gatherer, so a later gatherer has no other evidence that it belongs to this start [P-21].
+ * The silent candidates that acknowledged a live candidate, directly or through a chain of other
+ * silent ones. A candidate acknowledges only its own gatherer, so this chain is a replacement
+ * gatherer's only evidence that the candidate is not left over from an earlier run [P-21].
  */
 export const gatheredEarlier = (
   live: readonly string[],

@@ -1,7 +1,7 @@
 /**
- * How often masters write and poll registers [P-188]. An idle master, or one that has waited long,
- * uses intervals derived from the member TTL, which keeps the load on a file server low. A waiting
- * master backs off so that polling adds at most an eighth to its wait.
+ * How often masters write and poll their registers (state files) [P-188]. A master that is idle or
+ * has waited a long time uses intervals derived from the member TTL, which keeps the load on the
+ * file server low. A waiting master backs off so that polling adds at most an eighth to its wait.
  */
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
 
@@ -20,7 +20,8 @@ export const BEAT_MS_MAX = 5_000;
 const POLL_SHARE = 2 / 3;
 const WAIT_SHARE = 1 / 8;
 /**
- * Initial poll interval while all workers are busy, when the news serves only progress displays.
+ * The initial polling interval while all workers are busy, when updates matter only for progress
+ * displays.
  */
 export const BUSY_POLL_MS = 1_000;
 
@@ -32,9 +33,9 @@ export const paceFor = (memberTtlMs: number, isReadLocal: boolean): Pace => {
 };
 
 /**
- * The poll interval of masters that wait for each other in a large view; 0 in a small one. Together
- * they read root's register a thousand times a second, and root reads theirs twice as often, which
- * leaves the server time for the writes that they wait for.
+ * The polling interval of masters that wait for each other in a large view; 0 in a small one.
+ * Regardless of the view's size, the peers make a total of 1000 reads per second, and root makes
+ * 2000. That leaves the server enough capacity for the writes that they are waiting for.
  */
 export const pollMsForViewSize = (masters: number, rank: number | null): number => {
   if (masters <= MASTERS_INLINE_MAX) return 0;

@@ -1,12 +1,16 @@
 /**
- * The format of a register: two lines of equal capacity, each a sealed frame padded with spaces.
- * Frame n goes to line n mod 2 [P-10]. A tail follows whose length changes with every write [P-3].
+ * The format of a register, the file in which a master publishes its state. Each write is a frame:
+ * a JSON record that includes its own digest. The file has two lines of equal capacity, padded with
+ * spaces, and frame n goes to line n mod 2 [P-10]. The lines are followed by a tail whose length
+ * changes with every write [P-3].
  *
  * Guarantee: with one writer and one write at a time, a reader that sees any mixture of two
- * successive states of the file finds at least one whole line, and never accepts a torn one,
- * because each line carries its own digest [P-11]. This is Lamport's single-writer atomic register
- * over blocks that are written one at a time. Not guaranteed: freshness. A reader may see an old
- * state, so callers keep the highest sequence number that they have seen [P-12].
+ * successive versions of the file finds at least one intact line. It never accepts a torn line,
+ * because the digest would not match [P-11]. This is Lamport's single-writer atomic register over
+ * blocks that are written one at a time.
+ *
+ * Freshness is not guaranteed. A reader may see an old state, so callers track the highest sequence
+ * number that they have seen [P-12].
  */
 import {
   openText,
@@ -53,7 +57,10 @@ const SPACE = 0x20;
 const NEWLINE = 0x0a;
 const BRACE = 0x7d;
 
-/** The canonical text of each frame and state up to its `calls`, which most frames of calls repeat. */
+/**
+ * Caches the canonical text that precedes the `calls` field of a frame. During RPC traffic, that
+ * prefix rarely changes between frames.
+ */
 const heads = new WeakMap<FrameState, string>();
 
 const headOf = (frame: FrameState & Partial<Frame>): string => {
@@ -69,7 +76,7 @@ const headOf = (frame: FrameState & Partial<Frame>): string => {
 export const frameText = (state: FrameState, sequence: number, calls: string): string =>
   `${headOf(state)}"calls":${calls},"sequence":${sequence}}`;
 
-/** Whether two frames of a master say the same, apart from their announcements. */
+/** Whether two frames from the same master are equal except for their RPC messages. */
 export const differOnlyInCalls = (a: Frame | null, b: Frame | null): boolean =>
   a === b || (a !== null && b !== null && headOf(a) === headOf(b));
 
@@ -99,7 +106,7 @@ export const encodeText = (
   return line;
 };
 
-/** Strips the padding from a line, which yields the content of a frame file. */
+/** Strips the padding from a line, for a frame that is written to a file of its own. */
 export const frameBytesOf = (line: Uint8Array): Uint8Array => {
   const end = line.lastIndexOf(BRACE) + 1;
   const bytes = Uint8Array.from(line.subarray(0, end + 1));
@@ -156,8 +163,9 @@ export const latestIn = <T extends { digest: string; sequence: number }>(
 };
 
 /**
- * Opens a later frame that repeats the state of the valid frame `previous`, and parses only what follows
- * that state. The digest is checked over the whole text. Returns null for any other text.
+ * A fast path for a frame whose state is the same as that of the valid frame `previous`. Parses
+ * only the fields after the state, but verifies the digest of the whole text. Returns null if the
+ * fast path does not apply.
  */
 const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
   const head = headOf(previous);
@@ -172,9 +180,12 @@ const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
   return { ok: true, value: frame, digest };
 };
 
-/** An earlier frame of the same master, `previous`, saves work and never changes the result. */
+/**
+ * Decodes one line. `previous`, an earlier frame from the same master, only speeds this up and
+ * never changes the result.
+ */
 export const decodeLine = (line: Uint8Array, previous: Frame | null = null): LineReading => {
-  // A master without calls writes only when its state has changed.
+  // Skip the fast path for a master without calls, which writes only when its state has changed.
   const mayRepeat = previous !== null && previous.calls !== null;
   const opened = openPadded(
     line,
@@ -186,7 +197,9 @@ export const decodeLine = (line: Uint8Array, previous: Frame | null = null): Lin
     : { kind: 'damaged', reason: opened.reason };
 };
 
-/** The valid line with the higher sequence. A damaged line beside a whole one is normal. */
+/**
+ * Picks the valid line with the higher sequence number. It is normal for one of the two to be torn.
+ */
 export const choose = (a: LineReading, b: LineReading): LineReading => {
   if (a.kind === 'frame' && b.kind === 'frame') return a.frame.sequence >= b.frame.sequence ? a : b;
   if (a.kind === 'frame') return a;
@@ -195,10 +208,10 @@ export const choose = (a: LineReading, b: LineReading): LineReading => {
   return b;
 };
 
-/** Whether a frame, or a row that repeats it, says that its master has ended. */
+/** Whether a frame, or a status row derived from it, shows that its master has exited. */
 export const hasEnded = (master: { readonly lifecycle: string | null } | null): boolean =>
   master?.lifecycle === 'left' || master?.lifecycle === 'failed';
 
-/** Whether the master was asked to stop or to leave, and has not ended yet. */
+/** Whether the master was asked to stop or leave, and has not exited yet. */
 export const isStopAnnounced = (frame: Frame | null): boolean =>
   frame !== null && !hasEnded(frame) && (frame.stop !== null || frame.lifecycle === 'leaving');

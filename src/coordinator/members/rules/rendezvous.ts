@@ -1,15 +1,16 @@
 /**
- * Decides, from what one candidate has read, whether it waits, proposes the next view or is
- * refused.
+ * Decides whether a candidate (a master waiting to enter a view) keeps waiting, proposes the next
+ * view or fails. A candidate announces itself with a roster record, publishes its state in a file
+ * called its register, and is identified by a random id, its incarnation.
  *
- * A roster record alone proves nothing, because its process may be dead. Advancing sequence numbers
- * prove nothing either, because a dead master's last writes may appear late. A candidate counts as
- * live once its register names the observer's incarnation [P-21]. All members of the previous view
- * must have left, failed or been silent for the member TTL on the observer's clock [P-23].
+ * A roster record does not prove that its process is alive. Neither do advancing sequence numbers,
+ * because a dead master's last writes may appear late. A candidate counts as live once its register
+ * lists the observer's incarnation [P-21]. Before a new run starts, all members of the previous
+ * view must have left, failed or been silent for the member TTL on the observer's clock [P-23].
  *
- * A master that wants to join founds no view while a member of the latest view may be alive. It
- * waits to be admitted, and proves that it is alive by echoing a sequence number which root wrote
- * after finding it [P-177].
+ * A joiner never creates a view while a member of the latest view may be alive. It waits to be
+ * admitted, and proves that it is alive by echoing a sequence number that root wrote after
+ * discovering it [P-177].
  */
 import { differingOptions } from './configuration.ts';
 import { MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
@@ -33,9 +34,12 @@ export interface RendezvousSnapshot {
   readonly self: Roster;
   /** All candidates of this run, including the observer, which is always live. */
   readonly candidates: readonly Candidate[];
-  /** The latest view, which does not name the observer; null if there is none. */
+  /** The latest view, which does not include the observer; null if there is none. */
   readonly previous: { readonly view: View; readonly members: readonly PreviousMember[] } | null;
-  /** True if the observer has not read all candidates, because another one gathers them [P-190]. */
+  /**
+   * True if the observer has not read all candidates, because another candidate does that for
+   * everyone [P-190].
+   */
   readonly isFollowing?: boolean;
 }
 
@@ -74,7 +78,10 @@ const refuse = (code: string, text: string): Judgement => ({
 const who = (roster: Roster): string =>
   `${roster.rank === null ? 'a master' : `rank ${roster.rank}`} (host ${roster.host}, pid ${roster.pid})`;
 
-/** A killed master cannot report its end, so only the TTL reveals it. */
+/**
+ * Waits for a previous member to time out. A killed master cannot report its exit, so only the TTL
+ * reveals it.
+ */
 const awaitEnd = ({ member }: PreviousMember, { run }: View): Judgement => ({
   kind: 'wait',
   why: `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`,
@@ -134,7 +141,7 @@ const judgeAgreement = (self: Roster, others: readonly Candidate[]): Judgement |
 };
 
 export interface JoinSnapshot extends Pick<RendezvousSnapshot, 'self' | 'previous'> {
-  /** The roster record of one of its members, or null if none was read. */
+  /** The roster record of a member of the latest view, or null if none was read. */
   readonly member: Pick<Roster, 'timing' | 'clusterKey'> | null;
   /** True if a run id was given, so that only that run may be joined. */
   readonly requiresRun: boolean;
@@ -178,10 +185,10 @@ export const judgeJoin = ({
 
 export interface JoinerStatus {
   readonly roster: Roster;
-  /** True if the candidate has echoed the challenge and its register still advances. */
+  /** True if the candidate has echoed root's sequence number and is still writing its register. */
   readonly live: boolean;
   readonly failed: boolean;
-  /** The client that it reports, or ''. */
+  /** The file system client that the candidate reports, or ''. */
   readonly client: string;
 }
 
@@ -221,7 +228,7 @@ const judgeRanks = (self: Roster, live: readonly Candidate[]): Judgement | null 
   return null;
 };
 
-/** Decides the next step of a candidate that founds a view. */
+/** Decides the next step of a candidate that is starting a run rather than joining one. */
 export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
   const { self, candidates, previous, isFollowing = false } = snapshot;
   const live = candidates.filter((candidate) => candidate.live);

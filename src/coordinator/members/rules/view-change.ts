@@ -1,18 +1,20 @@
 /**
  * Rules for changing a view during a job: which members are dropped or admitted, which master
- * proposes, and what makes a proposed view valid [P-170 to P-173]. A member is in one of five
- * states:
+ * proposes the change, and what makes a proposed view valid [P-170 to P-173]. A member is in one of
+ * five states:
  *
  *   here      active; it stays
- *   settling  asked to leave, with work in progress; it stays until that ends
+ *   settling  asked to leave, with work in progress; it stays until that work ends
  *   leaving   asked to leave, with no work in progress; it is dropped
- *   gone      reported that it has ended; it is dropped
+ *   gone      reported that it has exited; it is dropped
  *   lost      silent for the member TTL on the observer's clock; it is dropped
  *
  * Guarantee: two masters with the same observations propose the same members in the same order.
- * Each change is one create-once file, so the first proposer wins and a dead proposer blocks no
- * master. Not guaranteed: that observations agree. If two masters drop each other, one wins, and
- * the other finds a view without itself and joins again.
+ * Each view is a file that can be created only once, so the first proposer wins and a dead proposer
+ * blocks nobody.
+ *
+ * Observations may differ. If two masters try to drop each other, one wins, and the other finds
+ * itself excluded and rejoins.
  */
 import type { Roster, View } from '../../../base/records/record-kinds.ts';
 import { memberOf, viewFault, type Member } from './view.ts';
@@ -27,7 +29,7 @@ export interface MemberStatus {
 export interface ViewStatus {
   /** In rank order, including the observer. */
   readonly members: readonly MemberStatus[];
-  /** Live candidates whose options match the job. */
+  /** Live masters that want to join and whose options match the job's. */
   readonly joiners: readonly Roster[];
   /** True if a member's proof is no longer valid, although the lock has not failed [P-180]. */
   readonly needsProof: boolean;
@@ -72,8 +74,9 @@ export const neededChange = (status: ViewStatus): Change | null => {
 };
 
 /**
- * The number of live masters that propose before this one: staying members in rank order, then
- * leaving ones. Each master waits in proportion to this number, so none waits forever [P-173].
+ * This master's position in the order of proposers: staying members by rank, then leaving members.
+ * Each master delays its proposal in proportion to its position, so it steps in if those before it
+ * fail to propose [P-173].
  */
 export const turnOf = (members: readonly MemberStatus[], incarnation: string): number => {
   const live = members.filter(({ state }) => !isDropped(state));
@@ -110,8 +113,8 @@ export const transitionFault = (previous: View, view: View): string => {
 };
 
 /**
- * Failures that end only one master; every other failure ends the job [P-182]. A file error or a
- * full disk on one master proves nothing about the others, which detect their own.
+ * Failures that end only one master; every other failure ends the job [P-182]. An I/O error or full
+ * disk on one master need not affect the others, and they will notice if it does.
  */
 const SINGLE_MASTER_CODES: ReadonlySet<string> = new Set([
   'E_STORE',

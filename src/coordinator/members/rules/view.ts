@@ -1,7 +1,7 @@
 /**
- * A view is an agreed, ordered list of members in a create-once file: the first master to create
- * `views/<v>.json` decides view v [P-26]. A master accepts a view only if it names its own
- * incarnation, so a file from a dead run can never satisfy a live one [P-27].
+ * A view is an agreed, ordered list of members. The first master to create `views/<v>.json` decides
+ * view v [P-26]. A master accepts a view only if it lists that master's incarnation (its unique
+ * random id), so a file from a dead run is never mistaken for a current one [P-27].
  */
 import { isNumberName } from '../../../base/records/ids.ts';
 import type { Roster, View } from '../../../base/records/record-kinds.ts';
@@ -17,7 +17,7 @@ export const memberOf = (roster: Roster, rank: number): Member => ({
   pid: roster.pid,
 });
 
-/** The cause of a view that these masters found together. */
+/** The `cause` field of a run's first view. */
 export const foundedBy = (members: readonly Member[]): View['cause'] => ({
   kind: 'founded',
   joined: members.map((member) => member.incarnation),
@@ -25,12 +25,15 @@ export const foundedBy = (members: readonly Member[]): View['cause'] => ({
   evicted: [],
 });
 
-/** The view by which `gc` ends a job. It drops every master, and the next view begins a new job. */
+/**
+ * The view with which `gc` retires a job. It has no members, and the next view starts a new job.
+ */
 export const retirementAfter = (last: View, nonce: string): ViewBody => ({
   schema: 'flockstep-view-v2',
   epoch: last.epoch,
   view: last.view + 1,
-  // Unique, so that only one `gc` is told that it has created the view.
+  // The content must be unique, so that only one concurrent `gc` concludes that it created the
+  // view.
   run: `gc-${nonce}`,
   previous: last.digest,
   configuration: last.configuration,
@@ -47,7 +50,7 @@ export const rankIn = (view: View, incarnation: string): number | null =>
 export const describeMember = (member: { rank: number; host: string; pid: number }): string =>
   `master ${member.rank} (host ${member.host}, pid ${member.pid})`;
 
-/** The highest view number in a listing of `views/`, or 0. Ignores foreign names. */
+/** The highest view number in a listing of `views/`, or 0. Ignores unrelated files. */
 export const latestViewNumber = (names: readonly string[]): number =>
   names.reduce((latest, name) => {
     const stem = name.endsWith('.json') ? name.slice(0, -5) : '';

@@ -1,15 +1,15 @@
 /**
- * The digests of the lock protocol, and the jittered renewal delay that is derived from one.
+ * The digests of the lock proof, and the jittered renewal delay that is derived from one of them.
  *
- * All digests are SHA-256 in lowercase hex. The domain strings and byte layouts are fixed
- * (test/unit/vectors/golden.json). Except for the envelope token they are shared with the reference
- * MPI system, so each system can recompute the other's transcripts and tokens.
+ * All digests are SHA-256 in lowercase hex. The domain strings and byte layouts must not change;
+ * they are pinned by the fixed test vectors in test/unit/vectors/golden.json.
  *
- * Equal inputs give equal digests on every host. No digest has a key, so none proves authenticity.
+ * Equal inputs give equal digests on every host. The digests are unkeyed, so they do not prove
+ * authenticity.
  *
  * A malformed argument is a bug and ends the process, so callers check `isGeneration` and
- * `isRenewalTiming` first. The lock identity and the exchange token are exceptions, because a
- * master needs them to report the error.
+ * `isRenewalTiming` first. `lockIdentity` and `exchangeToken` tolerate a malformed epoch or
+ * generation, because a master needs both in order to report the error.
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
@@ -67,7 +67,10 @@ export const lockIdentity = (epoch: unknown): Token =>
 export const lockRecord = (epoch: unknown): Uint8Array =>
   Buffer.from(`symcc-cross-host-lock-v1\n${lockIdentity(epoch)}\n`, 'ascii');
 
-/** X_g: binds an exchange to epoch and generation. An invalid generation counts as 0 here. */
+/**
+ * The exchange token (X_g), which binds a proof's messages to the epoch and generation g. An
+ * invalid generation counts as 0.
+ */
 export const exchangeToken = (identity: Token, generation: unknown): Token =>
   sha256(
     'symcc-cluster-lock-exchange-v2',
@@ -76,8 +79,8 @@ export const exchangeToken = (identity: Token, generation: unknown): Token =>
   );
 
 /**
- * The token in every frame of one proof. It covers the members' incarnations through the view
- * digest, so a resumed epoch never mistakes its old envelopes for new ones.
+ * The token carried by every message of one proof. The view digest covers the members' unique ids,
+ * so a resumed job never mistakes old messages for new ones.
  */
 export const envelopeToken = (exchange: Token, viewDigest: Token): Token =>
   sha256('flockstep-exchange-v1', raw(exchange), raw(viewDigest));
@@ -109,7 +112,7 @@ const isJitter = (intervalSeconds: number, jitterFraction: number): boolean =>
   jitterFraction <= JITTER_FRACTION_MAX &&
   Number.isFinite(intervalSeconds * (1 + jitterFraction));
 
-/** F: fingerprint of the renewal configuration. */
+/** The fingerprint (F) of the renewal configuration. */
 export const configurationFingerprint = (epoch: Token, timing: RenewalTiming): Token => {
   check(isRenewalTiming(timing), 'renewal timing is within its bounds');
   return sha256(
@@ -122,7 +125,7 @@ export const configurationFingerprint = (epoch: Token, timing: RenewalTiming): T
   );
 };
 
-/** R_g: token of root's request to renew; generation 1 at the earliest. */
+/** The token (R_g) of root's request to start generation g, which must be at least 1. */
 export const renewalRequestToken = (
   epoch: Token,
   generation: Generation,
@@ -132,7 +135,7 @@ export const renewalRequestToken = (
   return sha256('symcc-cluster-lock-renewal-v2', raw(epoch), u64(generation), raw(fingerprint));
 };
 
-/** J_g: the digest from which the jitter of generation g is derived. */
+/** The digest (J_g) from which the jitter of generation g is derived. */
 export const jitterDigest = (epoch: Token, generation: Generation): Token => {
   check(isGeneration(generation) && generation >= 1n, 'a renewal has generation 1 or later');
   return sha256('symcc-cluster-lock-renewal-jitter-v1', raw(epoch), u64(generation));
@@ -147,8 +150,8 @@ const nextBelow = (value: number): number => {
 };
 
 /**
- * D_g from its digest: interval <= D_g < interval * (1 + jitter), in binary64 and in exactly this
- * order of evaluation, so that every master computes the same bits.
+ * Derives a renewal's delay from its jitter digest, such that interval <= delay < interval * (1 +
+ * jitter). Do not reorder the floating-point operations: every master must compute the same bits.
  */
 export const delayFromDigest = (
   digest: Token,
@@ -169,7 +172,7 @@ export const delayFromDigest = (
   return delay >= upper ? nextBelow(upper) : delay;
 };
 
-/** D_g: seconds from the completion of generation g-1 to the start of generation g. */
+/** The delay (D_g), in seconds, from the end of generation g-1 to the start of generation g. */
 export const scheduledDelaySeconds = (
   epoch: Token,
   generation: Generation,
@@ -195,7 +198,10 @@ export interface ProofFacts {
   readonly lock?: LockKind | undefined;
 }
 
-/** T: the digest that all masters must agree on before any of them relies on the lock. */
+/**
+ * The transcript (T): the digest that all masters must agree on before any of them relies on the
+ * lock.
+ */
 export const proofTranscript = (facts: ProofFacts): Token => {
   check(facts.members.length > 0, 'a proof has members');
   const counts = [
@@ -217,7 +223,7 @@ export const proofTranscript = (facts: ProofFacts): Token => {
     ...counts.map(u64),
     ...members,
     ...facts.representatives.map(u64),
-    // The reference system has only flock, whose transcript therefore names no kind.
+    // The lock type is omitted for flock, so that its transcript matches the fixed test vectors.
     ...((facts.lock ?? 'flock') === 'flock' ? [] : [ascii(`lock=${facts.lock}`)]),
   );
 };

@@ -1,11 +1,12 @@
 /**
- * The evidence record of one proof: its participants and their hosts, counts, durations and
- * outcome, and the checks that can be repeated on it later [P-101, P-102].
+ * Builds and verifies the evidence record of one lock proof: its participants and their hosts,
+ * counts, durations and outcome [P-101, P-102].
  *
- * Guarantee: a record that passes `verifyEvidence` is one that a proof could have produced:
- * members, representatives, counts, scope, flags and transcript agree. Not guaranteed: that the
- * proof took place, because no digest has a key. Descriptions of hosts and mounts serve diagnosis
- * only, and are not part of the transcript.
+ * Guarantee: a record that passes `verifyEvidence` is internally consistent. Its members,
+ * representatives (the lowest rank on each client), counts, scope, flags and transcript (the
+ * proof's digest) all agree. The digests are unkeyed, so this does not show that the proof really
+ * took place. Descriptions of hosts and mounts are for diagnosis only, and are not part of the
+ * transcript.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
@@ -39,7 +40,10 @@ export const NO_FACTS: HostFacts = {
   mount: { type: '', source: '', options: '' },
 };
 
-/** Limits on the JSON text of each field, because host descriptions must fit into a register. */
+/**
+ * Limits on the JSON size of each field, because a host description must fit in a master's
+ * fixed-size state file.
+ */
 const FACT_BYTES_MAX = { name: 100, path: 200, options: 400 };
 
 const withinBytes = (text: string, bytesMax: number): string => {
@@ -88,7 +92,7 @@ export interface EvidenceSources {
   readonly result: ProofResult;
   /** Host descriptions by rank, of the masters that reported one. */
   readonly facts: ReadonlyMap<number, HostFacts>;
-  /** Measured right after this generation, or null. */
+  /** The write visibility delays measured right after this proof, or null. */
   readonly visibility: Visibility | null;
 }
 
@@ -176,7 +180,8 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
     );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: injected } of members) {
-    // A real client is one boot of one kernel; an injected identity may span kernels.
+    // Masters on a real client share a kernel, so their versions must match. That need not hold for
+    // a synthetic test identity.
     if (injected || client === '' || kernel === '') continue;
     const known = kernels.get(client) ?? kernel;
     if (known !== kernel)
@@ -257,7 +262,9 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   return found;
 };
 
-/** Checks a clean, unverified record, which must have exactly one client. */
+/**
+ * Checks a record that has no error but is unverified, which is valid only with exactly one client.
+ */
 const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, NO_COUNTS);
   if (record.scope !== 'same-client-v1') found.push(`one client with scope ${record.scope}`);
@@ -317,7 +324,7 @@ export const compareKeys = (left: EvidenceKey, right: EvidenceKey): number => {
 export const evidenceName = ({ view, generation }: EvidenceKey): string =>
   `${view}.${generation}.json`;
 
-/** Parses an evidence file name. Returns null for a foreign name. */
+/** Parses an evidence file name. Returns null for any other name. */
 export const evidenceKey = (name: string): EvidenceKey | null => {
   const match = /^([1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,18})\.json$/.exec(name);
   if (match === null) return null;
@@ -332,9 +339,9 @@ export const evidenceKeys = (names: readonly string[]): EvidenceKey[] =>
     .sort(compareKeys);
 
 /**
- * The inconsistencies among the records of one epoch, given in order. Each must match its file name
- * and the epoch. Within a view, none may follow a failed one, and none may be missing except after
- * the epoch's first.
+ * Finds inconsistencies among the ordered records of one epoch. Each record must match its file
+ * name and the epoch. Within a view, no record may follow a failed one. Generations must be
+ * consecutive, except for the gap that pruning leaves after the epoch's first record.
  */
 export const verifySeries = (
   epoch: string,

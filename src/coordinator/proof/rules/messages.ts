@@ -1,4 +1,7 @@
-/** The messages that a master sends in the phases of a proof, and the texts of its failures. */
+/**
+ * The messages that a master sends in the phases of a lock proof, and the error messages for its
+ * failures.
+ */
 import { check } from '../../../base/errors/assert.ts';
 import type { Generation } from './digest.ts';
 import type { PayloadMembership } from '../../../base/records/generated/payload-membership.ts';
@@ -66,8 +69,8 @@ export const LOCK_FAILURES = {
   missing: 'cluster lock file was missing or empty between generations',
   granted: (holder: number): string => `${LOCK_TEXTS.grantedToPeer} (master ${holder})`,
   /**
-   * If a client gets only one lock at a time, its refusals say nothing about the others' locks
-   * [P-85].
+   * If the server grants a client only one lock at a time, a refusal does not prove that another
+   * client's lock excludes it [P-85].
    */
   second: 'was refused a free lock: the server refuses a client that has another lock',
   foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,
@@ -75,7 +78,10 @@ export const LOCK_FAILURES = {
   contending: (state: string): string => `contending ${LOCK_TEXTS.wrongState} ${state}`,
   free: (state: string): string => `free ${LOCK_TEXTS.wrongState} ${state}`,
   released: (state: string): string => `released ${LOCK_TEXTS.wrongState} ${state}`,
-  /** Takes what each read method returned instead of the nonce. */
+  /**
+   * `readings` describes what each read method returned instead of the value that the previous
+   * holder wrote.
+   */
   stale: (readings: Readonly<Record<string, string>>): string => {
     const seen = Object.entries(readings).map(([way, found]) => `${way}: ${found}`);
     return `${LOCK_TEXTS.staleData} under the reacquired lock (${seen.join(', ')})`;

@@ -1,15 +1,16 @@
 /**
- * The phases of a proof as pure decisions: which masters hold which locks, which messages are
- * valid, and what the messages of a phase amount to.
+ * The pure logic of the lock proof's phases: which masters hold which locks, which messages are
+ * valid, and whether a phase has passed.
  *
- * One representative per client holds its own lock, all at the same time, and every other master
- * must find it held [P-41]. After the release, a master of another client takes each lock and must
- * read what was written under it [P-42]. Each phase is one exchange, and their number is constant
- * [P-47]. A phase's verdict depends only on the exchanged messages, so all masters reach the same
- * verdict with the same text.
+ * One master on each client, its representative, holds a lock of its own. All these locks are held
+ * at the same time, and every other master must find them held [P-41]. Each holder writes a random
+ * nonce and releases its lock. A master on another client then takes the lock, and must read that
+ * nonce [P-42]. Each phase ends with a barrier at which the masters exchange messages, and the
+ * number of phases is constant [P-47]. A phase's outcome depends only on those messages, so all
+ * masters reach the same outcome with the same error text.
  *
- * Guarantee: counts derive from messages that were really exchanged, and a phase that any master
- * failed ends the proof. Not guaranteed: anything about the lock between two proofs, or on a file
+ * Guarantee: the counts come from messages that were actually exchanged, and a phase that fails on
+ * any master ends the proof. Nothing is guaranteed about the lock between two proofs, or on a file
  * system that shows a record before it was written.
  */
 import {
@@ -77,7 +78,7 @@ export const isExpectedTopology = (ranks: readonly number[], localRank: number):
   }) &&
   ranks.includes(localRank);
 
-/** One lock of a generation. Each has its own file, and all are held at the same time. */
+/** One of the locks in a proof. Each has its own file, and all are held at the same time. */
 export interface ProofLock {
   /** The file's number: the index of the representative that creates it. */
   readonly file: number;
@@ -87,11 +88,11 @@ export interface ProofLock {
 }
 
 /**
- * The locks of a generation, in the order of their holders. No master holds the file that it
- * created, and the files rotate with the generation [P-86]: a client may grant some file's lock
- * locally, for instance to its creator, and is exposed once it contends for that file. With two
- * clients each file has only one possible holder. With many clients, the holders take turns across
- * renewals unless `isWhole` is set [P-87].
+ * Assigns the locks for one generation of the proof, in holder order. No master holds the file that
+ * it created, and the assignment rotates with the generation [P-86]. This catches a client that
+ * grants certain locks locally, such as those on files that it created, because it eventually has
+ * to contend for them. With two clients, each file has only one possible holder. With many clients,
+ * the holders take turns across renewals unless `isWhole` is set [P-87].
  */
 export const locksOf = (
   representatives: readonly number[],
@@ -127,9 +128,10 @@ export const areHoldersOf = (
   });
 
 /**
- * The masters whose free locks this representative creates and keeps open: all masters of the
- * preceding client. A file that only one client has open might be locked without asking the server
- * [P-85].
+ * Each master also takes an uncontended (free) lock, to show that it is not simply refused every
+ * lock. Returns the masters whose free lock files this representative creates and keeps open: all
+ * those on the preceding client. A file that is open on only one client might be locked without
+ * asking the server [P-85].
  */
 export const freeLockOwnersOf = (
   { members, representatives }: Topology,
@@ -143,7 +145,7 @@ export const freeLockOwnersOf = (
 };
 
 export const LOCK_PHASES = [
-  /** Open the state root, create the lock files and announce the nonce files. */
+  /** Open the job's state directory, create the lock files and announce the nonce files. */
   'prepare',
   /** Every master opens all lock files before any is locked [P-66]. */
   'open',
@@ -154,11 +156,12 @@ export const LOCK_PHASES = [
   'namespace-identity-closed',
 ] as const;
 /**
- * An extra phase after a master obtained a lock that another should have held. A process that dies
- * releases its locks, so the lock has failed only if every holder still answers here [P-39].
+ * An extra phase that runs if a master obtained a lock that another should have been holding. A
+ * process that dies releases its locks, so locking counts as broken only if every holder still
+ * answers in this phase [P-39].
  */
 export const ATTESTATION = 'attested';
-/** Replaces `open` in a proof by names: all masters create one name at once [P-105]. */
+/** Replaces `open` with `--lock names`: all masters race to create the same name [P-105]. */
 const RACE = 'raced';
 export type Phase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typeof RACE;
 
@@ -181,7 +184,7 @@ const CALLS = { lock: 4, exchange: 6 };
 /** Safety factor, because all masters use the same server at the same time. */
 const LOAD_FACTOR = 4;
 
-/** In each exchange root reads every master's register, this many concurrently. */
+/** At each barrier, root reads every master's state file. This many reads run concurrently. */
 const READS_AT_ONCE = 4;
 
 /** The time that a proof may need if a file system call takes `roundTripMs` [P-88]. */
@@ -220,7 +223,7 @@ export const expectedCounts = (masters: number, holders: number): Counts => ({
   identityChecks: masters,
 });
 
-/** The state of a proof after some phases that all masters passed. */
+/** The state of a proof after the phases that have passed so far. */
 export interface Progress {
   readonly topology: Topology;
   readonly locks: readonly ProofLock[];
@@ -247,8 +250,8 @@ const isMembershipOf = (payload: unknown, rank: number): payload is PayloadMembe
   (payload.client !== '' || !payload.localProbeOk);
 
 /**
- * The verdict of the membership phase. A local failure of any master ends the proof for all; the
- * refusal then lists the members as far as they are known.
+ * Evaluates the membership phase. A local failure on any master ends the proof for all, in which
+ * case the result lists the members that are known.
  */
 export const admitMembership = (
   ranks: readonly number[],
@@ -280,8 +283,8 @@ export const admitMembership = (
 const reason = (error: string): string => (error === '' ? 'no reason given' : error);
 
 /**
- * The verdict of a phase. A malformed message takes precedence, then the failure of the lowest
- * rank. A call that hangs on one master must not hide a wrong answer on another.
+ * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.
+ * Timeouts come last, so that a hung call on one master cannot hide a wrong answer on another.
  */
 export const admitPhase = (
   progress: Progress,
@@ -360,7 +363,8 @@ const advance = (
 };
 
 /**
- * The verdict of the last phase: all masters must have the same transcript and generation [P-44].
+ * Evaluates the last phase: all masters must report the same generation and transcript (the proof's
+ * digest) [P-44].
  */
 export const admitTranscripts = (
   topology: Topology,

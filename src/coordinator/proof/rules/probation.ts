@@ -1,8 +1,10 @@
 /**
- * The verdict on a probation, and the message that refuses a candidate [P-197].
+ * Evaluates a probation, the trial lock proof between root and a candidate (a master that wants to
+ * join), and builds the message that rejects a candidate [P-197].
  *
- * Guarantee: a candidate is refused only for a failure that one side has observed and reported.
- * Silence, a full disk, a lost lock process and a file error of root leave the probation undecided.
+ * Guarantee: a candidate is rejected only for a failure that one side has observed and reported. A
+ * timeout, a full disk, a dead lock helper process or an I/O error on root leaves the probation
+ * undecided.
  */
 import { optionThatKeepsLocal } from '../../../base/mounts/lock-advice.ts';
 import {
@@ -17,8 +19,8 @@ import type { ProofResult } from './result.ts';
 import { decodeFailure, isSlow, type ProofFailure } from '../../../base/records/proof-failure.ts';
 
 /**
- * The ranks within a probation. The lowest failing rank supplies the error of a proof, so the
- * candidate's own failure comes first.
+ * The ranks within a probation. A proof reports the error of the lowest failing rank, so the
+ * candidate's own failure takes precedence over root's.
  */
 export const CANDIDATE = 0;
 export const EXAMINER = 1;
@@ -33,19 +35,22 @@ export interface ProbationFacts {
   readonly hosts: ReadonlyMap<number, HostFacts>;
   /** The number of clients among the members. */
   readonly clients: number;
-  /** The kinds of lock that the probation may try. */
+  /** The lock types that the probation may try. */
   readonly wish: LockOption;
-  /** The number of clients, including this candidate's, that have failed in a way that `mayBeRootsFault` accepts. */
+  /**
+   * The number of clients, including this candidate's, that have had a failure for which
+   * `mayBeRootsFault` is true.
+   */
   readonly failedClients: number;
 }
 
-/** The phases in which root can fail through the candidate's mount. */
+/** The phases in which a failure on root can be caused by the candidate's mount. */
 const SHARED_PHASES: ReadonlySet<string> = new Set(['raced', 'excluded', 'reacquired']);
 
 const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
   hosts.get(rank)?.host || 'without a name';
 
-/** The likely cause of the failure, judged only from the mounts of `ranks`. */
+/** The likely cause of the failure, based only on the mounts of `ranks`. */
 const suspicionBy = (
   { hosts }: ProbationFacts,
   ranks: readonly number[],
@@ -53,11 +58,14 @@ const suspicionBy = (
 ): Suspicion | null =>
   suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), failure);
 
-/** A rank within the probation is not one of a view, so it is shown only for a host without a name. */
+/** Prefers the host name, because ranks within a probation differ from the ranks that users see. */
 const onHost = (host: string, rank: number): string =>
   host === '' ? `master ${rank}` : `on ${host}`;
 
-/** With one client among the members, two mounts disagree and no third one decides between them. */
+/**
+ * Describes the likely cause when all members share one client. Only two mounts are then involved,
+ * and either could be the faulty one.
+ */
 const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
     (rank) => suspicionBy(facts, [rank], failure)?.code,
@@ -106,7 +114,10 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
   return parts.filter((part) => part !== '').join('; ');
 };
 
-/** `isSilent`: the other master or the server did not answer. */
+/**
+ * Decides a probation from its proof's result. `isSilent` means that the other master or the server
+ * did not respond.
+ */
 export const probationVerdict = (
   { clean, error, lock = 'flock' }: Pick<ProofResult, 'clean' | 'error' | 'lock'>,
   isSilent: boolean,

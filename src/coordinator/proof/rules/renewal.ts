@@ -1,13 +1,15 @@
 /**
- * One master's renewal state in a view, with a pure function for each transition.
+ * One master's state for renewing the lock proof within a view, with a pure function for each
+ * transition. Each proof is a numbered generation, g.
  *
  *   idle(g) -- begun --> in flight(g+1) -- renewed, failed --> idle(g+1)
  *   idle(g) -- conceded: failed without this master ---------> idle(g+1)
  *
  * Guarantee: a generation runs at most once, and consumes its number even if it fails [P-94]. After
- * a failure nothing is due and the proof is invalid. The jitter derives from epoch and generation
- * alone, so jobs that started together drift apart while each stays reproducible. Not guaranteed:
- * that the other masters are in the same state; the proof detects that.
+ * a failure, the proof is invalid and no further renewal is due. The jitter depends only on the
+ * epoch and generation, so jobs that started together drift apart while each stays reproducible.
+ *
+ * Other masters may be in a different state. The proof itself detects that.
  */
 import {
   configurationFingerprint,
@@ -31,7 +33,10 @@ interface RenewalConstants {
   /** Digest of the view. */
   readonly view: Token;
   readonly timing: RenewalTiming;
-  /** The view's first proof. Renewals must find the same clients and capability [P-95]. */
+  /**
+   * The view's first proof. Renewals must find the same clients and file system capabilities
+   * [P-95].
+   */
   readonly first: Pick<ProofResult, 'members' | 'capability'>;
 }
 
@@ -39,7 +44,7 @@ interface RenewalConstants {
 export interface RenewalState extends RenewalConstants {
   /** The last completed generation. */
   readonly generation: Generation;
-  /** True while the generation after it is running. */
+  /** True while generation `generation + 1` is running. */
   readonly isInFlight: boolean;
   /** When the last proof was completed. */
   readonly provedAtSeconds: number;
@@ -103,8 +108,9 @@ export const isDue = (state: RenewalState, nowSeconds: number, askedUpTo: Genera
 const AFTER_RENEWAL_SECONDS = 1;
 
 /**
- * True if a renewal may use all of its deadline and still end within root's time limit. Otherwise
- * the last proof is valid until root has left, because the deadline counts towards its validity.
+ * True if a renewal that takes its full timeout would still end within root's time limit. If not,
+ * the renewal can safely be skipped: a proof stays valid for one timeout after its renewal is due,
+ * and root will have left by then.
  */
 export const fitsInto = ({ timing }: RenewalState, leftSeconds: number): boolean =>
   leftSeconds > timing.timeoutSeconds + AFTER_RENEWAL_SECONDS;
@@ -118,8 +124,8 @@ export const hasExpired = (state: RenewalState, nowSeconds: number): boolean =>
   nowSeconds > state.provedAtSeconds + state.nextDelaySeconds + state.timing.timeoutSeconds;
 
 /**
- * Root's request for the next generation. It names the view, because a register outlives its
- * writer.
+ * Root's request for the next generation. It includes the view, so that a request left in a file
+ * from an earlier view is rejected.
  */
 export const nextRequest = ({ epoch, view, timing, generation }: RenewalState): RenewalRequest => {
   const next = generation + 1n;
@@ -150,7 +156,7 @@ export const resultRefusal = ({ first }: RenewalState, result: ProofResult): str
   const { clean, verified, error, members, capability } = result;
   if (!clean) return error;
   if (!verified) return 'only one client is left: no lock can be proved across clients';
-  // The same code built both values, so their keys are in the same order.
+  // Comparing JSON is safe: the same code built both values, so their keys are in the same order.
   if (JSON.stringify(members) !== JSON.stringify(first.members))
     return 'clients changed without the agreement of the view';
   return JSON.stringify(capability) === JSON.stringify(first.capability)
@@ -187,9 +193,9 @@ export const failed = (state: RenewalState, elapsedMs: number): RenewalState => 
 });
 
 /**
- * Counts a generation that failed without this master [P-99]: either peers reported the failure, or
- * the proof expired without a request, so root cannot have completed it. A generation in flight is
- * left alone, because it is counted when it ends.
+ * Counts a generation that failed without this master taking part [P-99]. Either peers reported the
+ * failure, or the proof expired without a request, in which case root cannot have completed the
+ * generation. Does nothing while a generation is in flight, because it is counted when it ends.
  */
 export const conceded = (state: RenewalState, generation: Generation): RenewalState =>
   !state.isInFlight && state.failures === 0 && generation === state.generation + 1n

@@ -1,9 +1,9 @@
 /**
- * The preconditions of a proof, the conditions for calling a lock verified, and the result.
+ * The preconditions of a lock proof, the conditions under which a lock counts as verified, and the
+ * proof's result. A result is "clean" if the proof had no error.
  *
- * Guarantee: only `verifiedResult` sets `verified`, only after `verificationRefusal` passes, and
- * never for a single client [P-45]. Not guaranteed: that the lock still works later; renewals check
- * that.
+ * Guarantee: only `verifiedResult` sets `verified`, only after `validateProofEvidence` passes, and
+ * never for a single client [P-45]. Whether the lock still works later is checked by renewals.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
@@ -30,7 +30,7 @@ const CLIENT_CHARACTERS_MAX = 255;
 export const isClient = (value: unknown): value is string =>
   typeof value === 'string' &&
   value !== '' &&
-  // A string never has more characters than code units, so most need not be counted.
+  // A string never has more characters than code units, so short strings need not be counted.
   (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
   !value.includes('\0');
 
@@ -81,7 +81,10 @@ const changedOptions = (before: string, after: string): string => {
   return `had ${only(before, after)}, has ${only(after, before)}`;
 };
 
-/** Why the roots that the proof will use are not the ones that were probed, or ''. */
+/**
+ * Describes how the job's directories differ from those that were probed at startup, or returns ''
+ * if they match.
+ */
 export const bindingError = (
   expected: readonly RootIdentity[],
   observed: readonly RootIdentity[],
@@ -113,7 +116,10 @@ export interface Evidence extends Counts {
   readonly members: readonly Member[];
   readonly representatives: readonly number[];
   readonly generation: Generation;
-  /** The representatives that held a lock: all, or those whose turn it was in a renewal [P-87]. */
+  /**
+   * The ranks that held a lock: one for each client, or a subset if the clients take turns across
+   * renewals [P-87].
+   */
   readonly holders: readonly number[];
   /** The read methods that returned current data under every lock. */
   readonly ways: readonly Way[];
@@ -134,8 +140,8 @@ const membersRefusal = (members: readonly Member[]): string => {
 };
 
 /**
- * Why the lock must not be called verified, or ''. This runs several times per generation while
- * peers wait for a message, so it allocates little.
+ * Returns why the lock cannot count as verified, or ''. This runs several times per proof while
+ * peers are waiting, so it avoids allocations.
  */
 export const verificationRefusal = (evidence: Evidence): string => {
   const { capability, members, representatives, generation, holders, ways } = evidence;
@@ -168,11 +174,11 @@ export interface PhaseTime {
   readonly phase: string;
   /** Duration of this master's own step. */
   readonly localMs: number;
-  /** Duration of the step and its exchange. */
+  /** The duration of the step and the barrier that follows it. */
   readonly elapsedMs: number;
 }
 
-/** How long the next holder of a lock took to see what its holder had written [P-109]. */
+/** How long the next holder of a lock took to see the previous holder's write [P-109]. */
 export interface WriteDelay {
   readonly holder: number;
   readonly reader: number;
@@ -190,7 +196,7 @@ export interface ProofResult extends Evidence, ResultFacts {
   readonly clients: number;
   /** True if any member's identity was injected, in which case the result describes a test. */
   readonly syntheticTopology: boolean;
-  /** A token if verified, otherwise ''. */
+  /** The digest of the proof if verified, otherwise ''. */
   readonly transcript: string;
   readonly error: string;
 }
@@ -201,7 +207,7 @@ export interface ResultFacts {
   readonly generation: Generation;
   readonly capability: Capability | null;
   readonly phases: readonly PhaseTime[];
-  /** Only on root, and only if the proof got that far. */
+  /** Set only on root, and only if the proof reached the phase that measures them. */
   readonly delays?: readonly WriteDelay[];
   readonly elapsedMs: number;
 }
@@ -269,7 +275,8 @@ export const failedResult = (
   },
 ): ProofResult => ({
   ...facts,
-  // A member that failed locally may have no client, and then represents none.
+  // A member that failed locally may have no client identity, and is then left out of the client
+  // count.
   ...factsOf(topologyOf((failure.members ?? []).filter(({ client }) => client !== ''))),
   members: failure.members ?? [],
   ...(failure.counts ?? NO_COUNTS),

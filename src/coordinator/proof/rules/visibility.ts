@@ -1,12 +1,13 @@
 /**
- * The visibility test as pure decisions: its phases, and what their messages amount to [P-110 to
- * P-112].
+ * The pure logic of the visibility test, which measures how soon clients see each other's writes
+ * [P-110 to P-112].
  *
- * Each representative is the writer once, and announces each of three kinds of write. Every other
- * representative measures on its own clock how long after the announcement it sees the write. The
- * announcement takes time too, so a delay of 0 means "no later than the message", not "at once".
+ * One master on each client, its representative, takes a turn as the writer. It makes three kinds
+ * of write, and announces each. Every other representative measures, on its own clock, how long
+ * after the announcement it sees the write. The announcement takes time too, so a delay of 0 means
+ * "no later than the message", not "immediately".
  *
- * The verdict is independent of the lock's proof. Visible does not mean durable: a crash may still
+ * The result is independent of the lock proof. Visible does not mean durable: a crash may still
  * lose a write that was seen.
  */
 import type { Evidence } from '../../../base/records/generated/evidence.ts';
@@ -115,7 +116,10 @@ export const admitVisibility = (
   return { ok: true, progress: { ...next, nonce: '', measurements } };
 };
 
-/** The verdict is 'failed' if a measurement failed, and 'late' if a write was not seen in time. */
+/**
+ * Summarizes the test. The stored `verdict` is 'failed' if a measurement failed, and 'late' if a
+ * write was not seen in time.
+ */
 export const visibilityOf = (progress: VisibilityProgress, error = ''): Visibility => {
   const { measurements } = progress;
   const isFailed = error !== '' || measurements.some((each) => each.error !== '');
@@ -129,8 +133,8 @@ export const visibilityOf = (progress: VisibilityProgress, error = ''): Visibili
 };
 
 /**
- * Checks a stored result: each pair of clients and each kind must appear once, and the verdict must
- * match.
+ * Checks a stored result: each combination of writer, reader and kind must appear once, and
+ * `verdict` must match the measurements.
  */
 export const verifyVisibility = (
   visibility: Visibility,

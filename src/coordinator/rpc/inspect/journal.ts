@@ -1,9 +1,10 @@
 /**
- * Describes a life record, or a segment of a replier's journal or a requester's outbox. A segment
- * is replayed by the same recovery code that repliers and requesters use.
+ * Describes RPC storage files for `flockstep inspect`: a journal generation record (stored as
+ * `life`), or a segment of a callee's journal or of a caller's outbox (its log of outstanding
+ * calls). A segment is replayed with the same recovery code that a running master uses.
  *
- * Other segments are not read. The states of procedures are not shown, because their reducers
- * belong to the user's program.
+ * Other segments are not read. The states of procedures are not shown, because computing them
+ * requires reducer functions from the user's program.
  */
 import { isCallOutboxSession } from '../../../base/records/generated/call-outbox-session.ts';
 import { recoverOutbox } from '../rules/requester/outbox.ts';
@@ -105,7 +106,7 @@ export const describeJournal = (bytes: Uint8Array): Description => {
 
 export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Description => {
   const { lines, isCut } = readSegment(bytes);
-  // `recoverOutbox` reports damaged lines.
+  // Damaged lines are skipped here, because `recoverOutbox` reports them.
   const last = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
   const { epoch = '', from: endpoint = '', to: peer = '' } = last ?? {};
   const whose = last === undefined ? 'of a requester' : `of ${endpoint} for calls to ${peer}`;

@@ -1,7 +1,8 @@
 /**
- * Describes calls and replies: caller, replier, steps and outcome, and checks their consistency.
+ * Describes RPC calls and replies for `flockstep inspect` (caller, callee, steps and outcome), and
+ * checks their consistency.
  *
- * Whether a call was executed is not shown, because only the replier's journal records that.
+ * Whether a call was executed is not shown, because only the callee's journal records that.
  */
 import {
   PROCEDURE_NULL,
@@ -93,7 +94,7 @@ const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext
   );
 };
 
-/** A verifier can be checked only with the cluster key. */
+/** The verifier (the message's HMAC) can be checked only with the cluster key. */
 const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext): string[] =>
   clusterKey === null || isVerified(envelope, clusterKey)
     ? []
@@ -228,7 +229,7 @@ interface Announcement extends Omit<MailAnnouncement, 'envelope'> {
   readonly text: string | null;
 }
 
-/** The mail that one entry of `Frame.calls` announces; null for a malformed entry. */
+/** The messages announced by one entry of `Frame.calls`; null for a malformed entry. */
 const announcedBy = (
   each: unknown,
   frame: Pick<Frame, 'epoch' | 'rank'>,
@@ -240,7 +241,7 @@ const announcedBy = (
   return unpackBatch(each, frame) ?? [null];
 };
 
-/** Describes one piece of mail that a register frame announces or carries. */
+/** Describes one RPC message that a master's state file contains or refers to. */
 const announcementFact = (announced: Announcement | null, context: InspectContext): Fact => {
   if (announced === null) return fact('rings', 'nobody: the announcement is malformed');
   const { peer, kind, name, text } = announced;

@@ -1,10 +1,12 @@
 /**
- * An announcement is an entry in a master's register that stands for one piece of mail. Announcements are state and
- * not events: each appears in every frame until its mail is withdrawn.
+ * Chooses and parses announcements. An announcement is an entry in a master's register (its state
+ * file) that contains one RPC message, or points to the message's file. Announcements are state
+ * rather than events: each is repeated in every frame (write of the register) until its message is
+ * withdrawn.
  *
- * Whenever two announcements fit, the oldest call and the oldest answer are announced [P-241]. So no mail
- * starves, and two masters that call each other cannot deadlock. A malformed announcement is ignored and
- * does not invalidate its frame. Announcements are unordered.
+ * As long as two announcements fit, the oldest call and the oldest answer are always included
+ * [P-241]. No message starves, and two masters that call each other cannot deadlock. A malformed
+ * announcement is ignored and does not invalidate its frame. Announcements are unordered.
  */
 import {
   isMailAnnouncement,
@@ -15,24 +17,30 @@ import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
 
 export type { MailAnnouncement };
 
-/** A piece of mail that is to be announced. */
+/** A message that is waiting to be announced. */
 export interface WaitingMail {
   readonly peer: string;
   readonly kind: MailAnnouncement['kind'];
   readonly name: string;
-  /** The sealed text if it may travel inside a frame, or null if it needs a file. */
+  /** The encoded message if it may be embedded in a frame, or null if it needs a file. */
   readonly envelope: string | null;
-  /** The size of the sealed text. */
+  /** The size of the encoded message. */
   readonly bytes: number;
   readonly hasFile: boolean;
-  /** The envelope stays inline even if later mail lacks space: a frame has carried it, or its file is unwritable. */
+  /**
+   * Keeps the message inline even if that leaves later messages without space. Set once it has been
+   * sent inline, or if its file cannot be written.
+   */
   readonly staysInline?: boolean;
 }
 
 /** A frame with more announcements than this is treated as having none. */
 export const ANNOUNCEMENTS_MAX = 4096;
 
-/** This many fit into CALL_ROOM_BYTES beside root's list of callers, and further ones may not. */
+/**
+ * The number of announcements that are sure to fit in CALL_ROOM_BYTES alongside root's list of
+ * callers.
+ */
 const CROWDED_ENTRIES = 80;
 
 export const isCrowded = (calls: unknown): boolean =>
@@ -53,7 +61,7 @@ export const isCanonicalObject = (text: string): boolean => {
   return jsonTextOf(value) === text;
 };
 
-/** The sealed text of an envelope that was parsed as part of a frame. */
+/** Re-encodes an envelope that was parsed as part of a frame. */
 export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
 
 const readEnvelopes = new WeakMap<object, string>();
@@ -82,15 +90,18 @@ export const announcementsText = (entries: readonly OutgoingEntry[]): string =>
 
 export interface AnnouncementChoice<M extends WaitingMail> {
   readonly announced: readonly { readonly mail: M; readonly entry: OutgoingEntry }[];
-  /** Mail that is announced once it has a file. Space for its announcement is reserved. */
+  /**
+   * Messages that will be announced once their files are written. Space for their announcements is
+   * reserved.
+   */
   readonly needsFile: readonly M[];
-  /** Mail whose announcement does not fit. */
+  /** Messages whose announcements do not fit. */
   readonly waiting: readonly M[];
 }
 
 /**
- * Orders mail by priority: the oldest call, then the answers, then the other calls. Answers come
- * early because they free their space as soon as they are read, whereas a call holds its space
+ * Orders messages by priority: the oldest call, then the answers, then the other calls. Answers
+ * come early because they free their space as soon as they are read, whereas a call holds its space
  * until it is answered.
  */
 const byPriority = <M extends WaitingMail>(mail: readonly M[]): readonly M[] => {
@@ -100,8 +111,8 @@ const byPriority = <M extends WaitingMail>(mail: readonly M[]): readonly M[] => 
 };
 
 /**
- * Chooses the mail to announce in `roomBytes` of a frame. `mail` must be ordered oldest first. The
- * choice is made afresh for each frame, so newer mail never blocks older mail.
+ * Chooses the messages to announce in `roomBytes` of a frame. `mail` must be ordered oldest first.
+ * The choice is recomputed for each frame, so newer messages never block older ones.
  */
 export const chooseAnnouncements = <M extends WaitingMail>(
   mail: readonly M[],
@@ -114,7 +125,8 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   // An inline envelope gets at most half the space, so that an answer's announcement fits beside the oldest
   // call.
   const inlineBytesMax = Math.floor(leftBytes / 2);
-  // Mail without an announcement waits until other mail is withdrawn, which takes longer than to write its file.
+  // Reserve enough space to announce every later message by file. Writing a file is faster than
+  // waiting for another message to be withdrawn.
   let laterBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;

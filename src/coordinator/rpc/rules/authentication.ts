@@ -1,11 +1,11 @@
 /**
- * Authenticates calls and replies: credentials, verifiers, and which principal may use which
- * mailbox.
+ * Authenticates calls and replies, in the style of ONC RPC: a credential names the caller (the
+ * principal), and a verifier signs the message. Also decides which principal may use which mailbox.
  *
  * With a cluster key, a process without the key can neither have a call executed nor forge a reply.
- * Verifiers are compared in constant time. There is no secrecy, and no protection against a holder
- * of the key or, without a key, against a writer to the directory. A replayed call is handled by
- * its slot.
+ * Verifiers are compared in constant time. Messages are not encrypted. There is no protection
+ * against a holder of the key or, without a key, against anyone who can write to the directory. The
+ * slot table protects against replayed calls.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
@@ -17,8 +17,8 @@ import type { Bulletin } from '../../../base/records/generated/bulletin.ts';
 /** Credential flavors: none, or a named principal. Other flavors are refused. */
 export const CREDENTIAL = { NONE: 0, NAMED: 1 } as const;
 /**
- * Verifier flavors: none, or HMAC-SHA256 with the cluster key. Its number is in RFC 5531's range
- * for users.
+ * Verifier flavors: none, or HMAC-SHA256 with the cluster key. The HMAC flavor's number is in RFC
+ * 5531's user-defined range.
  */
 export const VERIFIER = { NONE: 0, HMAC: 0x2002_0001 } as const;
 

@@ -1,6 +1,7 @@
 /**
- * How a bulletin is written into a frame [P-314]. It is an announcement for an endpoint that no master
- * has, so masters before 0.3.0 ignore it.
+ * Encodes a bulletin: a value that a member posts in its state file for any peer to read [P-314].
+ * It is formatted as an RPC message to an endpoint that does not exist, so masters before 0.3.0
+ * ignore it.
  */
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { isBulletin, type Bulletin } from '../../../base/records/generated/bulletin.ts';
@@ -12,7 +13,10 @@ const ENDPOINT = 'group';
 /** The body itself, or the digest of its file. */
 type Body = object | string;
 
-/** `number` counts the member's bulletins, so that a reader recognizes a known one by its name. */
+/**
+ * `number` increases with each of the member's bulletins and is part of the name, so that a reader
+ * can recognize a bulletin that it has already seen.
+ */
 export const announcementOfBulletin = (
   { from, number, body }: { readonly from: string; readonly number: number; readonly body: Body },
   key: ClusterKey,
@@ -26,11 +30,14 @@ export const announcementOfBulletin = (
   };
 };
 
-/** The bulletin in the `calls` of a frame, not yet checked. */
+/** Finds the bulletin in the `calls` field of a member's state, without validating it. */
 export const announcedBulletin = (calls: unknown): MailAnnouncement | null =>
   readAnnouncements(calls, ENDPOINT).entries[0] ?? null;
 
-/** Null unless the bulletin fits its schema, and the member `from` has signed it. */
+/**
+ * Returns the bulletin's body, or null unless it matches its schema and was signed by the member
+ * `from`.
+ */
 export const bodyOf = (
   { envelope }: MailAnnouncement,
   from: string,

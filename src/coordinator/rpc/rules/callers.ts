@@ -1,8 +1,9 @@
 /**
- * Root's list of who calls whom, from which a member learns whose register it must read [P-305].
+ * Encodes root's list of which members are calling which. A member uses it to decide whose state
+ * file to poll for calls [P-305].
  *
- * The list travels as an announcement for an endpoint that no master has. Masters before 0.2.0 ignore
- * such an announcement, whereas they would take a frame with a new field for damaged.
+ * The list is formatted as an RPC message to an endpoint that does not exist. Masters before 0.2.0
+ * ignore such a message, whereas they would treat a state file with a new field as corrupt.
  */
 import {
   isMailAnnouncement,
@@ -25,20 +26,22 @@ export const announcementOfPairs = (root: string, pairs: Pair[]): MailAnnounceme
   envelope: { pairs },
 });
 
-/** Null unless this entry of a frame's `calls` is root's list. */
+/**
+ * Decodes an entry in the `calls` field of root's state. Returns null if the entry is not the list.
+ */
 export const announcedPairs = (entry: unknown): readonly Pair[] | null =>
   isMailAnnouncement(entry) && entry.peer === ENDPOINT && isCallers(entry.envelope)
     ? (entry.envelope.pairs as readonly (readonly number[])[] as readonly Pair[])
     : null;
 
-/** The ranks that call the member `rank`, by the `calls` of root's frame. */
+/** The ranks that are calling member `rank`, according to the `calls` field of root's state. */
 export const callersOf = (calls: unknown, rank: number): number[] =>
   entriesOf(calls)
     .flatMap((entry) => announcedPairs(entry) ?? [])
     .filter(([, callee]) => callee === rank)
     .map(([caller]) => caller);
 
-/** The endpoints for which the `calls` of a member's frame announce a call. */
+/** The endpoints that a member is calling, according to the `calls` field of its state. */
 export const calledEndpoints = (calls: unknown): string[] =>
   entriesOf(calls).flatMap((entry) =>
     isMailAnnouncement(entry) && entry.kind === 'call' ? entry.peer : [],

@@ -1,9 +1,9 @@
 /**
- * The wire format of calls and replies: one sealed JSON object each (base/records/envelope.ts), readable
- * with jq. Also defines mail names and the work digest, which distinguishes a retry from a
- * different request.
+ * The wire format of calls and replies. Each is one JSON object, readable with jq, that is sealed
+ * with its own digest (base/records/envelope.ts). Also defines message names and the work digest,
+ * which distinguishes a retry from a different request.
  *
- * The seal detects damage only. For authenticity, see authentication.ts.
+ * The seal only detects corruption. For authenticity, see authentication.ts.
  */
 import { hash } from 'node:crypto';
 import { openText, sealText, type Opened } from '../../../base/records/envelope.ts';
@@ -21,7 +21,7 @@ export type StepResult = ReplyBody['results'][number];
 export type ReplyHeader = NonNullable<Reply['header']>;
 
 export const RPC_VERSION = 2;
-/** The RPC program number: 0x20 and 'FLK', in RFC 5531's range for users. */
+/** The RPC program number: 0x20 followed by 'FLK', in RFC 5531's user-defined range. */
 export const PROGRAM = 0x2046_4c4b;
 export const PROGRAM_VERSION = 1;
 export const PROCEDURE_NULL = 0;
@@ -87,9 +87,9 @@ export const openBody = (text: string): ReplyBody | null => {
   return isReplyBody(value) && jsonTextOf(value) === text ? value : null;
 };
 
-// --- Mail names ---
+// --- Message names ---
 
-/** Where a request stands in a session's slot table. */
+/** A request's position in a session's slot table. */
 export interface SlotAddress {
   readonly session: string;
   readonly slot: number;
@@ -102,9 +102,10 @@ export const isSameAddress = (a: SlotAddress, b: SlotAddress): boolean =>
 /**
  * The name of a call, which its answers share. No two calls have the same name.
  *
- * An `opening` is a request outside any session: `tag` identifies the sender's life, and `number`
+ * An `opening` is a request outside any session: `tag` identifies the sending process, and `number`
  * counts its openings. It has no header and exactly one step: exchange-id, create-session,
- * destroy-session or destroy-client. The last two therefore work even when all slots are in use.
+ * destroy-session or destroy-client. Because it needs no slot, a session can be destroyed even when
+ * all its slots are in use.
  */
 export type MailName =
   | ({ readonly kind: 'slot' } & SlotAddress)
@@ -120,7 +121,8 @@ const SLOT_NAME = new RegExp(`^([0-9a-f]{32})\\.${NUMBER}\\.${NUMBER}$`);
 const OPENING_NAME = new RegExp(`^([0-9a-f]{32})\\.o${NUMBER}$`);
 
 /**
- * Parses a mail name. Returns null for any other name, such as that of a temporary file or a copy.
+ * Parses a message name. Returns null for any other name, such as that of a temporary file or a
+ * copy.
  */
 export const parseMailName = (text: string): MailName | null => {
   const slot = SLOT_NAME.exec(text);

@@ -1,13 +1,13 @@
 /**
- * A procedure has a name, schemas for its arguments and result, and an effect class, which
- * determines what a crash can leave (docs/reference/calls.md):
+ * The types of RPC procedures. A procedure has a name, schemas for its arguments and result, and an
+ * effect class, which determines the possible states after a crash (docs/reference/calls.md):
  *
  *   none     Only reads, so there is nothing to recover.
- *   journal  Changes the replier's state, in the same commit as the slot and the reply.
- *   marked   Acts elsewhere and stores the request's mark with the effect. It is committed, then
- *            applied. Recovery applies it again if the mark is missing.
- *   outside  Acts elsewhere without a mark: durable intent, then the action, then the commit. After
- *            a crash in between it is in doubt: it never reruns, and its caller gets `unknown`.
+ *   journal  Changes the callee's state, in the same commit as the slot and the reply.
+ *   marked   Has an external effect, stored with the request's mark (its unique id). The
+ *            effect is committed, then applied. Recovery reapplies it if the mark is missing.
+ *   outside  Has an external effect without a mark: durable intent, action, then commit. After
+ *            a crash in between, it never reruns, and its caller gets `unknown`.
  */
 import type { SlotAddress } from './envelope.ts';
 
@@ -43,7 +43,10 @@ export interface CallContext {
 export type Validate = (value: unknown) => string;
 
 interface ProcedureBase {
-  /** Must match [a-z][a-z0-9.-]{0,63}, and must not be the name of a control step. */
+  /**
+   * Must match [a-z][a-z0-9.-]{0,63}, and must not be a name that the protocol reserves, such as
+   * `create-session`.
+   */
   readonly name: string;
   readonly checkArguments: Validate;
   readonly checkResult: Validate;
@@ -92,7 +95,7 @@ export interface OutsideProcedure extends ProcedureBase {
 }
 
 /**
- * A procedure that a master can serve, as `defineProcedure` returns it. Its `effect` is its effect
- * class, which determines what a crash can leave (docs/reference/calls.md).
+ * A procedure that a master can serve, as returned by `defineProcedure`. Its `effect` is its effect
+ * class, which determines the possible states after a crash (docs/reference/calls.md).
  */
 export type Procedure = ReadingProcedure | JournalProcedure | MarkedProcedure | OutsideProcedure;

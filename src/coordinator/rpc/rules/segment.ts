@@ -1,13 +1,13 @@
 /**
- * The byte format of a journal segment: groups of lines that share a sync, followed by zero bytes
- * of preallocated space.
+ * The byte format of a journal segment: groups of lines, each group written with one sync, followed
+ * by preallocated zero bytes.
  *
- *   line \n line \n SP \n line \n line \n NUL NUL NUL …
- *                   ^ everything before this mark was durable when it was written
+ *   line LF line LF SP LF line LF line LF NUL NUL NUL …
+ *                   ^ everything before this mark was durable when the mark was written
  *
- * After a crash, any part of the last group may read as zero bytes, not only its end. The reader
- * takes that group's complete lines up to the first zero byte, and nothing after it. Zero bytes in
- * an earlier group are damage, and are kept so that recovery reports them.
+ * After a crash, any part of the last group may read as zeros, not only its end. The reader takes
+ * that group's complete lines up to the first zero byte, and ignores the rest. Zeros in an earlier
+ * group are corruption, and are passed on so that recovery reports them.
  */
 const NEWLINE = 0x0a;
 const NOTHING = 0x00;

@@ -11,7 +11,7 @@ export const STATUS = {
   INVAL: 22,
   NOSPC: 28,
   TOOSMALL: 10005,
-  /** The procedure failed, or its state is damaged. No effect was kept. */
+  /** The procedure failed, or its state is damaged. No effect was committed. */
   SERVERFAULT: 10006,
   DELAY: 10008,
   CLID_INUSE: 10017,
@@ -37,7 +37,8 @@ export const STATUS = {
   NOT_ONLY_OP: 10081,
   BACK_CHAN_BUSY: 10057,
   /**
-   * Not in the RFC, and above its numbers: the procedure refused, and its result gives the reason.
+   * An extension, numbered above the RFC's range: the procedure rejected the call, and its result
+   * gives the reason.
    */
   REFUSED_BY_PROCEDURE: 20001,
 } as const;

@@ -18,11 +18,16 @@ export interface Verifier {
   finish(): void;
 }
 
-/** zlib restarts from 0 at a null pointer, which an empty array may have. */
+/**
+ * Skips empty parts: an empty array may have a null data pointer, which makes zlib reset the
+ * checksum to 0.
+ */
 export const extendCrc32 = (sum: number, part: Uint8Array): number =>
   part.length === 0 ? sum : crc32(part, sum);
 
-/** Verifies only the cheaper of two checksums. `path` is for the error message. */
+/**
+ * If both checksums are given, verifies only the cheaper CRC-32. `path` is for the error message.
+ */
 export const createVerifier = (path: string, expected: Checksums): Verifier => {
   const hash = expected.crc32 === undefined ? createHash('sha256') : null;
   let sum = 0;

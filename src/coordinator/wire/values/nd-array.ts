@@ -1,4 +1,7 @@
-/** The element types of numeric arrays, and the arrays that no typed array can express. */
+/**
+ * The element types of numeric arrays, and `NdArray`, which adds the shapes and element types that
+ * typed arrays lack.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 
 /** For each element type: the typed array that stores it, and how many array entries one element takes. */
@@ -43,7 +46,10 @@ const holds = (array: ArrayBufferView, type: ElementType): boolean =>
   ArrayBuffer.isView(array) &&
   (array as NumericArray)[Symbol.toStringTag] === ELEMENTS[type][0].name;
 
-/** The first type that matches is the typed array's own, because those come first in the table. */
+/**
+ * A typed array's native element type. Native types come first in the table, so a `Uint8Array`
+ * yields `uint8` rather than `bool`.
+ */
 export const elementTypeOf = (array: ArrayBufferView): ElementType | null =>
   (Object.keys(ELEMENTS) as ElementType[]).find((type) => holds(array, type)) ?? null;
 
@@ -59,8 +65,8 @@ export const arrayOver = (type: ElementType, buffer: ArrayBuffer): NumericArray 
  */
 export class NdArray<Data extends NumericArray = NumericArray> {
   /**
-   * The elements, row by row. It is a `Uint8Array` for `bool`, has the bits of `float16` in a
-   * `Uint16Array`, and has the real and the imaginary part of each complex number in turn.
+   * The elements, in row-major order. `bool` uses a `Uint8Array`, `float16` stores its raw bits in
+   * a `Uint16Array`, and complex types interleave the real and imaginary parts.
    */
   readonly data: Data;
   /** The length of each dimension. */

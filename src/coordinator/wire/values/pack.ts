@@ -1,7 +1,7 @@
 /**
- * The packed form of a value (docs/reference/agent.md): one line of JSON, then the bytes of its
- * arrays. The line has the value as far as JSON can hold it, and a mark for each place where JSON
- * cannot. A value that would arrive as another is refused.
+ * The packed form of a value (docs/reference/agent.md): one line of JSON, followed by the raw bytes
+ * of its arrays. The line holds the parts of the value that JSON can represent, and a mark (a path
+ * and a type) for each part that it cannot. A value that would not arrive unchanged is rejected.
  */
 import { types } from 'node:util';
 import { FlockstepError, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
@@ -10,17 +10,25 @@ import { arrayOver, elementTypeOf, NdArray } from './nd-array.ts';
 
 /** Limit on the packed size of one value. */
 export const VALUE_BYTES_MAX = 2 * 1024 ** 3;
-/** Deeper values are refused, because Python and the walk here both recurse. */
+/**
+ * Deeper values are rejected, because both this file and the Python implementation are recursive.
+ */
 const DEPTH_MAX = 200;
 const NEWLINE = 0x0a;
-/** Python may be set to refuse the decimal digits of a longer integer. */
+/**
+ * Larger integers are sent only in hex, because Python may be configured to reject that many
+ * decimal digits.
+ */
 const DECIMAL_BITS_MAX = 2048;
 
 type Mark = PackedHeader['marks'][number];
 export type Chunks = [header: Uint8Array, ...arrays: Uint8Array[]];
 type Path = (string | number)[];
 
-/** A value taken apart. `json` may have a `bigint`. `arrays` are views of the value's own memory. */
+/**
+ * A value split into its JSON part, marks and arrays. `json` may contain a `bigint`. `arrays` are
+ * views of the value's own memory.
+ */
 export interface Parts {
   readonly json: unknown;
   readonly marks: readonly Mark[];
@@ -58,7 +66,8 @@ class Walk {
     if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
     if (value === undefined) return this.mark({ type: 'undefined' }, undefined);
     if (Object.is(value, -0)) return this.mark({ type: 'negative-zero' }, 0);
-    // JSON has only the shortest digits of such a number, which Python would read as another integer.
+    // Mark an unsafe integer as a float. JSON holds only its shortest round-trip digits, which
+    // Python would parse as a different integer.
     if (Number.isInteger(value) && !Number.isSafeInteger(value))
       return this.mark({ type: 'float' }, value);
     if (Number.isFinite(value)) return value;
@@ -87,7 +96,11 @@ class Walk {
     return json;
   }
 
-  /** A reader that ignores `number` gets the digits, or fails to make a float of the text. */
+  /**
+   * The exact value goes into the mark's `number`. A reader that ignores that field gets the
+   * decimal digits or, for a huge integer, a placeholder that fails to convert instead of a wrong
+   * value.
+   */
   private visitInteger(value: bigint): bigint | string {
     const digits = (value < 0n ? -value : value).toString(16);
     const number = `${value < 0n ? '-' : ''}0x${digits}`;
@@ -130,8 +143,9 @@ class Walk {
 }
 
 /**
- * Throws E_USAGE for a value that would change. Its message leaves out the outer `wrappers` levels, which
- * are not the program's.
+ * Splits a value into parts. Throws E_USAGE for a value that would not arrive unchanged. The path
+ * in the error omits the outermost `wrappers` levels, which flockstep added around the program's
+ * value.
  */
 export const partsOf = (value: unknown, wrappers = 0): Parts => {
   const walk = new Walk(wrappers);
@@ -181,7 +195,7 @@ export const pack = (value: unknown): Uint8Array[] => packParts(partsOf(value));
 export const damagedValue = (why: string): FlockstepError =>
   new FlockstepError('E_RECORD', `a value is damaged: ${why}`);
 
-/** Throws E_RECORD. */
+/** Parses the JSON line of a packed value. Throws E_RECORD if it is invalid. */
 export const parseHeader = (line: Uint8Array): PackedHeader => {
   let header: unknown;
   try {
@@ -198,7 +212,7 @@ const numberOf = (text: string): number | bigint => {
   return text.startsWith('0x') ? BigInt(text) : Number(text);
 };
 
-/** Whether the mark's number keeps its digits when its place is parsed and written again. */
+/** Whether the marked number is unchanged by a plain JSON round trip. */
 export const survivesJson = ({ type, number }: Mark): boolean => {
   if (number === undefined) return true;
   return type === 'integer' && String(Number(numberOf(number))) === String(numberOf(number));
@@ -233,7 +247,7 @@ const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unkno
   return root;
 };
 
-/** The value takes over the memory of `arrays`, each of which must fill its buffer. */
+/** Rebuilds a value without copying `arrays`, each of which must span its whole buffer. */
 export const assemble = (
   header: PackedHeader,
   arrays: readonly Uint8Array<ArrayBuffer>[],
@@ -251,7 +265,7 @@ export const assemble = (
   return value;
 };
 
-/** Rebuilds a value from chunks. Each array gets memory of its own, and no chunk is kept. */
+/** Rebuilds a value from chunks. The data is copied, so the caller may reuse each chunk. */
 export class Unpacker {
   private readonly bytes: number;
   private readonly line: Uint8Array[] = [];
@@ -265,7 +279,7 @@ export class Unpacker {
     this.bytes = bytes;
   }
 
-  /** Throws E_RECORD. */
+  /** Adds the next chunk. Throws E_RECORD if the data is invalid. */
   push(chunk: Uint8Array): void {
     let rest = this.header === null ? this.takeHeader(chunk) : chunk;
     while (rest.length > 0) {
@@ -304,7 +318,7 @@ export class Unpacker {
   }
 }
 
-/** Throws E_RECORD if the bytes are no packed value. */
+/** Throws E_RECORD if the bytes are not a valid packed value. */
 export const unpack = (bytes: Uint8Array): unknown => {
   const unpacker = new Unpacker(bytes.length);
   unpacker.push(bytes);

@@ -1,9 +1,11 @@
 /**
- * The client's side of an allreduce, whose large values rank 0 may reduce for all members.
+ * The program's side of an allreduce. For large values, rank 0 may run the reducer once on behalf
+ * of all members.
  *
- * That gives each member what its own reducer would, provided that the reducer uses nothing of the
- * member. A closure cannot be inspected, so rank 0 compiles the reducer's text anew, where it can reach only
- * the standard names. If it asks for any other, every member runs its own reducer.
+ * That is correct only if the reducer does not depend on the member's own variables. A closure
+ * cannot be inspected, so rank 0 recompiles the reducer's source in a scope that contains only
+ * standard globals. If the reducer accesses any other name, every member runs its own reducer
+ * instead.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -40,7 +42,10 @@ const STANDARD_NAMES = {
   undefined,
 };
 
-/** `Array.reduce` also passes an index and the array, which a function such as Math.max would use. */
+/**
+ * Passes the reducer only two arguments. `Array.reduce` would add an index and the array, which
+ * breaks a function such as Math.max.
+ */
 export const reduce = <T>(values: readonly T[], reducer: Reducer<T>): T =>
   values.reduce((left, right) => reducer(left, right));
 
@@ -49,22 +54,26 @@ export const reducerDigest = <T>(reducer: Reducer<T>): string =>
     .update(`javascript ${String(reducer)}`)
     .digest('hex');
 
-/** Null if the reducer throws or uses a variable from outside itself. It may have modified `values` by then. */
+/**
+ * Returns null if the reducer throws or uses an outer variable. It may have modified `values` by
+ * then.
+ */
 export const reduceInIsolation = <T>(
   values: readonly T[],
   reducer: Reducer<T>,
 ): { readonly result: T } | null => {
-  // Of the standard names, only `Math.random` gives each member another result.
+  // Among the standard globals, only `Math.random` would give each member a different result.
   if (/\brandom\b/.test(String(reducer))) return null;
   let hasAsked = false;
-  // The reducer may catch this error, so the flag decides.
+  // Also set a flag, because the reducer may catch the error.
   const refuse = (): never => {
     hasAsked = true;
     throw new ReferenceError('the reducer uses a variable of its program');
   };
   const program = new Proxy({}, { has: refuse, get: refuse, set: refuse });
   const names = Object.keys(STANDARD_NAMES).join();
-  // `with` passes every other name to the proxy, which is also the `this` of an arrow function.
+  // `with` routes every non-standard name to the proxy. The proxy is also `this`, in case the
+  // reducer is an arrow function.
   const source = `with (program) return (${names}) => { 'use strict'; return (${String(reducer)}); };`;
   const outcome = callForeign(() => {
     const bind = compileFunction(source, ['program']).call(program, program) as (
@@ -75,7 +84,10 @@ export const reduceInIsolation = <T>(
   return 'value' in outcome && !hasAsked ? { result: outcome.value } : null;
 };
 
-/** Null if the other members would get another value than they compute, or if it cannot be written. */
+/**
+ * Prepares rank 0's result for the other members. Returns null if sending would change the value,
+ * or if it cannot be written.
+ */
 export const sharedResult = async (
   result: unknown,
   transfer: Transfer,

@@ -1,4 +1,7 @@
-/** The client's side of values: puts each into a line or a file of its own, and reads it back. */
+/**
+ * Transfers values between a program and its agent. A small value goes inline in the JSON line of a
+ * request, and a large one in a separate file.
+ */
 import { createHash } from 'node:crypto';
 import { messageOf, storeError } from '../../../base/errors/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';
@@ -30,23 +33,34 @@ export interface LineValue {
 }
 
 /**
- * A copy of a value, taken when the program passed it. The function writes its file, if it needs one.
- * A value that may be stored needs `withSha256`.
+ * Holds a copy of a value, taken when the program passed it. Calling it writes the value's file, if
+ * one is needed. Pass `withSha256` for a value that may be stored permanently.
  */
 export type Outgoing = (options?: WriteOptions) => LineValue | Promise<LineValue>;
 
-/** A larger value gets a file. As base64, this much still fits an envelope. */
+/**
+ * Larger values go to a file. This much still fits in a message between masters after base64
+ * encoding.
+ */
 export const INLINE_BYTES_MAX = 32 * 1024;
 const PART_BYTES = 4 * 1024 * 1024;
-/** More arrays are joined before they are written, because each costs a system call. */
+/**
+ * Above this number, chunks are concatenated before writing, because each would cost a system call.
+ */
 const CHUNKS_MAX = 64;
-/** Stands for the JSON nesting that a request adds around a value, which counts towards the limit on depth. */
+/**
+ * Simulates the JSON nesting that a request adds around a value, which counts towards the depth
+ * limit.
+ */
 const REQUEST_LEVELS = '[[[[';
 
 /** The packed form of a large value, in memory that the program cannot change. */
 interface Snapshot {
   readonly chunks: readonly Uint8Array[];
-  /** The value may take over the memory, so this is called at most once, after the file is written. */
+  /**
+   * Rebuilds the value, possibly reusing the snapshot's memory. Call it at most once, after the
+   * file is written.
+   */
   readonly toValue: () => unknown;
 }
 
@@ -67,9 +81,15 @@ export class Transfer {
   /** The path prefix of this client's value files. The agent supplies it when the job is open. */
   prefix = '';
   private readonly files: ItemFiles;
-  /** The results of `copy`, which the program cannot change while they are written. */
+  /**
+   * The results of `copy`. The program cannot modify them, so they can be written without another
+   * snapshot.
+   */
   private readonly copies = new WeakSet<object>();
-  /** The content of each written file, for as long as the caller keeps the result of its `Outgoing`. */
+  /**
+   * The content of each written file, retained for as long as the `LineValue` that refers to it is
+   * alive.
+   */
   private readonly snapshots = new WeakMap<LineValue, Snapshot>();
   private written = 0;
 
@@ -77,7 +97,10 @@ export class Transfer {
     this.files = files;
   }
 
-  /** The value as a receiver would get it. The caller keeps it from the program until it is sent. */
+  /**
+   * Returns a copy of the value as a receiver would see it. The caller must not hand the copy to
+   * the program until it has been sent.
+   */
   copy(value: unknown): unknown {
     const chunks = pack(value);
     const unpacker = new Unpacker(sizeOf(chunks));
@@ -87,7 +110,10 @@ export class Transfer {
     return copy;
   }
 
-  /** Throws E_USAGE for a value that would change, and E_BUDGET for one that is too large. */
+  /**
+   * Prepares a value for sending. Throws E_USAGE if it would not arrive unchanged, and E_BUDGET if
+   * it is too large.
+   */
   prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrappers = 0): Outgoing {
     const parts = partsOf(value, wrappers);
     const chunks = packParts(parts);
@@ -126,8 +152,9 @@ export class Transfer {
   }
 
   /**
-   * Throws E_RECORD if the value is missing or damaged. The first read of a result of `Outgoing` comes from
-   * memory. A later one needs the file, because the program may have changed that memory.
+   * Reads a value. Throws E_RECORD if it is missing or damaged. A value that this instance wrote is
+   * served from memory the first time. Later reads use the file, because the program may have
+   * modified that memory.
    */
   async read(value: LineValue): Promise<unknown> {
     const snapshot = this.snapshots.get(value);

@@ -30,7 +30,9 @@ export interface TableColumn {
   readonly isNumber?: boolean;
   /** The column is only as wide as its content. */
   readonly isNarrow?: boolean;
-  /** The column is hidden on a narrow screen, but still read aloud and printed. */
+  /**
+   * The column is hidden on narrow screens, but remains available to screen readers and in print.
+   */
   readonly isMinor?: boolean;
 }
 

@@ -11,13 +11,13 @@ import { button, el, section, type Child } from './dom.ts';
 import { momentText, timeText } from '../../text/time.ts';
 
 const ROW_PX = 28;
-/** A horizontal scroll bar must not hide the last row. */
+/** Extra height, so that a horizontal scroll bar does not hide the last row. */
 const SCROLLBAR_PX = 20;
 /** Extra rows rendered above and below the visible ones. */
 const OVERSCAN_ROWS = 10;
-/** What fits into the narrowest column of values. */
+/** The number of characters that fit in the narrowest value column. */
 const NUMBER_CHARACTERS = 11;
-/** The widest columns. The details of an item show its whole texts. */
+/** Maximum column widths. The details pane shows the full text. */
 const NAME_CHARACTERS_MAX = 60;
 const LINE_CHARACTERS_MAX = 80;
 const VALUE_CHARACTERS_MAX = 30;
@@ -40,7 +40,7 @@ interface Column {
   readonly key: SortKey | null;
   readonly text: (item: number) => string;
   readonly className: string;
-  /** The width of a column of free text. The style sheet has the others. */
+  /** The width of a free-text column. The widths of other columns are set in the style sheet. */
   readonly characters?: number;
 }
 
@@ -51,7 +51,7 @@ const widthFor = (texts: readonly string[], most: number): number =>
     texts.reduce((width, { length }) => Math.max(width, length), NUMBER_CHARACTERS),
   );
 
-/** The cells of a column of numbers, in which an unknown one is empty. */
+/** Returns a cell formatter for a numeric column. Unknown (negative) values become empty cells. */
 const known =
   (numbers: readonly number[], text: (value: number) => string) =>
   (item: number): string => {
@@ -87,7 +87,7 @@ const columnsOf = (data: ReportData): Column[] => {
       text: (mebibytes: number) => sizeText(mebibytes * 2 ** 20),
     },
   ] as const;
-  // A line of JSON needs no room, because its fields have columns.
+  // Ignore JSON lines when sizing the column, because their fields are shown in separate columns.
   const plainLines = lines.filter((line) => !line.startsWith('{'));
   const silentCauses = causes.filter(({ said }) => said === '').map(({ text }) => text);
   return [
@@ -123,7 +123,10 @@ const columnsOf = (data: ReportData): Column[] => {
   ];
 };
 
-/** The browser would cut the exponent of a long number. The details show all digits. */
+/**
+ * Shortens long numbers, because the browser would otherwise clip the exponent. The details pane
+ * shows all digits.
+ */
 const cellOf = (text: string, className: string): string =>
   (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
 
@@ -221,7 +224,7 @@ export class ItemTable {
     this.table.focus({ preventScroll: true });
   }
 
-  /** Scrolls to an item, and clears the filter if that hides it. */
+  /** Scrolls to an item, clearing the filter first if it hides the item. */
   show(item: number): void {
     if (!this.rows.includes(item)) this.only({});
     this.choose(this.rows.indexOf(item));
@@ -291,8 +294,8 @@ export class ItemTable {
   }
 
   /**
-   * On paper the table does not scroll, so every row would count as visible. A fixed number is
-   * drawn.
+   * Switches print mode, which renders a fixed number of rows. A printed table does not scroll, so
+   * every row would otherwise count as visible.
    */
   private print(isPrinted: boolean): void {
     this.isPrinted = isPrinted;

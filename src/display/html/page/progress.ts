@@ -1,4 +1,4 @@
-/** The charts of ended items, concurrent commands and coverage over time. */
+/** Charts of finished items, concurrent commands and coverage over time. */
 import uPlot from 'uplot';
 import { plural } from '../../../base/strings/words.ts';
 import type { ReportData } from '../data.ts';
@@ -103,7 +103,8 @@ export const coverageSection = (
   if (coverage === undefined) return null;
   const { kept, discarded, imported } = coverage;
   const to = from + wallMs;
-  // Children are judged after their command has ended, and so after the end of the time axis.
+  // Clamp times to the axis. An exploration evaluates children after their command exits, which may
+  // be later than the end of the axis.
   const at = [from, ...coverage.at.map((moment) => Math.min(to, Math.max(from, moment))), to];
   const spanned = (values: readonly number[]): number[] => [0, ...values, values.at(-1) ?? 0];
   const [edges, findings] = [spanned(coverage.edges), spanned(coverage.findings)];

@@ -65,7 +65,10 @@ export class TimeCharts {
     addEventListener('afterprint', () => this.print(false));
   }
 
-  /** `place` must already be displayed, because its width is measured. */
+  /**
+   * Adds a chart to the element `place`, which must already be displayed, because its width is
+   * measured.
+   */
   add(place: HTMLElement, { label, height, data, options }: TimeChart): uPlot {
     const { axes = [], hooks = {}, scales = {}, cursor = {} } = options;
     const moved = (plot: uPlot, scale: string): void => {

@@ -1,5 +1,6 @@
 /**
- * The timeline: one lane per worker with its executions, and marks for the events of the masters.
+ * The report's timeline: one lane per worker, showing its executions, with markers for events such
+ * as membership changes.
  */
 import type uPlot from 'uplot';
 import { plural, printable } from '../../../base/strings/words.ts';
@@ -164,7 +165,7 @@ const laneRows = (hosts: readonly HostLanes[], wallMs: number): Child[][] =>
   });
 
 const eventList = ({ events, from }: ReportData): HTMLElement[] => {
-  // The proof is renewed periodically; only the last one is listed.
+  // The lock proof is repeated periodically, so list only the latest.
   const proofs = events.filter(({ kind }) => kind === 'proof');
   const shown = events.filter((event) => event.kind !== 'proof' || event === proofs.at(-1));
   if (shown.length === 0) return [];
@@ -190,7 +191,7 @@ interface Pointed {
   readonly text: string;
 }
 
-/** The execution under the pointer, and a text for it and for any nearby event. */
+/** Returns the execution under the pointer, with text that describes it and any nearby event. */
 const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Pointed => {
   const { left = -1, top = -1 } = plot.cursor;
   if (left < 0) return { span: null, text: '' };

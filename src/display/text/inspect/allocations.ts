@@ -1,4 +1,4 @@
-/** Describes the records of `submit`. */
+/** Defines how `inspect` describes the records that `submit` writes. */
 import { isUnnamed } from '../../../base/records/shared-names.ts';
 import {
   SUBMISSION,

@@ -1,11 +1,11 @@
 /**
- * Describes any single file that flockstep writes. `ROWS` maps each `schema` value to a function
- * that opens the record as its normal reader would, and then describes it.
+ * Implements `inspect`, which describes any single file that flockstep writes. `ROWS` maps each
+ * `schema` value to a function that parses the record as its normal reader would, and then
+ * describes it. Problems with the file are reported as `findings`.
  *
  * Guarantee: a record without findings is complete and canonical, and matches its schema and
- * digest.
- *
- * Not guaranteed: that it is true, current or consistent with other records; `verify` checks that.
+ * digest. It may still be incorrect, stale or inconsistent with other records; `verify` checks
+ * that.
  */
 import { openText, type RecordKind } from '../../../base/records/envelope.ts';
 import {
@@ -58,18 +58,21 @@ import { INSPECT_BYTES_MAX, rowOf, sealed, type Row } from './rows.ts';
 export interface Inspection
   extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
   readonly facts: readonly Fact[];
-  /** 0: valid; 1: there are findings; 69: not a file of flockstep. */
+  /** 0: valid; 1: problems were found; 69: not a flockstep file. */
   readonly exitCode: 0 | 1 | 69;
   readonly bytes: number;
   /** The schema that the file names, or ''. */
   readonly record: string;
-  /** '' if it is not a file of flockstep. */
+  /** The kind of file, or '' if it is not a flockstep file. */
   readonly kind: string;
-  /** Whether the record could be opened; if not, the first finding says why. */
+  /** Whether the record could be parsed. If not, the first finding gives the reason. */
   readonly isOpen: boolean;
 }
 
-/** Mail is also carried in registers, where it has no final newline. */
+/**
+ * Defines the entry for an RPC call or reply. The final newline is optional, because these messages
+ * have none when embedded in a register (a master's state file).
+ */
 const mail = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,
@@ -93,7 +96,7 @@ const KINDS: readonly Row[] = [
   rowOf('overview', readableVersions(OVERVIEW), describeOverview),
   rowOf('register of a proof', [PROOF.schema], describeProof),
   sealed('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeLife),
-  // The schema of a journal segment is that of its first line.
+  // A segment of the RPC journal is identified by the schema of its first line.
   rowOf('journal', [CALL_COMMIT.schema, CALL_SNAPSHOT.schema], describeJournal, INSPECT_BYTES_MAX),
   rowOf('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
   rowOf('mark', ['flockstep-directory-v1'], describeMarker),
@@ -116,10 +119,14 @@ const namedSchema = (value: unknown): string | null => {
   return typeof value.schema === 'string' ? value.schema.slice(0, 64) : null;
 };
 
-/** Searches the beginning of the bytes, then the whole as JSON, then the first line as JSON. */
+/**
+ * Finds the schema name by matching the start of the file, then by parsing the whole file as JSON,
+ * and finally by parsing only its first line.
+ */
 export const schemaOf = (bytes: Uint8Array): string | null => {
   const text = textOf(bytes);
-  // The first line of a register may be damaged. The second starts at a page boundary.
+  // A register has two lines, and the first may be damaged. The second starts at a page boundary,
+  // so it can be found regardless.
   const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
   const second =
     capacity > 0 ? SCHEMA_FIRST.exec(textOf(bytes.subarray(capacity)))?.[1] : undefined;
@@ -206,8 +213,9 @@ const opened = (
 };
 
 /**
- * Rejects an oversized file from its size and its beginning alone; null if the file must be read.
- * Every kind that can be larger than evidence names its schema first.
+ * Rejects an oversized file using only its size and first bytes. Returns null if the file must be
+ * read. The first bytes suffice because every kind of file that can exceed EVIDENCE_BYTES_MAX
+ * starts with its schema.
  */
 export const inspectSize = (size: number, beginning: Uint8Array): Inspection | null => {
   if (size <= EVIDENCE_BYTES_MAX) return null;

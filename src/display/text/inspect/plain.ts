@@ -1,6 +1,7 @@
 /**
- * Describes the files that are not sealed records: the marker of a directory, a master's log and
- * notes, lock files, and the payloads of an exchange.
+ * Defines how `inspect` describes files other than sealed (digest-protected) records. These include
+ * the directory marker, a master's log and notes, lock files, and the payloads that masters
+ * exchange.
  */
 import { createHash } from 'node:crypto';
 import { contentDigest } from '../../../base/records/content.ts';
@@ -57,8 +58,8 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
 };
 
 /**
- * Parses an append-only file. An unterminated last line is no finding: it may still be being
- * written.
+ * Parses an append-only file. An unterminated last line is not an error, because the write may
+ * still be in progress.
  */
 const parseAppendOnly = <T extends { readonly kind: string }>(
   bytes: Uint8Array,
@@ -107,7 +108,10 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
 };
 
-/** Also describes a delta and an image, which have the same header. */
+/**
+ * Describes a snapshot of a ledger shard. Also handles the two related formats with the same
+ * header: deltas, which hold only the changed items, and binary images.
+ */
 export const describeSnapshot = (bytes: Uint8Array): Description | string => {
   const end = bytes.indexOf(0x0a) + 1;
   const opened = openRecord(bytes.subarray(0, end), SNAPSHOT);
@@ -140,7 +144,7 @@ const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
   contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'];
 
-/** Describes a file that has no schema; null if it is not a file of flockstep. */
+/** Describes a file that has no schema. Returns null if it is not a flockstep file. */
 export const describeSchemaless = (
   bytes: Uint8Array,
   context: InspectContext,

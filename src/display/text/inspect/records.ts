@@ -1,6 +1,9 @@
 /**
- * Describes the records of the coordination and output directories, with one row per kind.
+ * Defines how `inspect` describes each kind of record in the coordination and output directories.
  * Each record is checked in isolation; `verify` checks them against each other.
+ *
+ * A register is the file in which a master publishes its current state. Each write is called a
+ * frame, and frames alternate between the register's two lines.
  */
 import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
 import { verifyEvidence } from '../../../coordinator/proof/rules/evidence.ts';
@@ -127,7 +130,10 @@ const describeFrame = (frame: Frame, context: InspectContext): Description => {
   };
 };
 
-/** Describes both lines. One damaged line is no finding: a reader may catch a write in progress. */
+/**
+ * Describes both lines of a register. A single damaged line is not an error, because the file may
+ * have been read during a write.
+ */
 export const describeRegister = (
   bytes: Uint8Array,
   context: InspectContext,

@@ -1,4 +1,7 @@
-/** The rows of the table in which `inspect` looks up the schema of a file. */
+/**
+ * Builds the rows of the lookup table that `inspect` uses. Each row maps the schemas of one kind of
+ * file to a function that describes it.
+ */
 import { openRecord, type RecordKind } from '../../../base/records/envelope.ts';
 import {
   describeOpened,
@@ -17,7 +20,7 @@ export interface Row {
   readonly kind: string;
   readonly schemas: readonly string[];
   readonly bytesMax: number;
-  /** Returns the description, or the reason why the record cannot be opened. */
+  /** Returns the description, or the reason why the record cannot be parsed. */
   readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
 }
 
@@ -28,7 +31,10 @@ export const rowOf = (
   bytesMax = RECORD_BYTES_MAX,
 ): Row => ({ kind, schemas, bytesMax, describe });
 
-/** Covers every version of a sealed record, which is stored as canonical text and a newline. */
+/**
+ * Builds the row for all readable versions of a sealed record: one that includes its own digest,
+ * and is stored as canonical JSON followed by a newline.
+ */
 export const sealed = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,

@@ -1,4 +1,4 @@
-/** The bundle of `agent`. */
+/** Entry point of the separately built JavaScript bundle for `flockstep agent`. */
 import '../../../host/fs/hangs/install.ts';
 import { agent } from '../commands/agent.ts';
 import { answerWith } from '../run-command.ts';

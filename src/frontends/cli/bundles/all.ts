@@ -1,4 +1,7 @@
-/** The bundle of all commands, for those that have none of their own. */
+/**
+ * Entry point of the JavaScript bundle that contains every command. It is loaded for commands that
+ * have no smaller bundle of their own.
+ */
 import '../../../host/fs/hangs/install.ts';
 import { add, cancel, pauseOrResume, stop } from '../steering/commands.ts';
 import { agent } from '../commands/agent.ts';
@@ -25,7 +28,7 @@ import type { Streams } from '../../terminal/streams.ts';
 import { answerWith, runCommand as runAmong, type Perform } from '../run-command.ts';
 import { withUserCommand } from '../user-command.ts';
 
-/** Every command that is not listed here runs masters. */
+/** Commands not listed here (`run`, `master` and `explore`) are handled by `runMasters`. */
 const COMMANDS: Readonly<Record<string, Perform>> = {
   add,
   agent,

@@ -1,4 +1,4 @@
-/** The bundle of `run`, `master` and `explore`. */
+/** Entry point of the separately built JavaScript bundle for `run`, `master` and `explore`. */
 import '../../../host/fs/hangs/install.ts';
 import { runMasters } from '../commands/masters.ts';
 import { answerWith } from '../run-command.ts';

@@ -1,4 +1,4 @@
-/** The bundle of `results`. */
+/** Entry point of the separately built JavaScript bundle for `flockstep results`. */
 import { results } from '../commands/results.ts';
 import { answerWith } from '../run-command.ts';
 

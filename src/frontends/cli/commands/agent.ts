@@ -47,7 +47,10 @@ import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
 
-/** Above this much unread output, input is paused. Above the second limit, events are dropped. */
+/**
+ * Input is paused when unread output exceeds the first limit. Informational events are dropped when
+ * it exceeds the second.
+ */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 /** Added to the shutdown grace once the program is gone. */
@@ -55,9 +58,12 @@ const GONE_MARGIN_MS = 10_000;
 /** The longest wait for the last write of the log. */
 const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
-/** A dying process closes its pipes one by one, and its children get another parent after that. */
+/**
+ * How long to wait for a dying program to finish exiting. Its pipes close one by one, and its
+ * children are reparented only afterwards.
+ */
 const DYING_MS = 500;
-/** A program that lives this long after a stop signal has handled it. */
+/** A program that survives this long after a stop signal is assumed to have handled it. */
 const SIGNALLED_MS = 5_000;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
@@ -85,25 +91,33 @@ class Output {
   }
 }
 
-/** Notices the death of the program. A child that it has forked may keep the pipes open. */
+/**
+ * Detects the death of the client program by watching the parent process ID. End of input is not
+ * enough, because a forked child may keep the pipes open.
+ */
 class Program {
   private parent: number | null = null;
   private signalledAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Call this when the first line of input arrives. A wrapper such as setsid, which only starts the
-   * agent, has ended by then, so its end is not taken for that of the program.
+   * Call this when the first line of input arrives. By then, a wrapper that only launches the
+   * agent, such as setsid, has exited, so its exit is not mistaken for the program's.
    */
   watch(onDeath: () => void): void {
     this.parent = process.ppid;
-    // The program has got a stop signal (library/api/program-exit.ts), which is no fault of its items.
+    // SIGURG means that the program received a stop signal (library/api/program-exit.ts). If it
+    // dies soon after, its items do not count as failed.
     process.on('SIGURG', () => (this.signalledAtMs = performance.now()));
     setInterval(() => {
       if (process.ppid !== this.parent) onDeath();
     }, PARENT_POLL_MS).unref();
   }
 
-  /** A wrapper may stand between the program and the agent. A container may give `pid` another meaning. */
+  /**
+   * Returns the program's CPU time and whether it is stopped. `pid` is searched for among the
+   * agent's ancestors, because a wrapper may sit between the two. Falls back to the parent if it is
+   * not found, as can happen with a container's PID namespace.
+   */
   use(pid = process.ppid): ProcessUse | null {
     if (this.parent !== process.ppid) return null;
     const parent = processState(this.parent);
@@ -114,8 +128,9 @@ class Program {
   }
 
   /**
-   * Tells a program that has died from one that has only closed the agent's input. The agent's parent
-   * may be a wrapper that lives on, so this also tests whether anybody still reads the output.
+   * Distinguishes a program that has died from one that has only closed the agent's input. The
+   * agent's parent may be a wrapper that survives, so this also tests whether the output pipe still
+   * has a reader.
    */
   async hasDied(): Promise<boolean> {
     await sleep(DYING_MS);
@@ -189,7 +204,10 @@ const openAndRun = (
   };
 };
 
-/** An orderly leave needs the file server and the other members, so it may wait for both. */
+/**
+ * Forces an exit if leaving takes too long. An orderly leave needs the file server and the other
+ * members, so the deadline is extended during an outage and the recovery from it.
+ */
 const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
   const boundMs = options.shutdownGraceMs + GONE_MARGIN_MS;
   const timer = setTimeout(() => {
@@ -202,7 +220,7 @@ const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
 
 const exitAsOrphan = ({ memberTtlMs }: Settings['master']): void => {
   const withinMs = callDeadlineMs(memberTtlMs);
-  // The guard steps in if the event loop is too slow for this timer.
+  // The watchdog thread kills the process if the event loop is too busy to run the timer below.
   guardExit(withinMs);
   setTimeout(() => void exitWith(70), withinMs - 2 * EXIT_MS);
 };
@@ -241,7 +259,8 @@ export const agent = async (parsed: Parsed): Promise<number> => {
         output.send(extraMember);
         if (!settings.quiet) printWarning(extraMember.text);
       }
-      // The program may compute on without another operation, and would then end without a word.
+      // Print this here, because the program may never call another operation, and the user would
+      // then see no explanation.
       if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;
       const { code, message: text } = message.error;

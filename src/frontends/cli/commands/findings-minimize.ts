@@ -1,4 +1,6 @@
-/** `findings --minimize`: shrinks the input of one bug after another, and stores the results. */
+/**
+ * Implements `findings --minimize`: shrinks the input of each bug in turn, and stores the results.
+ */
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -36,7 +38,7 @@ export type Minimization = NonNullable<ListedBug['minimization']>;
 interface Options {
   readonly output: string;
   readonly build: CoverageBuild | null;
-  /** For each bug. */
+  /** The time limit per bug. */
   readonly limitMs: number;
   readonly onMinimized: (bug: Bug, minimization: Minimization) => Promise<void>;
 }

@@ -64,7 +64,7 @@ const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string 
   const report = reportPathOf(bug);
   const text =
     report === null ? '' : unlessFailing(() => readFileSync(join(output, report), 'utf8'));
-  // The details of the bug say if its report cannot be read.
+  // Omit the hint if the report is unreadable. The bug's detail view warns about that.
   return text === null ? undefined : hintOf(bug, text, traits);
 };
 

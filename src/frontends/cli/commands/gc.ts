@@ -1,4 +1,7 @@
-/** `gc`: says what a job takes and what it no longer needs, and removes that with --yes. */
+/**
+ * Implements `gc`: reports a job's disk usage and the files that it no longer needs, and removes
+ * those files with --yes.
+ */
 import { existsSync } from 'node:fs';
 import { collect } from '../../../host/fs/collect.ts';
 import { underAdministrativeLock } from '../../../host/fs/locks/administrative-lock.ts';
@@ -28,7 +31,10 @@ const log: Log = {
 const lacksSpace = (error: unknown): boolean =>
   isFlockstepError(error) && error.code === 'E_NO_SPACE';
 
-/** Removes first what needs no new file, and does without the lock, which would take an inode. */
+/**
+ * The fallback for a full disk. It first does the removals that need no new files, and skips the
+ * `gc` lock, which would need an inode.
+ */
 const collectWithoutRoom = async (
   ports: CollectionPorts,
   options: CollectionOptions,
@@ -53,7 +59,8 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const { replaced = false, files = false, retire = false } = values;
   const dirs = changeableDirs(jobDirsOf(parsed));
   const isDry = values.yes !== true;
-  // A coordination directory that was named directly may be a copy, which need not match the output.
+  // Remove files from the output directory only if the user named it. A coordination directory that
+  // was named directly may be a copy that no longer matches the output.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
     refuseUsage('--replaced and --files remove results: specify the output directory of the job');
@@ -69,7 +76,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
     output: isOutputNamed ? output : null,
     removeTree: collect,
   };
-  // Measuring reads every record, which a limit on the effort is meant to prevent.
+  // Skip measuring disk usage if the user limited the work, because measuring reads every record.
   const measures = isOutputNamed && !given.has('max-files') && !given.has('max-seconds');
   const wishes = { isDry, replaced, files, retire, measures, warn: printWarning };
   const options: CollectionOptions = {

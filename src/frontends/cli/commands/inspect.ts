@@ -1,10 +1,10 @@
 /**
- * `inspect FILE…`: reads each file and prints its description (display/text/inspect/inspect.ts).
+ * Implements `inspect FILE…`: reads each file and prints its description
+ * (display/text/inspect/inspect.ts).
  *
- * Guarantee: it only reads, only regular files, and no more than the size of the largest record. An
- * unreadable file does not hide the others.
- *
- * Not guaranteed: that a record which is being written appears valid.
+ * It never writes, opens only regular files, and reads no more than the maximum size of a record.
+ * An unreadable file does not prevent the others from being inspected. A record that is being
+ * written may be reported as invalid.
  */
 import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
@@ -110,7 +110,10 @@ const unreadable = (path: string, why: string): FileRecord => ({
 
 interface InspectedFile {
   readonly record: FileRecord;
-  /** Null if the file could not be read or opened; the record's headline then says why. */
+  /**
+   * Null if the file could not be read or parsed, in which case the record's headline gives the
+   * reason.
+   */
   readonly text: string | null;
 }
 

@@ -150,7 +150,10 @@ const leasesOf = async (
   });
 };
 
-/** A register that says "running" is no sign of life: a killed master leaves it that way. */
+/**
+ * A recorded state of "running" does not prove that a master is alive, because a killed master
+ * cannot update it.
+ */
 const livenessText = ({ lifecycle, alive }: Lease): string => {
   if (lifecycle === null) return 'no register';
   return alive === true || hasEnded({ lifecycle }) ? lifecycle : 'no heartbeat';

@@ -1,8 +1,8 @@
 /**
- * A full-screen terminal: raw keys, no cursor and no line wrapping.
+ * Manages the full-screen terminal of `top`: raw key input, a hidden cursor and no line wrapping.
  *
- * Guarantee: the terminal is restored whenever this process ends or is suspended, except by
- * SIGKILL; `reset` repairs it then.
+ * Guarantee: the terminal is restored whenever this process exits or is suspended, except after
+ * SIGKILL. In that case, the user can run `reset`.
  */
 import { writeSync } from 'node:fs';
 import type { Line, Size } from '../../../display/text/job-screen.ts';
@@ -152,8 +152,8 @@ export class LiveScreen {
   };
 
   /**
-   * Also runs after SIGSTOP, which cannot be caught. The shell has changed the terminal's mode
-   * since.
+   * Resets raw mode first, because the shell may have changed the terminal's mode while this
+   * process was stopped. After SIGSTOP, which cannot be caught, `suspend` has not run.
    */
   private readonly resume = (): void => {
     process.stdin.setRawMode(false);

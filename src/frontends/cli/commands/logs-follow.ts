@@ -18,7 +18,10 @@ import { DATA, printNotice } from '../../terminal/output.ts';
 import { StatusFollower } from '../../../library/api/status/follower.ts';
 
 const POLL_MS = 500;
-/** A search for an item may read the whole ledger, so it pauses this many times as long as it took. */
+/**
+ * A search for an item may read the whole ledger, so the pause before the next search is this
+ * multiple of its duration.
+ */
 const SEARCH_PAUSE_FACTOR = 4;
 const SILENCE_MS = 10_000;
 
@@ -30,17 +33,22 @@ export interface FollowedItem {
   readonly item: string;
 }
 
-/** A committing item has its result, and may stay in that phase until its master's next transaction. */
+/**
+ * The `committing` phase counts as finished. Such an item already has its result, but may stay in
+ * that phase until its master's next transaction.
+ */
 const isOpen = (state: ItemState | undefined): boolean =>
   state !== undefined && ['pending', 'leased'].includes(state.phase);
 
 const isActive = ({ status: { state }, isSuspended }: StatusFollower): boolean =>
   state === 'running' || state === 'queued' || isSuspended;
 
-/** Whether the masters may still add an item, or make it wait again. */
+/**
+ * Whether the masters are still listing inputs, and so may add an item or queue it to run again.
+ */
 const isListing = async (job: StatusFollower, epoch: string): Promise<boolean> => {
   const { status, directory } = job;
-  // A master has no `workers` until root has written its first overview.
+  // `workers` is undefined until the root master has published its first status overview.
   const isStarting =
     status.state === 'running' &&
     (status.incomplete === true || status.masters.every((it) => it.workers === undefined));
@@ -50,7 +58,7 @@ const isListing = async (job: StatusFollower, epoch: string): Promise<boolean> =
 export class ItemFollower {
   /** Valid once `entries` has ended. */
   exitCode = 0;
-  /** What to say after the output, or ''. */
+  /** A message to print after the output, or ''. */
   remark = '';
   private readonly dirs: JobDirs;
   private readonly query: string;
@@ -73,7 +81,7 @@ export class ItemFollower {
       const queued = await this.queuedAs();
       const job = await findJob(directory);
       const hasLedger = job?.hasLedger() === true;
-      // The status is older than the ledger.
+      // The job started after the status was read, so poll again.
       if (hasLedger && status.epoch === null) {
         await sleep(POLL_MS);
         continue;
@@ -94,7 +102,10 @@ export class ItemFollower {
     }
   }
 
-  /** Null unless the job is submitted, and no master has begun to list its inputs. */
+  /**
+   * For a queued job, returns whether the query matches a waiting item. Returns null if the job was
+   * not submitted, or a master has started listing its inputs.
+   */
   private async queuedAs(): Promise<'waiting' | 'other' | null> {
     const queued = await QueuedJob.open(this.job.directory);
     if (queued === null || (queued.job !== null && !isActive(this.job))) return null;
@@ -114,8 +125,8 @@ export class ItemFollower {
     let beganMs: number | undefined;
     let hasStdout = false;
     for (;;) {
-      // The masters are read before the ledger, and the ledger before the logs: if one of them
-      // says that nothing more will happen, the next one is final.
+      // Read the masters' status, then the ledger, then the logs. In this order, once one source
+      // shows that nothing more will happen, the data from the next is complete.
       await this.job.poll();
       const { status } = this.job;
       await ledger.advance();

@@ -58,7 +58,10 @@ type End = Extract<LogEntry, { kind: 'end' }> & {
 type Entry = Exclude<FollowedEntry, { kind: 'end' }> | End;
 type Head = Extract<FollowedEntry, { kind: 'execution' }>;
 
-/** The epoch whose logs changed last, if any command has written to them. */
+/**
+ * The epoch with the most recently modified log directory, or undefined if its logs have no
+ * entries.
+ */
 const lastLoggedEpoch = (dir: string): string | undefined => {
   const changed = (epoch: string): number =>
     unlessFailing(() => statSync(join(dir, layout.logs(epoch))))?.mtimeMs ?? 0;
@@ -68,7 +71,10 @@ const lastLoggedEpoch = (dir: string): string | undefined => {
   return entry === undefined ? undefined : latest;
 };
 
-/** The requested epoch, or that of the job. Logs stay useful if the job's records are damaged. */
+/**
+ * Returns the requested epoch, or else the job's. If the job's records are damaged, falls back to
+ * the most recent logs, which are still useful.
+ */
 const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
   if (wanted !== undefined) {
     if (sortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
@@ -115,7 +121,7 @@ const missing = (end: End, printed: Printed, referred: Printed): string[] =>
 const leftovers = ({ leftoversKilled }: End): string[] =>
   leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
 
-/** A program that holds its output in a buffer writes nothing, or blocks of at least this size. */
+/** A program that buffers its output writes either nothing or blocks of at least this size. */
 const BUFFER_BYTES_MIN = 4096;
 
 const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
@@ -123,7 +129,10 @@ const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
   return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may be incomplete'}: ${BUFFERING}\n`];
 };
 
-/** The token may exceed the number of the attempt, which the log does not record. */
+/**
+ * Shows the lease token, because the log does not record the attempt number. The token may be
+ * higher than that number.
+ */
 const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
   const where = host === undefined ? '' : ` on ${printable(host)}`;
@@ -134,7 +143,9 @@ const heading = ({ item, name, token, startedAt, host, isContinued }: Head): str
 interface Found {
   readonly items: ReadonlySet<string>;
   readonly damaged: number;
-  /** The streams that lack a part, if the printed output does not say so itself. */
+  /**
+   * The number of incomplete streams. Set only for JSON, because text output reports them inline.
+   */
   readonly incomplete?: number;
 }
 
@@ -213,7 +224,10 @@ const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promis
   return { items, damaged, incomplete };
 };
 
-/** Undefined if the item has none, or if it cannot be read. */
+/**
+ * Finds the ledger's completion record for the item's last attempt. Returns undefined if there is
+ * none, or it cannot be read.
+ */
 const lastEndingOf = async (
   { directory, states }: Job,
   item: string,
@@ -234,8 +248,8 @@ const lastEndingOf = async (
 };
 
 /**
- * The log notes neither killed leftovers nor a cause. The ledger has both for an item's last attempt,
- * and the log's index has the leftovers.
+ * Adds two facts that the log lacks: whether leftover processes were killed, and the cause of a
+ * failure. The ledger has both for an item's last attempt, and the log index has the former.
  */
 async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const endings = new Map<string, Ending | undefined>();
@@ -255,7 +269,10 @@ async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncItera
   }
 }
 
-/** Null if the ledger cannot be read. That is no error, because the logs are useful without it. */
+/**
+ * Returns null if the ledger cannot be read. This is not an error, because the logs are useful
+ * without it.
+ */
 const statesIfReadable = async ({ directory, epoch }: Job): Promise<Job['states']> => {
   try {
     return (await readJobLedger(portsOf(openCoordinationForReading(directory)), epoch)).states;
@@ -282,7 +299,7 @@ const jobAt = ({ dir: directory, output }: JobDirs, epoch: string): Job => {
 
 interface LogQuery {
   readonly entries: Iterable<LogEntry>;
-  /** The key of the item, if the query means exactly one. */
+  /** The key of the item, if the query matches exactly one. */
   readonly item?: string;
   /** The message if there are no entries. */
   readonly nothing: string;
@@ -300,7 +317,8 @@ const queryFailures = (job: Job): LogQuery => {
       return state === undefined ? [] : [{ item, state }];
     }),
   );
-  // A cancellation uses a token of its own.
+  // A cancellation consumes a lease token, so a cancelled item's last attempt has the previous
+  // token.
   const tokens = new Map(
     failed.map(({ item, state }) => [item, state.grants - (state.cancelled ? 1 : 0)]),
   );
@@ -374,7 +392,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   };
 };
 
-/** Reads the ledger only if the indexes of the logs cannot tell which item is meant. */
+/** Reads the ledger only if the log indexes are not enough to identify the item. */
 const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> => {
   const { directory, epoch, logs } = job;
   if (query !== undefined) {
@@ -391,12 +409,15 @@ const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> 
   return query === undefined ? queryFailures(job) : queryItem(job, query);
 };
 
-/** Null unless the job is queued, and the query means items that only its submission knows. */
+/**
+ * Handles queries about a queued job. Returns null unless the job has no ledger yet, or the query
+ * matches submitted items that are not in the ledger.
+ */
 const queryQueued = async (
   { dir, output }: JobDirs,
   query: string | undefined,
 ): Promise<(LogQuery & { readonly epoch: string }) | null> => {
-  // The logs stay useful if the job's records are damaged.
+  // Ignore errors, because the logs are useful even if the job's records are damaged.
   const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(onFailure(null));
   if (queued === null) return null;
   const { epoch } = queued.end.state;
@@ -414,7 +435,10 @@ const queryQueued = async (
   return { ...empty, nothing: `${NOT_BEGUN}, and ${rest}` };
 };
 
-/** Resolves to the exit status, or to null if the query means no single item that could go on. */
+/**
+ * Resolves to the exit status, or to null if the query does not identify a single item that can be
+ * followed.
+ */
 const follow = async (dirs: JobDirs, query: string): Promise<number | null> => {
   const { dir: directory, output } = dirs;
   const follower = new ItemFollower(dirs, query);

@@ -1,4 +1,4 @@
-/** `run`, `master` and `explore`. */
+/** Entry point of the `run`, `master` and `explore` commands. */
 import type { Parsed } from '../../../library/options/parse.ts';
 import { runOrMaster } from '../../run/run.ts';
 import { inAllocation } from '../../submit/in-allocation.ts';

@@ -1,4 +1,7 @@
-/** Tells flockstep.mpi, which has no table of launchers, how many tasks were started, and for which run. */
+/**
+ * Prints how many tasks the launcher started, and their run ID. `flockstep.mpi` uses this, so that
+ * it need not duplicate launcher detection in Python.
+ */
 import { isatty } from 'node:tty';
 import { isInSlurmShell, isLaunchNamed, memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { printJson } from '../../terminal/output.ts';

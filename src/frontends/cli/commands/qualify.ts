@@ -27,7 +27,7 @@ import { optionsOfFlags } from '../../../library/options/flags.ts';
 const hostOf = ({ values, given }: Parsed, current: string): QualificationHostOptions => {
   const { dir, output, create = false } = values;
   if (dir === undefined) refuseUsage('which directory? Pass --dir, on the shared file system');
-  // The defaults of --output and --lock are meant for commands that run a job.
+  // Ignore the defaults of --output and --lock, which are intended for commands that run a job.
   const hasOutput = given.has('output') && output !== undefined;
   return {
     dir: resolve(current, dir),
@@ -43,7 +43,10 @@ const optionsOf = ({ values, given }: Parsed, launched: Launched): Qualification
   return qualificationOptionsOf({ ...optionsOfFlags(values), run, size, rank, lock, renewals });
 };
 
-/** `alter` may replace ports. Tests use it to give a master a different identity. */
+/**
+ * `alter` can replace the master's interfaces to the host (ports). Tests use it to give a master a
+ * different identity.
+ */
 export const qualify = async (
   parsed: Parsed,
   alter: (ports: ControlPorts) => ControlPorts = (ports) => ports,

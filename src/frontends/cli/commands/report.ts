@@ -49,7 +49,10 @@ type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
   readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
 };
 
-/** Reads a failure's record only if its last line is that of a runtime. */
+/**
+ * Returns a function that finds a failed item's error message. It reads the full record only if the
+ * last line is boilerplate from a language runtime, such as the end of a backtrace.
+ */
 const messageReader = (output: string): ((result: ItemResult) => string) => {
   const lines = new LastLines(output);
   let records: ResultRecords | undefined;
@@ -60,7 +63,7 @@ const messageReader = (output: string): ((result: ItemResult) => string) => {
   };
 };
 
-/** Without a coordination directory, the report has the results alone. */
+/** Without a coordination directory, the report contains only the results. */
 const readFacts = async (options: ListOptions): Promise<Facts> => {
   const history = new History();
   const { job, queued, list } = await openResults(options);
@@ -75,7 +78,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const listing = plan === null ? stored : listingWithPlan(stored, plan);
   const results = {
     *[Symbol.iterator](): Generator<ItemResult> {
-      // Items that are set aside are left out, as in the counts of the run and of `status`.
+      // Omit items that are set aside, to match the counts shown by `run` and `status`.
       for (const row of withProgress('building the report', listing.latest()))
         if (row.current) yield row;
       if (listing.samples().every(({ current }) => current)) return;
@@ -114,7 +117,10 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   };
 };
 
-/** The user may have removed or replaced a report, which must not cost the whole page. */
+/**
+ * Reads the start of a bug's crash report. Returns null on failure, so that a removed or replaced
+ * file does not prevent the page from being generated.
+ */
 const headOrNull = (path: string, bytesMax: number): Buffer | null =>
   unlessFailing(() => readHead(path, bytesMax, constants.O_RDONLY | constants.O_NONBLOCK));
 
@@ -145,7 +151,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const typed = values['report-file'] ?? STANDARD_OUTPUT;
   const isPrinted = typed === STANDARD_OUTPUT;
-  // Check the target first, because reading a large job takes long.
+  // Check the destination first, because reading a large job is slow.
   const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { found, outdated = [], ...facts } = await readFacts({ output, dir, unfinished: true });

@@ -28,14 +28,17 @@ export interface Column<Row = ItemResult> extends Pick<BuiltInColumn, 'reads'> {
   readonly shown?: (result: Row) => string;
 }
 
-/** Limits the message about an unknown column. */
+/** The maximum number of fields listed in the error message for an unknown column. */
 const FIELDS_NAMED_MAX = 50;
 
-/** The built-in column that a word of `--columns` means, unless the job has a column of that name. */
+/**
+ * The built-in column that a name in `--columns` refers to. This does not check whether a parameter
+ * or field takes precedence.
+ */
 export const builtInNamed = (word: string): BuiltInColumn | undefined =>
   BUILT_IN_COLUMNS.find(({ name }) => word === name || word === `(${name})`);
 
-/** What a listing must read for the value of `--columns`. */
+/** Determines which optional data must be read to fill the columns that `--columns` names. */
 export const readingFor = (wanted: string | undefined): { fields: boolean; lastLines: boolean } => {
   const named = wanted?.split(',').map(builtInNamed);
   const fields = named?.some((column) => column?.keepsName !== true) ?? false;
@@ -51,7 +54,7 @@ interface Request {
   readonly terminalRows?: Iterable<ItemResult>;
   readonly recordOf: (result: ItemResult) => Result | null;
   readonly fieldNames?: readonly string[];
-  /** Appends the fields that are not among the columns yet. */
+  /** Whether to append all fields that are not already selected. */
   readonly hasAllFields?: boolean;
 }
 
@@ -64,7 +67,8 @@ const parameterColumn = (name: string, heading = name): Column => ({
 });
 
 const fieldColumns = (headings: ReadonlyMap<string, string>): Map<string, Column> => {
-  // Cells are read row by row, and a row may have thousands of fields.
+  // Cache the current row's fields in a map, because cells are read row by row, and a row may have
+  // thousands of fields.
   let row: { result: ItemResult; fields: Map<string, ResultField> } | undefined;
   const fieldOf = (result: ItemResult, name: string): Cell => {
     if (row?.result !== result)
@@ -129,7 +133,7 @@ const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available)
   refuseUsage(`--columns: there is no ${JSON.stringify(word)} among ${known.join(', ')}`);
 };
 
-/** The built-in columns that are shown for these rows, which are read once. */
+/** The built-in columns to show for these rows. Iterates over the rows once. */
 const shownFor = (rows: Iterable<ItemResult>, form: 'inTable' | 'inData'): BuiltInColumn[] => {
   const undecided = new Map<BuiltInColumn, ReturnType<Exclude<When, 'always'>>>();
   for (const column of BUILT_IN_COLUMNS) {
@@ -157,11 +161,14 @@ const defaultColumns = (
     placed.push({ place: placeOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
   if (hasAllFields)
     placed.push({ place: placeOf(LAST_BEFORE_FIELDS), columns: [...fields.values()] });
-  // The sort is stable, so what has the place of another column follows it.
+  // The sort is stable, so a column that is given another column's position comes right after it.
   return placed.sort((a, b) => a.place - b.place).flatMap(({ columns }) => columns);
 };
 
-/** Names the parameters and fields that a word of `--columns` might have meant, but does not select. */
+/**
+ * Warns when a name in `--columns` selects a built-in column, but the job also has a parameter or
+ * field with that name.
+ */
 export const duplicateNameNotices = (
   samples: readonly ItemResult[],
   request: Request,
@@ -179,14 +186,18 @@ export const duplicateNameNotices = (
   });
 };
 
-/** `samples` are the rows, or their samples. Throws E_USAGE for an unknown name. */
+/**
+ * Selects the columns to print. `samples` may be all rows or a representative subset. Throws
+ * E_USAGE for an unknown name.
+ */
 export const columnsOf = (samples: readonly ItemResult[], request: Request): Column[] => {
   const available = availableIn(samples, request);
   if (request.wanted === undefined) return defaultColumns(samples, request, available);
   const named = request.wanted.split(',').map(
     (word) =>
       columnNamed(word, available) ??
-      // Without rows, any word may be a parameter or a field that is still to come.
+      // If there are no rows yet, accept any name, because it may be a parameter or field of future
+      // results.
       (samples.length === 0 ? parameterColumn(word) : refuseUnknown(word, available)),
   );
   const fields = request.hasAllFields === true ? [...available.fields.values()] : [];

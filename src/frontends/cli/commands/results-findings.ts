@@ -12,7 +12,7 @@ import { momentText } from '../../../display/text/time.ts';
 
 const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
-/** `logs` accepts the beginning of an item's id. */
+/** IDs can be shortened for display, because `logs` accepts a prefix. */
 const ID_CHARACTERS = 12;
 
 const columnsIn = (output: string): Column<FoundInput>[] => [
@@ -42,7 +42,7 @@ const columnsIn = (output: string): Column<FoundInput>[] => [
   },
 ];
 
-/** Null if the job is queued and no master has begun. */
+/** Returns null if the job is queued and no master has started. */
 export const openExploration = async ({ output, dir }: ResultsDirs): Promise<JobReader | null> => {
   if (dir === null)
     throw new FlockstepError(

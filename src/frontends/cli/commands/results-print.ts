@@ -36,13 +36,17 @@ const OTHER_FORMS = [
   'export',
 ] as const;
 
-/** The logs are searched once for each batch of rows, which takes about this much memory. */
+/** The approximate memory budget for one batch of rows. The logs are searched once per batch. */
 const BATCH_BYTES = 64 * 1024 * 1024;
 const ROW_BYTES = 1024;
 const ROWS_AHEAD = 256;
 const LONG_OUTPUT_BYTES = 64 * 1024;
 
-/** FLOCKSTEP_PRINT is meant for runs, and must not replace the list that a script reads. Throws E_USAGE. */
+/**
+ * Whether --print was given on the command line. FLOCKSTEP_PRINT is ignored, because it is intended
+ * for runs and must not change the listing that a script parses. Throws E_USAGE for conflicting
+ * options.
+ */
 export const wantsPrint = ({ values, typed }: Parsed): boolean => {
   if (values.print !== true || !typed.has('print')) {
     if (typed.has('tag')) refuseUsage('--tag requires --print');
@@ -125,7 +129,7 @@ class StoredOutputs {
     const record = await losses.recordOf(row, this.records);
     if (record === 'unread') this.unread += 1;
     if (record === 'unread' || record === 'lost') return null;
-    // The output can be printed although the files of {out} are gone.
+    // Do not check the {out} files, because stdout and stderr can be printed without them.
     const loss = await losses.check({ ...record, files: [] });
     if (loss !== null) {
       losses.note(row, loss);
@@ -136,7 +140,7 @@ class StoredOutputs {
     return { item: row.item, name: row.name, stdout, stderr };
   }
 
-  /** Says what was skipped. Resolves to false if that includes any standard output. */
+  /** Reports any output that was skipped. Resolves to false if standard output was affected. */
   async conclude(): Promise<boolean> {
     const { losses, unread, unlogged } = this;
     if (unlogged > 0)
@@ -167,7 +171,10 @@ export const printOutputs = async (
   return outputs.conclude();
 };
 
-/** Printed output has no column for the status, so it does not show which items are not done. */
+/**
+ * Warns about failed and unfinished items, because printed output has no status column that would
+ * reveal them.
+ */
 export const warnOfUndone = async (
   listing: Listing,
   job: JobReader | null,

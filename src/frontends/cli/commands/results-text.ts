@@ -52,7 +52,7 @@ export const tableFormat = <Row extends TableRow>(
   };
 };
 
-/** Exactly one line per item, whatever its texts contain. */
+/** Yields exactly one line per item, even if its values contain newlines or tabs. */
 export const linesFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
 ): RowFormat<Row> => {
@@ -71,7 +71,7 @@ export const linesFormat = <Row extends TableRow>(
 /** Matches cells that a spreadsheet would read as a formula. Negative numbers are exempt. */
 const FORMULA = /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)[=+\-@\t\r]/i;
 const BOM = '\ufeff';
-/** Some readers trim a cell unless it is quoted. */
+/** Also quote cells with leading or trailing spaces, which some CSV parsers would trim. */
 const NEEDS_QUOTES = /^ |[",\r\n\ufeff]| $/;
 
 const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
@@ -116,7 +116,7 @@ const jsonOf = (cell: Cell): string =>
 export const jsonFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
 ): RowFormat<Row> => {
-  // A column that was named twice is one key.
+  // Remove duplicates, so that a column that was requested twice produces one key.
   const members = Object.entries(
     Object.fromEntries(columns.map(({ name, value }) => [name, value])),
   );

@@ -32,13 +32,19 @@ import { streams } from '../../terminal/streams.ts';
 import { countsOf } from '../../../runner/ledger/rules/counts.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 
-/** Rows that can be read many times, and their samples (jobs/reader/results/samples.ts). */
+/**
+ * The selected rows, which can be iterated repeatedly, and a small representative sample of them
+ * (jobs/reader/results/samples.ts).
+ */
 interface Chosen {
   readonly rows: Iterable<ItemResult>;
   readonly samples: readonly ItemResult[];
 }
 
-/** With `keepsNames`, a name that several files share is not replaced by the file's origin. */
+/**
+ * Filters the rows according to the flags. A name that several files share is normally replaced
+ * with each file's full origin; `keepsNames` disables this.
+ */
 const choose = (listing: Listing, values: FlagValues, keepsNames = false): Chosen => {
   const { failed = false, done = false, all = false, current = false } = values;
   const excluded = failed === done ? null : failed ? 'done' : 'failed';
@@ -54,7 +60,7 @@ const choose = (listing: Listing, values: FlagValues, keepsNames = false): Chose
 
 const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
-/** Reads the rows only if a sample counts. */
+/** Counts the matching rows. Skips the full scan if no sample row matches. */
 const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
   let count = 0;
   for (const row of samples.some(counts) ? withProgress('counting', rows) : [])
@@ -71,7 +77,10 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
     );
 };
 
-/** The results that have a state of their own: those that await a rerun, and lost ones of a job without records. */
+/**
+ * Reports two kinds of result that the comparison with current files (the plan) does not cover:
+ * those awaiting a rerun, and lost results of a job whose ledger is gone.
+ */
 const noteUnplanned = async (chosen: Chosen, { listing, plan }: PlannedListing): Promise<void> => {
   const { retained, unrecorded } = listing.parts;
   if ((retained ?? unrecorded?.lost ?? new Map()).size === 0) return;
@@ -104,7 +113,10 @@ const notePlan = async (chosen: Chosen, planned: PlannedListing): Promise<void> 
     await printNotice(`warning: ${messageLines(message)}`);
 };
 
-/** Warns of what cannot be known without the ledger. Returns true if results are known to be missing. */
+/**
+ * If the ledger is gone, warns about the information that is unavailable. Returns true if results
+ * are known to be missing.
+ */
 const warnOfUnrecorded = (
   { parts: { unrecorded, marks } }: Listing,
   { typed }: Parsed,
@@ -121,7 +133,10 @@ const warnOfUnrecorded = (
   return gap !== null;
 };
 
-/** Only `--all` lists the items that wait or run. */
+/**
+ * Prints a notice if the job is unfinished, because waiting and running items are listed only with
+ * `--all`.
+ */
 const noteUnfinished = async (listing: Listing, job: JobReader | null): Promise<void> => {
   if (job === null) return;
   const isOpen = ({ status }: ItemResult): boolean => status === 'waiting' || status === 'running';
@@ -143,7 +158,7 @@ const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   return why === null;
 };
 
-/** `shown` is null unless the waiting items were asked for. */
+/** `shown` is null unless `--all` requested the waiting items. */
 const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
@@ -259,7 +274,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
   };
   const columns = columnsOf(found.samples, request);
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
-  // The samples say nothing about texts that only the records have.
+  // The samples are not representative for columns that are read from the full records, so use all
+  // rows then.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);

@@ -1,4 +1,4 @@
-/** `status`: what a job is doing now, once. */
+/** Implements `status`: prints a snapshot of a job's current state. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { statusText } from '../../../display/text/status-text.ts';
 import { assertValid } from '../../../base/records/envelope.ts';

@@ -1,22 +1,26 @@
 /**
- * The child processes of `top`: one follows the job, and others fetch an item's output or steer the
- * job. A hanging file system blocks them, and never the terminal.
+ * Starts the child processes of `top`. One polls the job's status, and others fetch an item's
+ * output or send requests such as `pause`. If the file system hangs, only these children block, and
+ * the terminal stays responsive.
  */
 import type { Child } from '../../../host/process/child.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { isStatus, type Status } from '../../../base/records/generated/status.ts';
 import { spawnSelf } from '../../../host/process/spawn-self.ts';
 
-/** At most this much of the end of an output is kept. */
+/** The maximum length of captured output. If there is more, the beginning is discarded. */
 const CHARACTERS_MAX = 4 * 1024 * 1024;
 const TAB = '    ';
 
-/** The child's standard input stays open while this process lives; its end makes the child exit. */
+/**
+ * The child's standard input is a pipe that closes when this process exits, which signals the child
+ * to exit too.
+ */
 const start = (words: readonly string[]): Child => spawnSelf(words, { stdio: 'pipe' });
 
 export interface Following {
   readonly heard: (status: Status) => void;
-  /** The child has exited; `words` is its standard error. */
+  /** Called when the child exits unexpectedly. `words` is its standard error. */
   readonly failed: (exitCode: number, words: string) => void;
 }
 
@@ -47,7 +51,10 @@ const linesIn = (text: string): string[] =>
     .split(/\r?\n/)
     .map((line) => printable(line.replaceAll('\t', TAB)));
 
-/** Passes all that a command has printed to `done`. Returns a function that abandons the command. */
+/**
+ * Runs a flockstep command and passes its output to `done`. Returns a function that cancels the
+ * command.
+ */
 export const readCommand = (
   words: readonly string[],
   done: (lines: readonly string[]) => void,

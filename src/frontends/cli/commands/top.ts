@@ -27,7 +27,7 @@ interface Output {
   readonly below: number;
 }
 
-/** After this long without a new state, the screen says so. */
+/** Show a warning if the status has not been updated for this long. */
 const STALE_MS = 10_000;
 const TICK_MS = 1_000;
 
@@ -39,9 +39,9 @@ class Top {
   private sort: JobScreen['sort'] = 'host';
   private chosen = '';
   private isHelp = false;
-  /** The item whose cancellation waits for a confirmation. */
+  /** The item to cancel if the user confirms. */
   private toCancel: string | null = null;
-  /** A question or the outcome of a request, until the next key. */
+  /** A prompt or the outcome of a request, shown until the next key press. */
   private notice = '';
   private readonly keyFile: string | undefined;
   private output: Output | null = null;
@@ -76,7 +76,7 @@ class Top {
     this.ended.resolve({ exitCode, message });
   }
 
-  /** Stops the reading processes, so that a suspended `top` makes no requests. */
+  /** Stops the child processes, so that a suspended `top` does not keep polling the file system. */
   private stopReading(): void {
     this.stopFollowing?.();
     this.stopFollowing = null;
@@ -157,7 +157,7 @@ class Top {
     }
   }
 
-  /** The item is fixed now, because a host's slowest item may change before the answer. */
+  /** Remember the item now, because the host's slowest item may change before the user confirms. */
   private askToCancel(entry: Entry | undefined): void {
     this.toCancel = entry?.isRunning === true ? entry.item : null;
     this.notice =
@@ -169,7 +169,7 @@ class Top {
   private steer(command: string, ...items: readonly string[]): void {
     const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
     this.notice = `${command}: asking the masters …`;
-    // The command is never abandoned, so it goes on if `top` ends.
+    // This command is never cancelled, so the request completes even if `top` exits.
     readCommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
       if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
       this.draw();

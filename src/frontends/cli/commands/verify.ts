@@ -81,8 +81,9 @@ const below = (root: 'dir' | 'output', findings: readonly Finding[]): Audit['fin
   findings.map((finding) => ({ root, ...finding }));
 
 /**
- * Adds the findings from reading every stored file, except the kept files of an exploration. A damaged
- * file is set aside, so that every later reader counts its result as lost.
+ * Hashes every stored file and adds any problems to the audit. The inputs that an exploration kept
+ * are checked separately. A damaged file is renamed, so that later commands treat its result as
+ * lost.
  */
 const withContents = async (
   audit: Audit,
@@ -107,9 +108,10 @@ interface Judged {
 }
 
 /**
- * Decides which findings are losses, and what fixes each. The last line of a job remakes only the
- * items that it names. Nothing remakes a result that a newer one has replaced, so the removal of
- * its record is no fault, whether by `gc` or by a site's purge.
+ * Determines which problems are lost results, and what to advise for each. The advice depends on
+ * whether the item is current, because rerunning the job's last command line restores only the
+ * items that it selects. A result that a newer one has replaced is never recreated, so its missing
+ * record is not reported, whether `gc` or a site's purge removed it.
  */
 const judgeLosses = async (
   audit: Audit,
@@ -148,8 +150,8 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const job = await findJob(directory);
   if (job === null && (await openSubmission(directory)) !== null)
     throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so there is nothing to verify`);
-  // A coordination directory that was named directly may be a copy, which need not match the
-  // output.
+  // Check the output directory only if the user named it. A coordination directory that was named
+  // directly may be a copy that no longer matches the output.
   const output = dirs.output === null || dirs.isDirNamed ? null : openForReading(dirs.output);
   const measured = output && {
     readFresh: output.readFresh.bind(output),

@@ -1,4 +1,7 @@
-/** The progress of `wait`: one rewritten line on a terminal, and otherwise a line when it has changed. */
+/**
+ * Shows progress during `wait`. On a terminal, one line is updated in place. Elsewhere, a new line
+ * is printed when the progress changes.
+ */
 import type { Status } from '../../../base/records/generated/status.ts';
 import { allocationsText, refusalWarnings, stuckText } from '../../../display/text/allocations.ts';
 import { campaignBrief, newBugsText } from '../../../display/text/campaign.ts';
@@ -44,7 +47,10 @@ const lineOf = (status: Status): { readonly facts: string; readonly text: string
 export class WaitProgress {
   private readonly mode: ProgressMode;
   private readonly warned = new Set<string>();
-  /** Null until the first status: the bugs in that one are not new. */
+  /**
+   * The last known number of bugs. Null until the first status, whose bugs are not announced as
+   * new.
+   */
   private bugs: number | null = null;
   private shown = '';
   private shownAtMs = Number.NEGATIVE_INFINITY;
@@ -53,7 +59,10 @@ export class WaitProgress {
     this.mode = modeOf({ progress: wanted, quiet });
   }
 
-  /** The log of a batch job is the only other place where a refusal appears by itself. */
+  /**
+   * Warns once about each rejected host and about blocked batch jobs. The user would otherwise see
+   * a rejection only in the batch job's log.
+   */
   private warn(status: Status): void {
     const stuck = (status.allocations && stuckText(status.allocations)) || [];
     for (const text of refusalWarnings(status, excludeHostAdviceOf).concat(stuck)) {

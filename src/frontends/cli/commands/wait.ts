@@ -1,4 +1,4 @@
-/** `wait`: shows the progress of a job, and ends with its exit status. */
+/** Implements `wait`: shows a job's progress until it ends, and exits with the job's status. */
 import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
 import { QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
@@ -20,7 +20,7 @@ import {
 } from '../../terminal/output.ts';
 import { countsText, WaitProgress } from './wait-progress.ts';
 
-/** "Done" in the counts means recorded, so a result that is outdated or lost needs a line of its own. */
+/** Warns about outdated and lost results, which the counts include under "done". */
 const warnOfPlan = async ({ dir, output }: JobDirs): Promise<void> => {
   try {
     const job = await findJob(dir);

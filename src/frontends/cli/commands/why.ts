@@ -31,7 +31,10 @@ import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { whyWithSteps } from '../../../display/text/steps.ts';
 import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
-/** A child that is silent and not computing for this long is blocked in a system call. */
+/**
+ * If the child neither responds nor uses the CPU for this long, it is assumed to be blocked in a
+ * system call.
+ */
 const SILENCE_MS = 15_000;
 const BEAT_MS = 1_000;
 /** After this long, the current step is printed on a terminal. */
@@ -45,14 +48,15 @@ type ChildMessage =
   | { readonly kind: 'answer'; readonly record: Why }
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
-/** `doing` is told of each step that reads files. */
+/** `doing` is called with a description before each step that reads files. */
 const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<Why> => {
   doing('looking for the job');
   const dirs = jobDirsOf(parsed);
   let job: JobReader | undefined;
   const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
   doing('looking at the programs and files of the job');
-  // While masters run, they tell of changes themselves, and a rerun may be under way.
+  // Skip the check for outdated results while masters are running. They report changes themselves,
+  // and a rerun may be in progress.
   const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
   const directory = openCoordinationForReading(dirs.dir);
   let record = whyWithRanks(whyRecord(seen, typedDirs(parsed)), readRanks(directory));
@@ -92,7 +96,8 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
     if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
   }, NOTICE_MS);
   child.setDeadline(SILENCE_MS);
-  // On a busy host, the child is silent because it computes or waits for a processor.
+  // On a busy host, a silent child may just be computing or waiting for a CPU, so extend the
+  // deadline while it is runnable.
   const watch = setInterval(() => {
     const { pid } = child.process;
     if (pid !== undefined && processState(pid)?.letter === 'R') child.setDeadline(SILENCE_MS);
@@ -127,8 +132,8 @@ const indentedLines = (lines: readonly string[]): string => {
 };
 
 /**
- * Adds the ranks of flockstep.mpi, whose masters are a group. What `why` has found out about the
- * group concerns the masters, so only its faults are kept.
+ * Adds the state of the ranks of a flockstep.mpi program. The existing causes describe the group of
+ * masters that host those ranks, so they are retained only if they indicate a problem.
  */
 export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   if (records.length === 0) return why;
@@ -141,7 +146,8 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
     const text = `The run failed: ${shownLine(failure)}. The state shortly before:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
   }
-  // Masters of protocol 1 look idle while their ranks compute. All masters end a real deadlock themselves.
+  // Drop deadlock reports. Masters that use version 1 of the flockstep.mpi protocol appear idle
+  // while their ranks compute, and masters of every version abort a real deadlock themselves.
   const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
   const exitCode = faults.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;

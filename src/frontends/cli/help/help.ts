@@ -1,6 +1,7 @@
 /**
  * Generates `--help` from the command table. Short help fits a terminal of 80 columns and 24 lines,
- * which a test checks; `--help SUBJECT` has one group of options, and `--help --all` has everything.
+ * which a test checks. `--help SUBJECT` shows one group of options, and `--help --all` shows
+ * everything.
  */
 import {
   groupsOf,
@@ -48,7 +49,10 @@ export const usageOf = (command: CommandSpec): string =>
     .filter((part) => part !== '')
     .join(' ');
 
-/** The help of a flag, with what is unusual about its spelling. */
+/**
+ * The help text of a flag, followed by notes on its alias and on whether the environment is
+ * ignored.
+ */
 export const flagHelp = ({ help, alias, notFromEnvironment }: FlagSpec): string =>
   [
     help,
@@ -98,14 +102,19 @@ const groupLines = (command: CommandSpec, { title, flags }: FlagGroup, width: nu
   '',
 ];
 
-/** Only the commands that run a job have too many options for one list. */
+/**
+ * The subjects for `--help SUBJECT`. Only commands that run a job have enough options to need them.
+ */
 const subjectsOf = (command: CommandSpec): string[] => {
   if (!command.flags.includes('workers')) return [];
   const parts = [...groupsOf(visibleFlags(command)), ...(command.topics ?? [])];
   return [...new Set(parts.flatMap(({ subject }) => subject ?? []))];
 };
 
-/** `:::` is no flag, so only the text about placeholders explains it. */
+/**
+ * `--help parameters` also shows the placeholders topic, which is the only place that explains
+ * `:::`.
+ */
 const TOPIC_OF_GROUP: Readonly<Record<string, string>> = { parameters: 'placeholders' };
 
 const subjectHelp = (command: CommandSpec, wanted: string, width: number): string =>
@@ -159,7 +168,7 @@ export const commandHelp = (command: CommandSpec, width = COLUMNS): string => {
   ].join('\n');
 };
 
-/** Full help: everything that the table says about a command. */
+/** Full help: the description, all options and all examples. */
 export const fullHelp = (command: CommandSpec, width = COLUMNS): string => {
   const groups = groupsOf(visibleFlags(command));
   const topics = command.topics?.flatMap(({ paragraphs }) => paragraphs) ?? [];

@@ -1,4 +1,7 @@
-/** `add`, `cancel`, `pause`, `resume` and `stop`: turns their arguments into requests of the library. */
+/**
+ * Implements `add`, `cancel`, `pause`, `resume` and `stop` by converting their arguments into
+ * library calls.
+ */
 import { addItems } from '../../../library/api/steering/add.ts';
 import { cancelItems } from '../../../library/api/steering/cancel.ts';
 import { setPaused } from '../../../library/api/steering/pause.ts';

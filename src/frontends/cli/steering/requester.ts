@@ -1,6 +1,6 @@
 /**
- * Makes a request as the command line does: as the job's owner, until a signal, and printing the
- * answer.
+ * Sends a request such as `stop` or `add` from the CLI. It acts as the job's owner, waits for
+ * confirmation until a timeout or signal, and prints the outcome.
  */
 import { resolve } from 'node:path';
 import {
@@ -18,7 +18,7 @@ import { duration, printable } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { noteStoredRequest, printNotice, printRecord } from '../../terminal/output.ts';
 
-/** A wait of this length gets a line, so that the command does not seem to hang. */
+/** Print a notice after waiting this long, so that the command does not appear to hang. */
 const NOTICE_MS = 10_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 

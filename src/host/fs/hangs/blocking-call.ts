@@ -1,6 +1,12 @@
-/** The file call that blocks the main thread, in memory that another thread can read meanwhile. */
+/**
+ * Records the main thread's current blocking file system call in shared memory, so that a watchdog
+ * thread can detect and report a hang.
+ */
 
-/** The watched functions of `node:fs`, in their blocking and pooled forms. `rm` is a series of calls. */
+/**
+ * The watched functions of `node:fs`, in both their synchronous and asynchronous forms. `rm` is
+ * omitted because it is a series of calls.
+ */
 export const FS_CALL_NAMES = [
   ...['open', 'close', 'read', 'write', 'writev', 'fsync', 'fdatasync', 'ftruncate'],
   ...['readFile', 'writeFile', 'appendFile', 'copyFile'],
@@ -13,7 +19,7 @@ export type CallName = (typeof CALL_NAMES)[number];
 
 export interface Target {
   readonly path: string;
-  /** The path is in one of the job's directories. */
+  /** True if the path is in one of the job's directories. */
   readonly isWatched: boolean;
 }
 
@@ -23,14 +29,20 @@ const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD, SLOW_MS] = [0, 1, 2, 3, 4,
 const HEADER_BYTES = 24;
 const PATH_BYTES_MAX = 4096;
 
-/** `begin` makes plain stores, because the reader acts only on values that have stood for seconds. */
+/**
+ * `begin` uses non-atomic stores, which is safe because the watchdog acts only on values that have
+ * been unchanged for seconds.
+ */
 export class BlockingCall {
   readonly memory: SharedArrayBuffer;
   private readonly header: Int32Array;
   private readonly path: Buffer;
   private target: Target | null = null;
 
-  /** The reading thread passes the `memory` of the writing one. */
+  /**
+   * The main thread omits `memory`. The watchdog thread passes the `memory` of the main thread's
+   * instance.
+   */
   constructor(memory?: SharedArrayBuffer) {
     this.memory = memory ?? new SharedArrayBuffer(HEADER_BYTES + PATH_BYTES_MAX);
     this.header = new Int32Array(this.memory, 0, HEADER_BYTES / 4);
@@ -48,7 +60,10 @@ export class BlockingCall {
     this.header[NAME] = NUMBERS.get(name) ?? NO_CALL;
   }
 
-  /** Returns the time that was last passed to `markSlow` during the call, or 0. */
+  /**
+   * Marks the call as finished. Returns the duration last passed to `markSlow` during the call, or
+   * 0.
+   */
   end(): number {
     Atomics.store(this.header, NAME, NO_CALL);
     if (Atomics.load(this.header, IS_HELD) === 1) Atomics.wait(this.header, IS_HELD, 1);
@@ -59,13 +74,19 @@ export class BlockingCall {
     Atomics.store(this.header, SLOW_MS, waitedMs);
   }
 
-  /** Stops the main thread for good when a call returns. True if it is in a call now. */
+  /**
+   * Makes the main thread block forever when its current or next call returns. Returns true if it
+   * is in a call now.
+   */
   hold(): boolean {
     Atomics.store(this.header, IS_HELD, 1);
     return Atomics.load(this.header, NAME) !== NO_CALL;
   }
 
-  /** Changes whenever a call begins, so that the time before a call does not count for it. */
+  /**
+   * The number of calls started so far. It lets the watchdog distinguish one long call from a
+   * series of short ones.
+   */
   get begun(): number {
     return Atomics.load(this.header, BEGUN);
   }

@@ -1,14 +1,23 @@
-/** How long a file call may take, and the words for one that takes longer. */
+/** The deadline for a file system call, and the error message for a call that exceeds it. */
 import { printable } from '../../../base/strings/words.ts';
 
-/** A busy machine can hold up a call for seconds, however short the member TTL is. */
+/**
+ * The minimum deadline. A busy machine can delay a call for seconds, however short the member TTL
+ * is.
+ */
 const DEADLINE_MS_MIN = 20_000;
 const MARGIN_MS = 2_000;
 
-/** The watchers count ticks instead of reading a clock, so a suspension of the process does not count. */
+/**
+ * Hang detection measures time by counting ticks of this length, so that time in which the process
+ * is suspended is not counted.
+ */
 export const TICK_MS = 500;
 
-/** The deadline without an outage timeout: by then, the other masters have evicted the caller. */
+/**
+ * The deadline if no outage timeout is set. It exceeds the member TTL, so by then the other masters
+ * have evicted this one anyway.
+ */
 export const callDeadlineMs = (memberTtlMs: number): number =>
   Math.max(memberTtlMs + MARGIN_MS, DEADLINE_MS_MIN);
 

@@ -1,19 +1,22 @@
 /**
- * Merges the slow calls of this process into outages, so that the user gets one warning for each. The
- * calls are reported by the watchers of the event loop, the thread pool, the lock processes and the worker
- * host.
+ * Merges this process's slow file system calls into outages, so that the user gets one warning per
+ * outage. Slow calls are reported by the watchers that monitor the event loop, the thread pool, and
+ * the helper processes for locks and commands.
  */
 import type { OutageEvent, OutagePort } from '../../../base/ports/outages.ts';
 
 export type SlowCall = Omit<Extract<OutageEvent, { kind: 'outage' }>, 'kind'>;
 
-/** A restarted NFS server accepts writes before it opens files, so the next call may hang again. */
+/**
+ * How long to wait before announcing a recovery. A restarted NFS server accepts writes before it
+ * accepts opens, so the next call may hang again.
+ */
 const CONFIRM_RECOVERY_MS = 2_000;
 
 export class OutageTracker implements OutagePort {
   private readonly now: () => number;
   private readonly listeners = new Set<(event: OutageEvent) => void>();
-  /** The watchers that have a slow call. */
+  /** The watchers that are currently reporting a slow call. */
   private readonly waiting = new Set<object>();
   /** The current outage, until its end is announced. */
   private current: { readonly beganAtMs: number; readonly call: SlowCall } | null = null;
@@ -38,7 +41,7 @@ export class OutageTracker implements OutagePort {
     return (this.waiting.size > 0 ? this.now() : this.endedAtMs) - this.current.beganAtMs;
   }
 
-  /** A listener that is added during an outage is told of it at once. */
+  /** A listener that is added during an outage is notified of it immediately. */
   subscribe(listener: (event: OutageEvent) => void): () => void {
     this.listeners.add(listener);
     if (this.current !== null)
@@ -49,7 +52,10 @@ export class OutageTracker implements OutagePort {
     };
   }
 
-  /** Each watcher calls this periodically with its slowest call, and with null once that has returned. */
+  /**
+   * Each watcher calls this periodically with its slowest call, and with null once that call has
+   * returned.
+   */
   report(watcher: object, call: SlowCall | null): void {
     if (call === null) return this.noteReturned(watcher);
     const sinceEndMs = this.now() - this.endedAtMs;
@@ -61,7 +67,10 @@ export class OutageTracker implements OutagePort {
     this.emit({ kind: 'outage', ...call });
   }
 
-  /** Forgets a watcher that has given up. That is no recovery, so nothing is announced. */
+  /**
+   * Removes a watcher that has abandoned its call. The file system has not recovered, so no
+   * recovery is announced.
+   */
   abandon(watcher: object): void {
     if (!this.waiting.delete(watcher) || this.waiting.size > 0) return;
     this.endedAtMs = this.now();

@@ -1,13 +1,14 @@
 /**
- * Finds a hung call in the thread pool. The kernel reports no progress of a single call, so a call
- * counts as hung once it has taken longer than any working file system could need:
+ * Detects a hung file system call in the thread pool. The kernel does not report the progress of a
+ * call, so it counts as hung once it has taken longer than any working file system could need:
  *
- * - Each call has its own deadline, so a long series of slow calls is no hang.
+ * - Each call has its own deadline, so a long series of slow calls is not a hang.
  * - Time in the pool's queue does not count.
- * - The deadline grows by the data of all running calls at BYTES_PER_MS_MIN. That covers the sync of a
- *   large file, and the small calls that wait behind it.
- * - A sync may also wait for what other processes have written. So while the kernel keeps a thread
- *   waiting for I/O, the host's unwritten data counts too.
+ * - The deadline is extended by the time needed to transfer the data of all running calls at
+ *   BYTES_PER_MS_MIN. That covers the sync of a large file, and the small calls that wait behind
+ *   it.
+ * - A sync may also wait for data written by other processes. While one of our threads is blocked
+ *   on I/O, the host's unwritten data therefore extends the deadline too.
  */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
@@ -22,9 +23,12 @@ import { pooledCallsInProgress, type PooledCall } from './watched-calls.ts';
 import type { SlowCall } from './outages.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
-/** 1 MiB a second. */
+/** The lowest throughput expected of a working file system: 1 MiB/s. */
 const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
-/** A call is examined only after this part of its first limit, so that a healthy master pays nothing. */
+/**
+ * A call is examined only after this fraction of the deadline or the outage threshold, whichever is
+ * shorter, so that normal operation has no overhead.
+ */
 const SLOW_SHARE = 1 / 4;
 
 /** The calls whose duration grows with the size of their file or directory. */
@@ -36,7 +40,7 @@ const ON_WHOLE_FILE: ReadonlySet<CallName> = new Set([
 export interface HostLoad {
   /** The data in the page cache that has not reached its disk or server yet. */
   readonly unwrittenBytes: number;
-  /** A thread of this process is in uninterruptible sleep. */
+  /** True if a thread of this process is in uninterruptible sleep. */
   readonly waitsForIo: boolean;
 }
 
@@ -52,34 +56,40 @@ const hostLoad = (): HostLoad => {
 const POST_SIZE = `const { parentPort, workerData } = require('node:worker_threads');
   parentPort.postMessage(require('node:fs').statSync(workerData).size);`;
 
-/** The event loop must not ask, because an NFS client answers only after it has flushed the file. */
+/**
+ * Gets a file's size without blocking the event loop, because an NFS client answers a stat only
+ * after it has flushed the file.
+ */
 const sizeOf = async (path: string): Promise<number> => {
   if (pooledCallsInProgress.size < poolThreads) return (await stat(path)).size;
-  // The question would wait for the very call that it is about.
+  // The pool is full, so the stat would queue behind the slow call itself. Use a separate thread.
   const thread = new Worker(POST_SIZE, { eval: true, workerData: path, execArgv: [], env: {} });
   const [size] = (await once(thread, 'message')) as [number];
   return size;
 };
 
-/** The size of the data that a call moves. */
+/** The number of bytes that a call transfers. */
 const bytesOf = async ({ name, target, given: [file, data] }: PooledCall): Promise<number> => {
   if (ArrayBuffer.isView(data)) return data.byteLength;
   if (!ON_WHOLE_FILE.has(name)) return 0;
-  // An open file may have been renamed.
+  // Stat an open file through its descriptor, because it may have been renamed.
   const isOpen = typeof file === 'number' && name !== 'close';
   return sizeOf(isOpen ? `/proc/self/fd/${file}` : target.path);
 };
 
-/** How long one call has waited, and what excuses that. */
+/** Tracks how long one call has been running, and the I/O load that extends its deadline. */
 export class Wait {
   waitedMs = 0;
-  /** The call's own data. Null until it is being measured. */
+  /** The number of bytes that the call transfers. Null until the measurement starts. */
   bytes: number | null = null;
   private runningBytesMax = 0;
   private unwrittenBytesMax = 0;
   private ioWaitMs = 0;
 
-  /** The amounts count by their peaks, because they shrink while the call makes progress. */
+  /**
+   * Records the current load. Peak values are used, because the amounts shrink as the call makes
+   * progress.
+   */
   noteLoad(elapsedMs: number, runningBytes: number, host: HostLoad): void {
     this.runningBytesMax = Math.max(this.runningBytesMax, runningBytes);
     this.unwrittenBytesMax = Math.max(this.unwrittenBytesMax, host.unwrittenBytes);
@@ -95,7 +105,9 @@ export class Wait {
 interface PoolListener {
   /** Called at each tick while a call has exceeded the deadline. */
   readonly onHang: (text: string) => void;
-  /** Called at each tick while a call takes long enough for an outage, and then once with null. */
+  /**
+   * Called at each tick while a call is slow enough to count as an outage, and then once with null.
+   */
   readonly onSlow: (call: SlowCall | null) => void;
 }
 
@@ -114,7 +126,7 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
   const tick = (): void => {
     const elapsedMs = Math.min(performance.now() - tickedAtMs, 2 * TICK_MS);
     tickedAtMs = performance.now();
-    // The pool takes its calls in order, so the later ones have not begun.
+    // The pool runs calls in order, so any beyond the number of threads are still queued.
     const running = [...pooledCallsInProgress].slice(0, poolThreads);
     const examinedFromMs = SLOW_SHARE * Math.min(deadlineMs(), OUTAGE_MS_MIN);
     const slow = new Map<PooledCall, Wait>();

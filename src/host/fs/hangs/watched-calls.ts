@@ -1,8 +1,10 @@
 /**
- * Records which file calls of this process are in progress, so that a hung one can be found and named.
+ * Records which file system calls of this process are in progress, so that a hung call can be
+ * detected and reported.
  *
- * It wraps the functions of `node:fs`, which covers every caller, including libraries. Only the
- * programs of flockstep do that (install.ts); a program that imports the library keeps its `node:fs`.
+ * It wraps the functions of `node:fs`, which covers every caller, including dependencies. Only
+ * flockstep's own executables install the wrappers (install.ts). Importing flockstep as a library
+ * leaves `node:fs` unchanged.
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
@@ -32,12 +34,15 @@ const UNKNOWN: Target = { path: 'a descriptor', isWatched: false };
 const THROUGH_DESCRIPTOR = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
 let isInstalled = false;
 
-/** Watches the calls in this directory, and on the directories that lead to it. The path is absolute. */
+/** Watches calls within this directory and on its ancestors. The path must be absolute. */
 export const watchDirectory = (directory: string): void => {
   if (isInstalled) jobDirectories.add(directory);
 };
 
-/** A directory above the job's may hold any number of inputs, so its listing has no deadline. */
+/**
+ * Whether a call on `path` has a deadline. Listing an ancestor of a job directory has none, because
+ * it may contain any number of inputs.
+ */
 const isWatched = (path: string, name?: CallName): boolean => {
   for (const directory of jobDirectories)
     if (isAtOrBelow(path, directory) || (name !== 'readdir' && isAtOrBelow(directory, path)))
@@ -57,7 +62,10 @@ const targetOf = (file: unknown, name?: CallName): Target => {
   return { path, isWatched: isWatched(path, name) };
 };
 
-/** A copy counts by its source, which may be a slow input. A new name counts by its own place. */
+/**
+ * Chooses the path to which a call is attributed. For a copy this is the source, which may be a
+ * slow input. For a link it is the new name.
+ */
 const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): Target => {
   const target = targetOf(name === 'symlink' || name === 'link' ? second : first, name);
   if (name === 'close') openFiles.delete(first as number);
@@ -67,7 +75,10 @@ const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): Targ
 type Call = (...given: unknown[]) => unknown;
 type Wrap = (name: CallName, call: Call) => Call;
 
-/** Keeps the properties of the function, such as those that `promisify` reads. */
+/**
+ * Replaces `owner[key]` with a wrapper, preserving the function's properties, such as those that
+ * `promisify` reads.
+ */
 const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void => {
   const calls = owner as Record<string, Call | undefined>;
   const call = calls[key];
@@ -88,7 +99,7 @@ const timed = <T>(name: CallName, path: string, call: () => T): T => {
 const blocking = (name: CallName, target: Target, call: () => unknown): unknown => {
   blockingCall.begin(name, target);
   try {
-    // A command that only reads a job has no guard whose thread would time the call.
+    // A CLI command that only reads a job has no watchdog thread, so time the call here.
     const result = jobDirectories.size === 0 ? timed(name, target.path, call) : call();
     return noteOpened(name, target, result);
   } finally {
@@ -108,7 +119,7 @@ const pooled = async (record: PooledCall, call: () => unknown): Promise<unknown>
 
 const HANDLE_METHODS: readonly CallName[] = ['read', 'write', 'stat', 'close'];
 
-/** The methods of a `FileHandle` or a `Dir` bypass the functions of `node:fs`. */
+/** Wraps the methods of a `FileHandle` or a `Dir`, which bypass the functions of `node:fs`. */
 const wrapHandle = (handle: { readonly fd?: number }, target: Target): void => {
   const methods = handle as Record<string, Call | undefined>;
   for (const name of HANDLE_METHODS) {
@@ -120,7 +131,7 @@ const wrapHandle = (handle: { readonly fd?: number }, target: Target): void => {
   }
 };
 
-/** Returns `result`. */
+/** If the call opened a file or directory, tracks its descriptor or handle. Returns `result`. */
 const noteOpened = (name: CallName, target: Target, result: unknown): unknown => {
   if (name !== 'open' && name !== 'opendir') return result;
   if (typeof result === 'number') openFiles.set(result, target);
@@ -157,7 +168,7 @@ const wrapCallingBack: Wrap =
     }
   };
 
-/** For a blocking call that does not pass through `node:fs`. */
+/** Watches a blocking call that does not go through `node:fs`. */
 export const watchBlocking = (name: CallName, descriptor: number, call: () => void): void =>
   void blocking(name, targetOf(descriptor), call);
 
@@ -169,8 +180,8 @@ export const watchPooled = (
 ): Promise<unknown> => pooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
 
 /**
- * Times a blocking call that a master makes constantly. That reveals outages to a program that embeds a
- * master, where `node:fs` is not wrapped.
+ * Times one of a master's frequent blocking calls. This detects outages when flockstep is used as a
+ * library, where `node:fs` is not wrapped.
  */
 export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T =>
   isInstalled ? call() : timed(name, path, call);

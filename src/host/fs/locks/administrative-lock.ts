@@ -32,7 +32,8 @@ export const underAdministrativeLock = async <T>(
       onCompromised: () => undefined,
     });
   } catch (error) {
-    // A full disk is when a collection is needed most.
+    // Proceed without the lock if the disk is too full to create it, because that is when `gc` is
+    // needed most.
     if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) return part();
     if (errnoOf(error) !== 'ELOCKED')
       throw new FlockstepError('E_STORE', `lock ${lockfilePath}: ${messageOf(error)}`, {

@@ -1,10 +1,11 @@
 /**
- * A record lock of fcntl(2) that belongs to its descriptor, as a flock does.
+ * Makes an fcntl(2) record lock behave like a flock, which is owned by a descriptor.
  *
- * The kernel gives such a lock to the process: two descriptors of one process never conflict, and
- * closing either releases the lock. So this module records which descriptor holds each file,
- * refuses the others, and keeps them open until the holder has closed. Not guaranteed: anything if
- * other code of this process opens the file, which is one reason for the lock process.
+ * The kernel assigns a record lock to the process: two descriptors in one process never conflict,
+ * and closing either releases the lock. This module therefore records which descriptor holds each
+ * file's lock, denies it to the others, and defers closing them until the holder is closed. This
+ * breaks if other code in the process opens the file, which is one reason why locks are taken in a
+ * dedicated helper process.
  */
 import type { FileIdentity, LockDescriptor } from '../../../base/ports/locks.ts';
 import { releaseFcntl, tryFcntl } from './flock.ts';
@@ -21,11 +22,13 @@ export type Locking = Pick<LockDescriptor, 'tryExclusive' | 'close'>;
 
 interface Holding {
   readonly holder: OpenFile;
-  /** Other descriptors of the file that their users have closed. */
+  /** Other descriptors of the file, whose close is deferred until the lock is released. */
   readonly closing: OpenFile[];
 }
 
-/** The key is the device and inode. An entry exists from the start of an attempt. */
+/**
+ * The locked files, keyed by device and inode. An entry is added as soon as a lock attempt starts.
+ */
 const holdings = new Map<string, Holding>();
 
 export const fcntlLocking = (file: OpenFile): Locking => {

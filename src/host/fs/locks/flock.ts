@@ -1,10 +1,11 @@
 /**
- * flock(2), and the record locks of fcntl(2). This is the only file that loads the native addon.
+ * Wrappers for flock(2) and the record locks of fcntl(2). This is the only file that loads the
+ * native addon.
  *
- * Every flock is LOCK_EX | LOCK_NB. It never blocks by design, because the addon's asynchronous
- * form would occupy a thread of the pool that all file operations share. An attempt has three
- * distinct outcomes: acquired, contended (EAGAIN, EWOULDBLOCK or EACCES), or failed with its own
- * errno and text. The call can still hang if the mount's lock service is down.
+ * Every flock is LOCK_EX | LOCK_NB. Waiting for a lock is deliberately unsupported, because it
+ * would occupy a thread of the pool that all file operations share. An attempt has three distinct
+ * outcomes: acquired, contended (EAGAIN, EWOULDBLOCK or EACCES), or failed with its own errno and
+ * text. The call can still hang if the mount's lock service is down.
  */
 import type * as Native from 'fs-ext';
 import {
@@ -115,8 +116,8 @@ export const tryFlock = (descriptor: number, retries = 0): LockOutcome => {
 };
 
 /**
- * Releases a held lock before its file is closed, because a FUSE file system learns of a close only
- * some time after the call has returned. Ignores errors, since the close releases the lock in any
+ * Releases a lock explicitly before its file is closed, because FUSE passes a close to the file
+ * system only after the call has returned. Ignores errors, since the close releases the lock in any
  * case.
  */
 export const releaseFlock = (descriptor: number): void => {
@@ -168,9 +169,9 @@ export const releaseFcntl = async (descriptor: number): Promise<void> => {
 type FcntlSync = (descriptor: number, command: number, argument: number) => number;
 
 /**
- * Makes the kernel end this process with SIGIO as soon as the other end of a pipe is closed, even
- * during a call that hangs. Nothing may ever be written to the pipe. Outside Linux this does
- * nothing, and the process ends when it next reads its input.
+ * Makes the kernel terminate this process with SIGIO as soon as the other end of a pipe is closed,
+ * even during a hung call. Nothing may ever be written to the pipe. Outside Linux this does
+ * nothing, and the process exits when it next reads its input.
  */
 export const endWithPeer = (descriptor: number): void => {
   if (process.platform !== 'linux') return;

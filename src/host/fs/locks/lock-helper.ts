@@ -1,13 +1,14 @@
 /**
- * The master's side of one lock process: starts it, sends it requests in order, and abandons it if
- * a call hangs.
+ * Manages one lock process, the child that makes a master's lock calls so that the master itself
+ * cannot hang in them. Starts the process, sends it requests in order, and abandons it if a call
+ * hangs.
  *
- * Every call ends within `callTimeoutMs` after the calls before it have ended. A process that
- * exceeds this is killed and never awaited, and all calls on its descriptors fail with the reason.
- * The kernel may keep a killed process, and with it its locks, for an unbounded time.
+ * Each call must finish within `callTimeoutMs` after the calls before it. Otherwise the process is
+ * killed without waiting for its exit, and all calls on its descriptors fail. The kernel may keep a
+ * killed process, and therefore its locks, for an unbounded time.
  *
- * An idle lock process does not keep the event loop alive, and it exits when the master's exit
- * closes its input.
+ * An idle lock process does not keep the event loop alive. It exits when the master's exit closes
+ * its input.
  */
 import {
   FlockstepError,
@@ -29,7 +30,10 @@ import { packageFile } from '../../process/package-files.ts';
 import { withTaskLimit } from '../../process/task-limits.ts';
 import { outages } from '../hangs/outages.ts';
 
-/** A busy host may take seconds to start a process, which says nothing about its locks. */
+/**
+ * Startup has its own generous timeout, because a slow start on a busy host does not indicate a
+ * locking problem.
+ */
 const START_TIMEOUT_MS = 60_000;
 const WATCHDOG_MS = 20;
 /**
@@ -48,7 +52,10 @@ type OwnErrno = typeof HUNG | typeof GONE;
 const failure = (errno: OwnErrno, text: string): FlockstepError =>
   new FlockstepError('E_LOCK', boundedText(text), { details: { errno } });
 
-/** The name and text of a HUNG or GONE failure. Null for an error of the call itself. */
+/**
+ * Returns the errno and message of a HUNG or GONE failure, or null for an error from the call
+ * itself.
+ */
 export const ownFailure = (
   error: unknown,
 ): { readonly errno: OwnErrno; readonly text: string } | null => {
@@ -63,12 +70,18 @@ export interface Call {
   readonly request: LockRequest;
   /** The operation and its file, for messages. */
   readonly what: string;
-  /** The same in parts, for the report of an outage. The path is relative to the root. */
+  /**
+   * The operation and its file as separate fields, for outage reports. The path is relative to
+   * `LockProcessOptions.root`.
+   */
   readonly target: { readonly call: string; readonly path: string };
   /** `helper` is the process that answered. A handle is valid only in that process. */
   readonly resolve: (value: LockValues[LockRequest['call']], helper: LockHelper) => void;
   readonly reject: (error: unknown) => void;
-  /** How often the call was reassigned because its process ended before the call was sent. */
+  /**
+   * The number of times that the call was reassigned because its process exited before the call was
+   * sent.
+   */
   moves: number;
 }
 
@@ -95,7 +108,10 @@ interface HelperOptions extends LockProcessOptions {
 
 const dependsOnHandle = ({ request }: Call): boolean => 'handle' in request;
 
-/** Node hangs before it runs any code if it gets no threads, and would then outlive its master. */
+/**
+ * Processes that are not ready yet, which are killed when the master exits. If Node cannot create
+ * its threads, it hangs before running any code, and would otherwise outlive the master.
+ */
 const starting = new Set<Child>();
 const abandonStarting = (): void => starting.forEach((child) => child.abandon());
 
@@ -108,7 +124,8 @@ export class LockHelper {
    */
   #inFlight: Call[] = [];
   /**
-   * When the process began the oldest of those calls or, until it is ready, when it was started.
+   * When the process started the oldest call in flight. Until the process is ready, the time at
+   * which it was spawned.
    */
   #sinceMs = performance.now();
   #isReady = false;
@@ -197,8 +214,8 @@ export class LockHelper {
     for (const call of others) call.reject(this.#lost(call));
     for (const call of calls.filter(dependsOnHandle)) call.reject(this.#lost(call));
     const free = calls.filter((call) => !dependsOnHandle(call));
-    // If the process never became ready, another would not either, so its calls fail with the
-    // reason.
+    // If the process never became ready, a replacement would fail too, so its calls are rejected
+    // instead of reassigned.
     if (this.#isReady) this.#options.onDisplaced(free);
     else for (const call of free) call.reject(this.#lost(call));
   }
@@ -257,7 +274,8 @@ export class LockHelper {
     }
     const sinceMs = this.#sinceMs;
     const ageMs = performance.now() - sinceMs;
-    // Node itself may be installed on the server that is not responding.
+    // Do not time out a start during or just after an outage: Node itself may be installed on the
+    // unresponsive server.
     if (!this.#isReady && outages.sinceLastMs < START_TIMEOUT_MS) return;
     const boundMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
     const [late] = this.#inFlight;
@@ -278,7 +296,10 @@ export class LockHelper {
     }
   }
 
-  /** Does nothing if the answer had already arrived, and was only waiting for this event loop. */
+  /**
+   * Reports a slow call as an outage, unless its answer had already arrived and was merely waiting
+   * to be read.
+   */
   private reportOutage(late: Call, waitedMs: number): void {
     if (this.#inFlight[0] !== late) return;
     const { call, path } = late.target;

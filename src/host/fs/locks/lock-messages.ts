@@ -1,6 +1,6 @@
 /**
- * The messages between a master and its lock process. Each request line gets one answer line, in
- * order.
+ * The messages between a master and its lock process, the child that makes its lock calls. Each
+ * request line gets one answer line, in order.
  *
  * An error keeps its code, message and scalar details, so that it looks like the error of a local
  * call.
@@ -15,7 +15,10 @@ import type { FileIdentity, LockOutcome } from '../../../base/ports/locks.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 
-/** Identifies an open lock file or anchor within one lock process. A handle is never reused. */
+/**
+ * Identifies an open lock file or an anchor (an open directory of lock files) within one lock
+ * process. A handle is never reused.
+ */
 export type Handle = number;
 
 export type LockRequest =

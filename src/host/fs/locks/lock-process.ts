@@ -2,18 +2,16 @@
  * Implements LockPort by running FileLocks in helper processes. A call that never returns, because
  * of a hung server or uninterruptible sleep, then blocks neither the master nor its exit.
  *
- * Each call has a timeout. A call that exceeds it gets its process killed. All later calls on that
- * process's descriptors fail with ELOCKGONE, and no descriptor is silently reopened. A new process
- * serves new requests.
+ * If a call exceeds its timeout, its process is killed. All later calls on that process's
+ * descriptors fail with ELOCKGONE, and no descriptor is silently reopened. A new process serves new
+ * requests. For example, if `flock x` hangs in process A:
  *
- *   caller            lock process A                       lock process B
- *   flock x           never returns
- *   open y            waits 0.25 s behind it, moves ----> open, flock: answered
- *   flock z (of A)    waits
- *   (timeout)         killed: x hung; z lost with A
+ * - `open y` waits for 0.25 s, then moves to a new process B and succeeds there.
+ * - `flock z`, on a descriptor of A, cannot move and keeps waiting.
+ * - At the timeout, A is killed. The call on x is reported as hung, and z as lost.
  *
- * However the master ends, its locks are released as soon as the kernel ends the lock process. That
- * may take long if the kernel is waiting for a dead server.
+ * However the master exits, its locks are released as soon as the kernel terminates the helper.
+ * That can take a long time if the kernel is waiting for a dead server.
  */
 import { invariant } from '../../../base/errors/assert.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
@@ -35,7 +33,10 @@ import {
 import type { LockRequest, LockValues, Opened } from './lock-messages.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
 
-/** The limit of processes in use. Another is started only while all of them are stalled. */
+/**
+ * The maximum number of processes in use. A new one is started only while all existing ones are
+ * stalled.
+ */
 const SERVING_MAX = 4;
 /**
  * This limit includes killed processes that have not exited, so that a hung mount cannot accumulate

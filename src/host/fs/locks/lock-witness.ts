@@ -1,8 +1,9 @@
 /**
- * A second process that tries a lock on request, to show whether locks exclude on this host.
+ * A witness is a second process that tries to take a lock on request, to test whether locks are
+ * exclusive on this host.
  *
- * It answers within `timeoutMs` of opening the file, even if the lock call hangs. It closes the file after
- * each attempt, so an answer describes only that moment.
+ * It answers within `timeoutMs` of opening the file, even if the lock call hangs. It closes the
+ * file after each attempt, so an answer describes only that moment.
  */
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,8 +33,8 @@ const tryOnce = async (lock: LockDescriptor): Promise<WitnessAnswer> => {
 };
 
 /**
- * Uses the master's lock process. If that hangs it is killed, because it might block the file for
- * others.
+ * Creates a witness that uses the helper process `locks`. If an attempt hangs, the helper is
+ * killed, because it might keep other processes from locking the file.
  */
 export const witnessBy = (
   locks: LockProcess,
@@ -73,8 +74,8 @@ export const askUntilFree = async (
 };
 
 /**
- * Runs `act` while a lock process of its own holds the lock on the file at `hostPath`. A witness
- * cannot share that process, because the fcntl locks of one process never conflict.
+ * Runs `act` while a new helper process holds the lock on `hostPath`. The witness's process cannot
+ * be used for this, because fcntl locks within one process never conflict.
  */
 export const whileHeldElsewhere = async <T>(
   hostPath: string,

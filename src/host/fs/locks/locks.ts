@@ -1,11 +1,13 @@
 /**
- * Implements LockPort in the calling process. A call may hang with the mount's lock service, so a
- * master uses lock-process.ts instead.
+ * Implements LockPort in the calling process. A call hangs if the mount's lock service does, so a
+ * master uses this only through lock-process.ts.
  *
  * Lock files are opened for reading and writing, because NFSv4 and SMB refuse to lock them
  * otherwise. They are never opened through a symbolic link and never unlinked. No call waits for a
- * lock, and closing the descriptor releases it. Names in an anchor are resolved through its
- * descriptor, so another directory at the same path is never mistaken for it.
+ * lock, and closing the descriptor releases it.
+ *
+ * An anchor is an open directory of lock files. Names are resolved through its descriptor, so a
+ * directory that replaces it at the same path is never mistaken for it.
  */
 import { closeSync, constants, fstatSync, readSync } from 'node:fs';
 import { FlockstepError, storeError, withStoreError } from '../../../base/errors/errors.ts';
@@ -39,7 +41,7 @@ const scratch = Buffer.allocUnsafeSlow(RECORD_BYTES_MAX);
 /** An open lock file with synchronous operations. */
 class LockFile {
   readonly identity: FileIdentity;
-  /** For messages. */
+  /** The path to show in messages. */
   readonly name: string;
   #descriptor: number | null;
   /** Whether the last attempt acquired the lock. The server may have dropped it since. */
@@ -83,7 +85,7 @@ class LockFile {
 
   read(): Uint8Array {
     try {
-      // A regular file reads short at its end only.
+      // One read is enough, because a regular file returns a short read only at its end.
       const filled = readSync(this.descriptor, scratch, 0, scratch.length, 0);
       return Buffer.from(scratch.subarray(0, filled));
     } catch (error) {

@@ -1,8 +1,9 @@
 /**
- * A lock without a lock call: whoever creates `X.held` beside the lock file `X.lock` holds it.
+ * Implements `--lock names`, which needs no lock system call: the process that creates `X.held`
+ * next to the lock file `X.lock` holds the lock.
  *
- * The name stays if its holder dies. The ledger then goes on without the lock until the next view,
- * and the job log moves to its next lock file.
+ * If the holder dies, `X.held` is left behind. Ledger writes then proceed without the lock until
+ * the next view, and the job log switches to its next lock file.
  */
 import { closeSync, openSync, unlinkSync } from 'node:fs';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
@@ -22,7 +23,8 @@ export const nameLocking = (file: OpenFile, lockPath: string): Locking => {
         return { kind: 'acquired' };
       } catch (error) {
         if (errnoOf(error) === 'EEXIST') return { kind: 'contended' };
-        // A full disk or a failing server is an error of the store, as it is for any other new file.
+        // Report a full disk or a failing server as a storage error, as for any other new file, and
+        // not as a lock failure.
         throw storeError('create', path, error);
       }
     },
@@ -30,7 +32,8 @@ export const nameLocking = (file: OpenFile, lockPath: string): Locking => {
       try {
         if (isHeld) unlinkSync(path);
       } catch (error) {
-        // After a lost reply, the repeated call finds the name gone.
+        // ENOENT is expected if the unlink succeeded but was retransmitted because the server's
+        // reply was lost.
         if (errnoOf(error) !== 'ENOENT') throw storeError('remove', path, error);
       } finally {
         isHeld = false;

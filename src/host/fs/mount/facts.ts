@@ -1,4 +1,7 @@
-/** Facts about a file system for `doctor` and `why`. They decide nothing in a run. */
+/**
+ * Measures properties of a file system for the `doctor` and `why` commands. They are informational,
+ * and do not affect a run.
+ */
 import { constants, fstatSync, futimesSync, linkSync, statfsSync, unlinkSync } from 'node:fs';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../descriptors.ts';
@@ -22,7 +25,10 @@ export const spaceOf = (path: string): SpaceFacts => {
   };
 };
 
-/** The link count that a fresh open shows after a second link was made. It is 2 if counts are reliable. */
+/**
+ * Creates a second hard link to the file, and returns the link count that is then reported: 2 if
+ * counts are reliable. Returns null if the link cannot be created.
+ */
 export const linkCountOf = (path: string): number | null => {
   const second = `${path}.second`;
   if (unlessFailing(() => linkSync(path, second)) === null) return null;

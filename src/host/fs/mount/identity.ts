@@ -37,7 +37,9 @@ const readBootId = (): string =>
 const superblockOf = (directory: string): string =>
   withStoreError('look at', directory, () => deviceText(statSync(directory, { bigint: true }).dev));
 
-/** Whether the member has this host's name, and no process here has its pid. */
+/**
+ * True if the member ran on this host, going by its host name, and its process no longer exists.
+ */
 export const isMissingHere = ({ host, pid }: Pick<ClientIdentity, 'host' | 'pid'>): boolean =>
   host === hostname() && !existsSync(`/proc/${pid}`);
 

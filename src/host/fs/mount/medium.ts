@@ -1,33 +1,32 @@
 /**
- * Measures the coordination directory while it is in use: how fast a register is read, whether a
- * watcher reports changes, and whether any reader is on another client. These measurements decide
- * how registers are synced and how often they are polled. No file system counts as fast by its name alone.
+ * Measures the coordination directory's file system while it is in use, to decide how registers
+ * (the masters' state files) are synced and how often they are polled. It tracks how fast a
+ * register is read, whether file change notifications work, and whether any reader is on another
+ * client. No file system is assumed to be fast from its type alone.
  *
- * If another client may read a register, each write is synced, either before it returns or in the
- * background. A fast read does not prove that all masters share one page cache, since reads under
- * an NFS delegation are fast too. Writes are therefore synced until the clients are known.
+ * Fast reads do not prove that all masters share one page cache, since reads under an NFS
+ * delegation are fast too. Writes are therefore synced until the readers are known:
  *
- *   readers             fast reads              slow reads
- *   not known yet       background sync         sync before returning
- *   this client only    no sync                 background sync
- *   other clients too   sync before returning   sync before returning
+ * - Readers unknown: sync in the background if reads are fast, otherwise before the write returns.
+ * - All readers on this client: no sync if reads are fast, otherwise in the background.
+ * - Readers on other clients: always sync before the write returns.
  */
 import type { Reach } from '../../../base/ports/reach.ts';
 
 /** When a register is synced: never, in the background, or before the write returns. */
 export type SyncMode = 'none' | 'behind' | 'before';
 
-/** How to poll on this medium. */
+/** How to poll on this file system. */
 export interface Pace {
-  /** A watcher on this host sees the writes of all peers. */
+  /** True if change notifications on this host cover the writes of all peers. */
   readonly watcherSeesAll: boolean;
-  /** The shortest poll interval. It keeps polling from occupying the server all the time. */
+  /** The shortest polling interval, which keeps polling from saturating the server. */
   readonly pollMinMs: number;
 }
 
 /**
- * An open, read and close from the page cache take about 0.01 ms. One round trip to a daemon or a
- * server takes several times this threshold.
+ * Reads below this duration count as fast. An open, read and close from the page cache take about
+ * 0.01 ms, and a round trip to a daemon or a server takes several times the threshold.
  */
 const QUICK_MS = 0.05;
 /**
@@ -62,7 +61,7 @@ export class Medium {
     this.#wasQuick ||= elapsedMs < QUICK_MS;
   }
 
-  /** Records that the watcher reported one of our own writes. */
+  /** Records that a change notification arrived for one of our own writes. */
   noteWatcherEvent(): void {
     this.#hasWatcherEvent = true;
   }
@@ -79,7 +78,8 @@ export class Medium {
   get isQuick(): boolean {
     const { rereadMs } = this;
     if (rereadMs !== null && rereadMs < QUICK_MS) return true;
-    // A local file system has no delegation to lose, so its reads become slow only on a busy processor.
+    // A local file system that was once fast still counts as fast. Unlike NFS it has no delegation
+    // to lose, so slow reads only indicate a busy CPU.
     return this.#wasQuick && this.#isLocal();
   }
 

@@ -2,7 +2,7 @@
  * Finds the mount of a path in /proc/self/mountinfo.
  *
  * The mount is found by the mount id of an open descriptor, or else as the deepest mount point
- * above the path. No file system type ever replaces the proof of the lock.
+ * above the path. The file system type is never used as a substitute for the lock proof.
  */
 import { constants, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -100,7 +100,10 @@ export const keepsOwnTime = (directory: string): boolean =>
 const MOUNTS_KEPT_MS = 10_000;
 let kept = { entries: [] as MountEntry[], atMs: -Infinity };
 
-/** Like `keepsOwnTime`, for a path without links. It makes no call on that path, which could wait. */
+/**
+ * Like `isLocalFileSystem`, for a path that contains no symbolic links. It consults only the mount
+ * table, because a system call on the path itself could block.
+ */
 export const isOnLocalMount = (realPath: string): boolean => {
   if (performance.now() - kept.atMs > MOUNTS_KEPT_MS) {
     const text = unlessFailing(() => readFileSync('/proc/self/mountinfo', 'utf8'));
@@ -110,7 +113,7 @@ export const isOnLocalMount = (realPath: string): boolean => {
   return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
 };
 
-/** As in Linux. */
+/** The maximum number of symbolic links to follow, as in Linux. */
 const LINKS_MAX = 40;
 
 /**

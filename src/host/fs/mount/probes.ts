@@ -1,11 +1,11 @@
 /**
- * The nine local probes, which check that the two roots of a job support the operations that a
- * master needs.
+ * The nine local probes, which check that a job's coordination and output directories support the
+ * file operations that a master needs.
  *
- * Each operation is performed in a private directory below a root, and its effect is read back.
- * Another process tries the lock while it is held and while it is free. The first failure names the
- * probe, the cause and the remedy. The private directories are removed afterwards. The probes
- * show nothing about other hosts.
+ * Each operation is performed in a private subdirectory, and its effect is read back. Another
+ * process, the witness, tries the lock while it is held and while it is free. The first failure is
+ * reported with the probe, the cause and the remedy. The private directories are removed
+ * afterwards. The probes prove nothing about other hosts.
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, constants, existsSync, linkSync, openSync, statSync } from 'node:fs';
@@ -45,17 +45,17 @@ import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 import { decodeFailure, type FailureKind } from '../../../base/records/proof-failure.ts';
 
 export interface ProbeOptions {
-  /** The host path of the epoch's state root. Created if missing. */
+  /** The job's state directory, inside the coordination directory. Created if missing. */
   readonly stateRoot: string;
   /** The host path of the output directory. Created if missing. */
   readonly publicationRoot: string;
-  /** The helper process that competes for the lock. Its paths are relative to the state root. */
+  /** The helper process that competes for the lock. Its paths are relative to `stateRoot`. */
   readonly locks: LockProcess;
   /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
   readonly timeoutMs?: number | undefined;
   /** Without `timeoutMs`, the helper may take this long to answer. */
   readonly outageTimeoutMs?: number | null;
-  /** Default: flock. With `names`, the two probes of the lock are left out. */
+  /** The lock type. Default: flock. With `names`, the two lock probes are skipped. */
   readonly kind?: LockKind;
 }
 
@@ -64,7 +64,7 @@ const TIMEOUT_MS_MAX = 60_000;
 const PROBE_DIRECTORY = '.flockstep-probe-';
 const LOCK_FILE = 'record.lock';
 const CONTENT_BYTES_MAX = 64;
-/** The limit for every error text that may enter a record. */
+/** The maximum length of an error message that may be stored in a record. */
 const ERROR_CHARACTERS_MAX = 512;
 
 const REMEDIES: Readonly<Record<LocalOperation, string>> = {
@@ -149,7 +149,8 @@ const checkLink = async (source: string, target: string): Promise<void> => {
   try {
     linkSync(source, target);
   } catch (error) {
-    // The link may have succeeded with a lost reply, so the target decides.
+    // The link may have succeeded although the server's reply was lost, so check whether the target
+    // exists.
     refused = error;
     if (!existsSync(target)) throw error;
   }
@@ -231,7 +232,8 @@ const during = (stage: Stage, run: () => Promise<void>): Promise<void> =>
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
   const { stateRoot, publicationRoot, locks, kind = 'flock' } = options;
   await during('setup', async () => {
-    // Also for a root that exists: whoever created it may not have synced its name.
+    // Do this even if the directory exists, because the process that created it may not have synced
+    // it.
     for (const path of [stateRoot, publicationRoot]) await makeDirectoriesDurable(path);
   });
   const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
@@ -260,9 +262,9 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
 };
 
 /**
- * Runs the probes for a master. Returns '' if all pass, and otherwise a one-line failure for
- * the peers. A full file system is thrown instead, because it says nothing about the mount and has
- * its own exit status.
+ * Runs the probes for a master. Returns '' if all pass, and otherwise a one-line failure to send to
+ * the peers. A full file system throws instead, because it does not make the mount unsuitable and
+ * has its own exit status.
  */
 export const probeFailure = async (options: ProbeOptions): Promise<string> => {
   try {

@@ -1,9 +1,10 @@
 /**
- * Writes each frame of a register to its own file, `<sequence>.json`, and keeps the last few. No
- * client has looked up such a name before, so none has cached it.
+ * Publishes a master's state by writing each update (a frame) to a new file, `<sequence>.json`,
+ * instead of rewriting one file in place. No client has looked up the new name before, so none can
+ * have a stale copy. Only the last few files are retained.
  *
- * However slow removal is, at most REMOVAL_BACKLOG_MAX extra files exist. A reader may find half a
- * frame; it verifies the digest and reads again.
+ * However slow removal is, at most REMOVAL_BACKLOG_MAX extra files exist. A reader may find a
+ * half-written frame; it verifies the digest and reads again.
  */
 import { closeSync, fsyncSync, mkdirSync, unlink } from 'node:fs';
 import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
@@ -20,7 +21,8 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
   try {
     mkdirSync(path, { mode: DIRECTORY_MODE });
   } catch (error) {
-    // The name includes a random incarnation, so EEXIST means that our own mkdir lost its reply.
+    // The path includes this master's random ID, so EEXIST means that our own mkdir succeeded but
+    // the server's reply was lost.
     if (errnoOf(error) !== 'EEXIST') throw storeError('create directory', path, error);
   }
   /** The paths of the files that exist, oldest first. */

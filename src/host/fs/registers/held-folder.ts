@@ -1,9 +1,10 @@
 /**
  * Keeps a directory open, so that its files can be read without resolving its path. A FUSE client
- * caches each path component for only a second and then asks the server again, which makes up a
- * third of the cost of reading a register.
+ * caches each path component for only a second and then asks the server again, which accounts for a
+ * third of the cost of polling another master's state file.
  *
- * The path may meanwhile lead to another directory. Each renewal of the proof checks for that.
+ * The directory may be replaced while it is held open. Each renewal of the lock proof checks for
+ * that.
  */
 import { constants, openSync } from 'node:fs';
 import { closeQuietly, readRegularFile } from '../read.ts';
@@ -13,14 +14,15 @@ export class HeldFolder {
   #descriptor: number | null = null;
 
   hold(path: string): void {
-    // The files are then read by their paths.
+    // If the directory cannot be opened, callers fall back to reading by path.
     unlessFailing(
       () => (this.#descriptor ??= openSync(path, constants.O_RDONLY | constants.O_DIRECTORY)),
     );
   }
 
   /**
-   * Null means that the caller must read by path, so that any error message names the real path.
+   * Reads a file through the open directory. Returns null on any failure. The caller then retries
+   * by path, so that an error message shows the real path.
    */
   read(name: string, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
     if (this.#descriptor === null) return null;

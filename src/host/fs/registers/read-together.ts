@@ -1,4 +1,7 @@
-/** Reads small files concurrently. Each read opens its file anew, as `readRegularFile` does. */
+/**
+ * Reads many small files concurrently, such as the masters' state files (registers). Each read
+ * reopens its file to avoid stale data, as `readRegularFile` does.
+ */
 import { open } from 'node:fs/promises';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import { hostPathOf } from '../paths.ts';
@@ -6,7 +9,10 @@ import { READ_FLAGS } from '../read.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 const BYTES_MAX = 64 * 1024;
-/** A register changes its length with every write, by less than this. */
+/**
+ * Extra buffer space beyond a file's previous size. A register's length changes with every write,
+ * but by less than this.
+ */
 const GROWTH_BYTES = 256;
 
 interface Wanted {
@@ -28,7 +34,7 @@ const readOne = async (hostPath: string, known: Uint8Array | null): Promise<Uint
   }
 };
 
-/** Omits files that are unreadable, empty or large. */
+/** Returns the contents by path, omitting files that are unreadable, empty or too large. */
 export const readTogether = async (
   root: string,
   files: readonly Wanted[],

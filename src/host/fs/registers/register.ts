@@ -54,7 +54,7 @@ class RegisterFile implements RegisterWriter {
   /** The error of a background sync. The next write throws it. */
   #syncError: Error | null = null;
   #hasFailed = false;
-  /** The length that belongs to the last write. */
+  /** The file length to set for the latest write. */
   #length = 0;
   /** For each line, whether the file holds only padding after the line's first page. */
   readonly #isShort = [false, false];
@@ -157,7 +157,10 @@ class RegisterFile implements RegisterWriter {
     return fresh;
   }
 
-  /** Sets the length and syncs, one at a time. A write meanwhile schedules another round. */
+  /**
+   * Sets the file length and syncs in the background. Only one sync runs at a time; a write during
+   * it schedules another.
+   */
   #syncInBackground(descriptor: number): void {
     if (this.#syncing !== 'no') {
       this.#syncing = 'again';
@@ -184,7 +187,10 @@ class RegisterFile implements RegisterWriter {
   }
 }
 
-/** Registers whose creation has failed. During an outage their removal fails too. */
+/**
+ * Paths of registers whose creation failed. The next attempt removes them again, because during an
+ * outage the immediate cleanup fails too.
+ */
 const halfMade = new Set<string>();
 
 export const createRegisterFile = (path: string, options: RegisterFileOptions): RegisterWriter => {
@@ -198,7 +204,7 @@ export const createRegisterFile = (path: string, options: RegisterFileOptions): 
     if (syncMode() === 'before') fsyncSync(descriptor);
   } catch (error) {
     closeQuietly(descriptor);
-    // A retry must be able to create the register again.
+    // Remove the partial file, so that a retry can create it.
     unlinkQuietlySync(path);
     halfMade.add(path);
     throw storeError('create register', path, error);

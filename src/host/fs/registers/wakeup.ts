@@ -1,9 +1,9 @@
 /**
- * Waits for the registers to change. A file watcher reports writers on this kernel, and polling
- * with backoff covers all others.
+ * Waits for a change to the registers, the files in which masters publish their state. A file
+ * watcher detects writes made on this host, and polling with backoff covers all others.
  *
  * A wait ends by its deadline, within a timer tick of about 1 ms, even if the watcher fails. A lost
- * notification costs one poll interval. A wake-up does not imply a change.
+ * notification costs one polling interval. A wake-up does not imply a change.
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Wakeup } from '../../../base/ports/wakeup.ts';
@@ -15,7 +15,7 @@ export interface DirectoryWakeupOptions {
   readonly clock: Pick<Clock, 'now'>;
   /** The host path of the directory to watch, or null to rely on polling. */
   readonly watched: string | null;
-  /** Selects our own files, whose changes end no wait. */
+  /** Returns true for this process's own files, whose changes should not end a wait. */
   readonly ignore?: (name: string) => boolean;
   /** The current polling parameters. By default, the watcher is assumed to see all writers. */
   readonly pace?: () => Pace;
@@ -38,7 +38,7 @@ type WakeReason = 'nudged' | 'changed' | 'timeout';
 
 interface Waiter {
   readonly wake: (end: WakeReason) => void;
-  /** The waiter ignores the watcher. */
+  /** If true, file change notifications do not wake this waiter. */
   readonly ignoresWatcher: boolean;
 }
 
@@ -47,7 +47,10 @@ export class DirectoryWakeup implements Wakeup {
   readonly #pace: () => Pace;
   readonly #waiters = new Set<Waiter>();
   readonly #watcher: RegisterWatcher;
-  /** A nudge found no waiter, so the next wait returns at once. */
+  /**
+   * True if `nudge` was called while nothing was waiting, so that the next wait returns
+   * immediately.
+   */
   #isNudged = false;
   /**
    * The watcher saw a change that no waiter received, so the next wait that listens to it returns

@@ -1,15 +1,17 @@
 /**
- * Reports the register writes of this kernel: all of them through a watch on their directory, or those of
- * some masters through a watch on each file. The kernel then wakes this process for no other write.
+ * Uses inotify to detect writes made on this host to registers, the files in which masters publish
+ * their state. It watches either the whole directory, or only the files of selected masters, so
+ * that other writes do not wake this process.
  *
- * A watch that cannot be made or that fails reports nothing, and polling covers its registers.
+ * If a watch cannot be created or fails later, the error is ignored, because polling still detects
+ * the writes.
  */
 import { watch, type FSWatcher } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 
-/** The name under which the directory itself is watched. */
+/** The key of the watch on the directory itself. */
 const DIRECTORY = '.';
 
 const nameOf = (incarnation: string): string => basename(layout.register(incarnation));
@@ -19,7 +21,7 @@ export class RegisterWatcher {
   readonly #ignore: (name: string) => boolean;
   readonly #onChange: (isFollowed: boolean) => void;
   readonly #watches = new Map<string, FSWatcher>();
-  /** By the name of each followed register. */
+  /** The number of notifications for each register passed to `follow`, by file name. */
   #counts = new Map<string, number>();
 
   constructor(
@@ -53,7 +55,10 @@ export class RegisterWatcher {
     this.#watchOnly([]);
   }
 
-  /** The new watches begin before the old ones end, so that no write falls between them. */
+  /**
+   * Replaces the set of watches. New watches start before old ones are closed, so that no write is
+   * missed.
+   */
   #watchOnly(names: readonly string[]): void {
     for (const name of names) if (!this.#watches.has(name)) this.#watch(name);
     for (const name of this.#watches.keys()) if (!names.includes(name)) this.#unwatch(name);

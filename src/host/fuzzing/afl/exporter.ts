@@ -1,10 +1,12 @@
 /**
- * Writes the explorer's kept files as the queue of an AFL++ instance. `afl-fuzz` stops reading a
- * queue at a gap, and skips a number that is filled in late.
+ * Exports an exploration's corpus as the queue of an AFL++ instance, from which fuzzers can sync.
+ * `afl-fuzz` stops reading a queue at a gap in the numbering, and skips a number that is filled in
+ * late.
  *
- * Guarantee: entry N is the Nth exported file of the coverage log, whose order is permanent, and it
- * appears whole and after all lower numbers. So every exporter writes the same bytes under the same
- * name, and one that wakes after another has taken over can change nothing.
+ * Guarantee: queue entry N is the Nth exportable file in the coverage log, the append-only record
+ * of kept inputs. It appears atomically and after all lower numbers. Every exporter therefore
+ * writes the same bytes under the same name, so a stalled exporter that wakes up after being
+ * replaced does no harm.
  */
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -24,14 +26,18 @@ import { explorerName, namesIn } from './names.ts';
 const BYTES_MAX = 1024 * 1024;
 /** `afl-fuzz` sorts names as text, so a seventh digit would break the order. */
 const ENTRIES_MAX = 1_000_000;
-/** The ranks of a new edge and of a new class of hit counts. */
+/** The highest novelty `rank` to export: inputs that reach a new edge or a new hit count bucket. */
 const NEW_RANK_MAX = 1;
-/** A file of another host may be invisible for about a minute. */
+/**
+ * The number of export rounds to wait for a file. A file written by another host may be invisible
+ * for about a minute.
+ */
 const UNSEEN_ROUNDS_MAX = 120;
 
 /**
- * Depends on the entry alone and must never change, because it decides the numbers. Without a
- * coverage build, a rank says nothing about what is new to AFL++.
+ * Selects the inputs of a log entry to export. This must depend only on the entry and must never
+ * change, because it determines the queue numbers. Without a coverage build, `rank` does not
+ * indicate what is new to AFL++, and is ignored.
  */
 const exportedOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
   inputs
@@ -42,7 +48,9 @@ const exportedOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
 
 export type ExporterContext = Pick<HybridContext, 'epoch' | 'entries' | 'pathOf'>;
 
-/** After an error, create a new Exporter: it continues from what the queue holds. */
+/**
+ * After an error, create a new Exporter. It resumes from the files that are already in the queue.
+ */
 export class Exporter {
   readonly #context: ExporterContext;
   readonly #name: string;
@@ -60,7 +68,7 @@ export class Exporter {
     this.#temporary = `${sync}/${this.#name}/tmp`;
   }
 
-  /** Exports what is new in the log, for as long as `mayWrite` allows. */
+  /** Exports the new log entries, for as long as `mayWrite` returns true. */
   async run(mayWrite: () => boolean): Promise<void> {
     const present = (this.#present ??= await this.#open());
     for await (const entry of this.#context.entries(this.#next.entry)) {

@@ -19,19 +19,34 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const FUZZER = 'afl-fuzz';
 
-/** The pause before a restart doubles, until the instance has run for the longest pause. */
+/**
+ * The delay before a restart doubles from `least` up to `most`. It resets once an instance has run
+ * for `most`.
+ */
 const BACKOFF_MS = { least: 1_000, most: 300_000 };
-/** An instance that has never got as far as fuzzing ends its master after this many starts. */
+/**
+ * If an instance fails this many times without ever starting to fuzz, the master exits with an
+ * error.
+ */
 const STARTS_MAX = 3;
 const POLL_MS = 500;
-/** The wait for a seed causes a warning after this time. The first seeds are measured within seconds. */
+/**
+ * Warn if there is still no usable seed after this time. Normally the first seeds are ready within
+ * seconds.
+ */
 const SEEDLESS_MS = 60_000;
-/** The fork server may hold the pipe for a moment. */
+/**
+ * How long to wait for the output pipe to close after the fuzzer exits, since its fork server may
+ * briefly keep it open.
+ */
 const PIPE_WAIT_MS = 500;
-/** This shell starts the fuzzer once the watchdog knows its pid, so that it cannot outlive the master. */
+/**
+ * A shell script that delays the fuzzer's start until its pid is registered with the watchdog,
+ * which kills it if the master dies.
+ */
 const GATE = 'read -r go && exec "$@" </dev/null 2>&1';
 
-/** The refusals of `afl-fuzz` that a restart would only repeat, each with its remedy. */
+/** Startup errors of `afl-fuzz` that a restart cannot fix, each with its remedy. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [
     /core_pattern/,
@@ -47,11 +62,13 @@ export interface FuzzerSpec {
   readonly sync: string;
   readonly name: string;
   readonly isMain: boolean;
-  /** The explorer's queue, from which a new instance begins. */
+  /** The queue exported by the exploration, which seeds a new instance. */
   readonly seeds: string;
   readonly build: CoverageBuild;
   readonly options: readonly string[];
-  /** On a local disk, for the file that is rewritten for each execution. */
+  /**
+   * A directory on a local disk, for the input file that `afl-fuzz` rewrites for each execution.
+   */
   readonly scratch: string;
   readonly watchdog: Watchdog;
 }
@@ -71,7 +88,10 @@ const argumentsOf = (spec: FuzzerSpec, resumes: boolean, harness: Harness): stri
   return [...places, ...limit, ...extension, ...options, '--', ...target];
 };
 
-/** A persistent process ends after many inputs, and the last would be blamed for the leaks of all. */
+/**
+ * Returns the sanitizer options. Leak checks at exit are disabled in persistent mode, where one
+ * process runs many inputs and the last would be blamed for all their leaks.
+ */
 const sanitizersFor = ({ isPersistent }: Harness): Record<string, string> => {
   const variables = sanitizerVariables(process.env, 'measure');
   if (isPersistent) variables['LSAN_OPTIONS'] += ':leak_check_at_exit=0';
@@ -80,10 +100,12 @@ const sanitizersFor = ({ isPersistent }: Harness): Record<string, string> => {
 
 const environmentOf = ({ isMain, scratch }: FuzzerSpec, harness: Harness): NodeJS.ProcessEnv => ({
   AFL_IMPORT_FIRST: '1',
-  // In minutes. Only the main reads the explorer's queue, and each secondary visits all instances.
+  // The sync interval in minutes. It is short for the main instance, which alone reads the
+  // exploration's queue, and longer for secondaries, each of which scans all instances.
   AFL_SYNC_TIME: isMain ? '1' : '5',
   AFL_SKIP_CPUFREQ: '1',
-  // The batch system binds processes to processors, and afl-fuzz would find none of them free.
+  // Disable CPU binding: the batch system already binds processes to CPUs, so afl-fuzz would find
+  // none free.
   ...(process.env['AFL_TRY_AFFINITY'] === undefined ? { AFL_NO_AFFINITY: '1' } : {}),
   ...withoutLauncher(exactEnvironment()),
   ...sanitizersFor(harness),
@@ -129,7 +151,8 @@ export class Fuzzer {
       }
       if (clock.now() - beganMs >= BACKOFF_MS.most) pauseMs = 0;
       pauseMs = Math.min(BACKOFF_MS.most, Math.max(BACKOFF_MS.least, 2 * pauseMs));
-      // The signal that has ended the fuzzer may be about to stop the master too, so the warning waits.
+      // Delay the warning, because the signal that killed the fuzzer may be about to stop the
+      // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
         warn(`${name} exited (${end.why}), and resumes in ${timeText(pauseMs)}`);
@@ -137,14 +160,17 @@ export class Fuzzer {
     }
   }
 
-  /** Waits until the instance may start. Returns whether it resumes, or null after a stop. */
+  /**
+   * Waits until the instance may start. Returns true to resume it, false to start it afresh, or
+   * null if it was stopped.
+   */
   async #prepare(): Promise<boolean | null> {
     const { clock, hasValidProof, warn } = this.#context;
     const { sync, name, seeds, scratch, isMain } = this.#spec;
     await rm(scratch, { recursive: true, force: true });
     await mkdir(scratch, { recursive: true, mode: 0o700 });
     for (let polls = 0; !this.#isStopped; polls++) {
-      // Without a valid proof, the directory may be another master's.
+      // Without a valid lock proof, another master may have taken over the instance's directory.
       if (hasValidProof()) {
         const resumes = await prepareInstance(`${sync}/${name}`);
         const isReady = resumes || (await namesIn(seeds)).some(isEntry);
@@ -166,7 +192,7 @@ export class Fuzzer {
     if (resumes === null || this.#isStopped) return null;
     const words = argumentsOf(this.#spec, resumes, harness);
     const child = new Child('/bin/sh', ['-c', GATE, 'sh', FUZZER, ...words], {
-      // Its own process group, so that only the master reacts to the terminal's signals.
+      // Use a separate process group, so that only the master receives the terminal's signals.
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],
       cwd: targetDirectory(scratch),

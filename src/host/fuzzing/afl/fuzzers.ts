@@ -1,10 +1,11 @@
 /**
- * The fuzzers of one master: as many as its share of the host's, in the directories of its seat. The
- * first fuzzer of seat 0 is the campaign's main, so a master moves there when that seat is vacant.
+ * Runs one master's share of the host's `afl-fuzz` instances. Their directories are named after the
+ * master's seat, a number that it claims exclusively (seats.ts). The first fuzzer of seat 0 is the
+ * main AFL++ instance, so a master moves to that seat when it becomes vacant.
  *
- * Guarantee: a directory has one live `afl-fuzz`. The watchdog ends the fuzzers of a silent master,
- * and the master that takes its seat waits until that has happened. Not guaranteed: anything in
- * the first seconds after a whole host wakes from suspension.
+ * Guarantee: at most one live `afl-fuzz` uses a directory. A watchdog kills the fuzzers of a master
+ * whose heartbeats stop, and the master that takes over the seat waits until that has happened. The
+ * guarantee does not hold in the first seconds after a whole host resumes from suspension.
  */
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild, HybridOptions } from '../../../base/records/exploration/options.ts';
@@ -15,7 +16,9 @@ import { KILL_MS, Watchdog } from '../watchdog.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { Scratch } from '../coverage/scratch.ts';
 
-/** Added to the watchdog's times before a lost seat is used. */
+/**
+ * A safety margin on top of the watchdog's timeouts, before the seat of a lost master is reused.
+ */
 const MARGIN_MS = 1_000;
 
 export interface FuzzersOptions extends HybridOptions {
@@ -27,7 +30,10 @@ export interface HostsView extends SeatView {
   readonly members: readonly { readonly incarnation: string; readonly host: string }[];
 }
 
-/** Masters that were started together on a host divide its fuzzers. */
+/**
+ * The number of fuzzers that this master runs. Masters that were started together on one host
+ * divide the fuzzers among them.
+ */
 export const shareOfFuzzers = (
   { fuzzers, sharesHost }: Pick<HybridOptions, 'fuzzers' | 'sharesHost'>,
   { members }: HostsView,
@@ -49,7 +55,7 @@ export class Fuzzers {
   readonly #scratch = new Scratch();
   readonly #running: Fuzzer[] = [];
   #seat: (Seat & { readonly usableAtMs: number }) | null = null;
-  /** The view in which this master has last looked for a seat. */
+  /** The view in which this master last tried to claim a seat. */
   #view: HostsView | null = null;
 
   constructor(options: FuzzersOptions, context: HybridContext) {
@@ -60,7 +66,9 @@ export class Fuzzers {
     this.watchdog = new Watchdog(options.memberTtlMs / 2);
   }
 
-  /** Starts and stops fuzzers until the right ones run. Calls must not overlap. */
+  /**
+   * Starts or stops fuzzers to match this master's current share and seat. Calls must not overlap.
+   */
   async adjust(view: HostsView, isStopping: () => boolean): Promise<void> {
     const { clock, incarnation, hasValidProof, isPaused } = this.#context;
     const share = shareOfFuzzers(this.#options, view, incarnation);
@@ -90,9 +98,10 @@ export class Fuzzers {
     await this.#keep(0);
     const seat = this.#seat;
     this.#seat = null;
-    // The next master must also wait for the fuzzers of a lost holder.
+    // Do not mark the seat as free while a lost master's fuzzers may still be running, because the
+    // next holder must wait for them too.
     if (seat === null || this.#view === null || this.#context.clock.now() < seat.usableAtMs) return;
-    // A seat that is not freed costs its next holder only that wait.
+    // A failure is harmless: the next holder merely waits as it would after a lost master.
     await this.#seats.free(seat, this.#view).catch(ignoreFailure);
   }
 

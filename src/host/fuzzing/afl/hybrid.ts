@@ -1,6 +1,8 @@
 /**
- * Implements base/ports/hybrid.ts. Root exports and imports while its proof is valid, and every master
- * runs its fuzzers. Each of these has its own loop, so that none delays another.
+ * Runs AFL++ alongside an exploration (implements base/ports/hybrid.ts). While its lock proof is
+ * valid, root exports the corpus to the AFL++ sync directory and imports the fuzzers' files. Every
+ * master runs its own fuzzers. Each of these tasks has a separate loop, so that none delays
+ * another.
  */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -15,7 +17,10 @@ import { Importer } from './importer.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 
 const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_000 };
-/** The importer's pause grows with the number of masters, because their instances do. */
+/**
+ * The import interval grows by this much per fuzzer in the job, because each adds directories to
+ * scan.
+ */
 const IMPORT_MS_PER_FUZZER = 50;
 const BEATS_PER_TTL = 10;
 
@@ -100,7 +105,10 @@ export class Hybrid implements HybridPort {
     this.#exporter = exporter;
   }
 
-  /** The exploration goes on while the sync directory fails, so such a failure is only a warning. */
+  /**
+   * Runs `step` repeatedly until stopped. An error only causes a warning, because the exploration
+   * can continue without the sync directory.
+   */
   async #repeat(pauseMs: () => number, step: () => Promise<void> | void): Promise<void> {
     const { clock, warn, fatal } = this.#context;
     let hasFailed = false;

@@ -1,13 +1,15 @@
 /**
- * Offers the queue entries, crashes and hangs of all instances in a sync directory to the explorer.
+ * Imports the queue entries, crashes and hangs of all instances in an AFL++ sync directory, by
+ * offering them to the exploration.
  *
- * A directory is listed only if its time has changed. A file is offered once two rounds agree on its
- * size and time, because `afl-fuzz` writes in place. The keys of offered files are appended to a
- * list, so that the next importer reads none of them again. Each coverage build has a list of its
- * own. Crashes have one for all builds, because a crash that a later build has fixed must not come
- * back as one that does not repeat.
+ * A directory is listed only if its timestamp has changed. A file is offered once its size and
+ * timestamp are the same in two consecutive rounds, because `afl-fuzz` writes in place.
  *
- * A position in each queue is not enough, because `afl-fuzz` renumbers its queue when it resumes.
+ * The keys of offered files are appended to a list, so that a later importer does not read them
+ * again. Remembering a position in each queue would not work, because `afl-fuzz` renumbers its
+ * queue when it resumes. Each coverage build has its own list. Crashes share one list across
+ * builds; otherwise a crash that a later build fixed would be imported again and reported as not
+ * reproducible.
  */
 import { hash } from 'node:crypto';
 import { appendFile, readFile, stat } from 'node:fs/promises';
@@ -22,22 +24,34 @@ import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures
 
 /** A resumed instance renames `crashes` to `crashes.DATE`, and `hangs` likewise. */
 const FOLDER = /^(?:queue$|crashes|hangs)/;
-/** In the order of their urgency. Each hang takes the whole time limit, twice. */
+/**
+ * The batch size for each kind of file, most urgent first. Batches of hangs are small, because each
+ * hang runs to the time limit twice.
+ */
 const FILES_AT_ONCE = { crashes: 256, queue: 256, hangs: 4 };
-/** A time that has stayed the same for this long cannot hide a later change in the same tick. */
+/**
+ * A directory's timestamp is trusted only after it has been stable for this long. Until then, a
+ * second change within the timestamp's resolution could go unnoticed.
+ */
 const SETTLED_MS = 3_000;
-/** Every directory is listed at this interval, for file systems that keep no times for them. */
+/**
+ * Every directory is relisted at this interval regardless, for file systems that do not update
+ * directory timestamps.
+ */
 const RELIST_MS = 300_000;
-/** Fuzzers may start later, but a directory that stays without any is probably the wrong one. */
+/**
+ * Warn if no fuzzer has appeared after this time, because the sync directory is then probably the
+ * wrong one.
+ */
 const FIRST_INSTANCE_MS = 120_000;
 
 type Kind = keyof typeof FILES_AT_ONCE;
 
 interface Waiting {
   readonly kind: Kind;
-  /** Below the sync directory. */
+  /** The file's path relative to the sync directory. */
   readonly name: string;
-  /** Size and time in the last round, or ''. */
+  /** The file's size and timestamps in the previous round, or '' if it has not been checked yet. */
   stamp: string;
 }
 
@@ -51,10 +65,16 @@ export type ImporterContext = Pick<HybridContext, 'epoch' | 'offer' | 'warn'> & 
   readonly clock: Pick<HybridContext['clock'], 'now'>;
 };
 
-/** A resumed entry is named `id:NEW,…,orig:` and its first name. */
+/**
+ * Returns an entry's original name. On resuming, `afl-fuzz` renames each entry to
+ * `id:NEW,…,orig:ORIGINAL`.
+ */
 const firstName = (name: string): string => name.replace(/^.*?,orig:/, '');
 
-/** A crash by AFL_CRASH_EXITCODE has the signal 0, or that of an earlier crash. */
+/**
+ * Parses the signal from a crash's file name. For a crash detected through AFL_CRASH_EXITCODE, the
+ * name shows 0 or the signal of an earlier crash.
+ */
 const crashOf = (name: string): Finding => {
   const number = Number(/,sig:(\d\d)\b/.exec(name)?.[1] ?? 0);
   return number === 0 ? { kind: 'crash' } : { kind: 'crash', signal: signalName(number) };
@@ -78,7 +98,10 @@ export class Importer {
   #offered: Set<string> | null = null;
   #warnAtMs: number | null = null;
 
-  /** `build` is the digest of the coverage build: another one may find other files new. */
+  /**
+   * `build` is the digest of the coverage build. Files are offered again for a different build, in
+   * which they may reach new code.
+   */
   constructor(sync: string, build: string, context: ImporterContext) {
     this.#sync = sync;
     this.#context = context;
@@ -89,13 +112,13 @@ export class Importer {
     };
   }
 
-  /** One round. */
+  /** Runs one import round. */
   async run(mayOffer: () => boolean): Promise<void> {
     await this.#scan();
     this.#warnIfAlone();
     for (const kind of ['crashes', 'queue', 'hangs'] as const) {
       const whole = await this.#whole(kind);
-      // Few hangs in each round, so that they delay nothing else.
+      // Offer only one batch of hangs per round, so that they do not delay other files.
       const count = kind === 'hangs' ? Math.min(whole.length, FILES_AT_ONCE.hangs) : whole.length;
       for (let at = 0; at < count; at += FILES_AT_ONCE[kind])
         if (!mayOffer() || !(await this.#offer(kind, whole.slice(at, at + FILES_AT_ONCE[kind]))))
@@ -103,7 +126,7 @@ export class Importer {
     }
   }
 
-  /** For a master that stops, after its fuzzers have ended. */
+  /** Imports the remaining crashes at shutdown, after this master's fuzzers have exited. */
   async offerLastCrashes(): Promise<void> {
     await this.#scan();
     await this.#whole('crashes');
@@ -141,7 +164,8 @@ export class Importer {
   async #scanFolder(instance: string, folder: string, all: ReadonlySet<string>): Promise<void> {
     const kind = FOLDER.exec(folder)?.[0] as Kind;
     for (const leaf of (await this.#ifChanged(`${instance}/${folder}`))?.toSorted() ?? []) {
-      // A copied entry is imported from its first instance. Crashes and hangs are always offered.
+      // Skip queue entries that were synced from another instance, since the original is imported.
+      // Crashes and hangs are always offered.
       const isCopy = leaf.includes(this.#own) || all.has(/,sync:([^,]+)/.exec(leaf)?.[1] ?? '');
       if (!isEntry(leaf) || (kind === 'queue' && isCopy)) continue;
       const key = hash('sha256', `${instance}/${kind}/${firstName(leaf)}`).slice(0, 16);
@@ -151,7 +175,9 @@ export class Importer {
     }
   }
 
-  /** The names in a directory, or null if they are the same as last time. */
+  /**
+   * Lists a directory, or returns null if it is unchanged since the last listing or cannot be read.
+   */
   async #ifChanged(name: string): Promise<string[] | null> {
     const path = `${this.#sync}/${name}`;
     const now = this.#context.clock.now();
@@ -178,7 +204,8 @@ export class Importer {
     for (const [key, file] of this.#waiting) {
       if (file.kind !== kind) continue;
       const stamp = await stampOf(`${this.#sync}/${file.name}`);
-      // A file that is gone was renamed or is being trimmed, and its directory changes.
+      // A missing file was renamed or is being trimmed. Either changes its directory, so a later
+      // scan finds it again.
       if (stamp === '') this.#waiting.delete(key);
       else if (stamp === file.stamp && !stamp.startsWith('empty')) keys.push(key);
       file.stamp = stamp;
@@ -190,7 +217,8 @@ export class Importer {
     const files = keys.map((key) => {
       const { name = '', stamp } = this.#waiting.get(key) ?? {};
       const crash = kind === 'crashes' ? crashOf(name) : null;
-      // The memory limit also kills a persistent loop that has grown, whatever its last input is.
+      // SIGKILL does not mark the input as a suspected crash: the memory limit also kills a
+      // persistent-mode process that grew over many inputs.
       const suspected = crash === null || crash.signal === 'SIGKILL' ? {} : { suspected: crash };
       return { key, name, stamp, path: `${this.#sync}/${name}`, ...suspected };
     });

@@ -12,13 +12,19 @@ import { renameIfPresent, unlinkIfPresent } from '../../fs/durable.ts';
 import { isEntry, namesIn } from './names.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
-/** Without these lines `afl-fuzz` refuses to start. A kill while it rewrites the file loses them. */
+/**
+ * `afl-fuzz` refuses to start if `fuzzer_stats` lacks these lines, which happens if it was killed
+ * while rewriting the file.
+ */
 const STATS = /^start_time\s*:\s*\d+\s+last_update\s*:\s*\d+/;
 
 const entriesIn = async (folder: string): Promise<string[]> =>
   (await namesIn(folder)).filter(isEntry).map((name) => `${folder}/${name}`);
 
-/** `afl-fuzz` skips empty files. */
+/**
+ * Returns the digests of the entries in a directory, except for empty files, which `afl-fuzz`
+ * skips.
+ */
 const contentsIn = async (folder: string): Promise<Set<string>> => {
   const digests = new Set<string>();
   for (const path of await entriesIn(folder)) {
@@ -33,7 +39,10 @@ const hasContent = async (folder: string): Promise<boolean> => {
   return false;
 };
 
-/** Returns true if the instance must resume, and false if its directory is absent now. */
+/**
+ * Returns true if the instance must be resumed. Returns false if it must start afresh, in which
+ * case any existing directory has been moved aside.
+ */
 export const prepareInstance = async (instance: string): Promise<boolean> => {
   const [queue, resume, stats] = [
     `${instance}/queue`,
@@ -45,10 +54,11 @@ export const prepareInstance = async (instance: string): Promise<boolean> => {
     if ([...(await contentsIn(resume))].every((content) => linked.has(content)))
       await rm(resume, { recursive: true, force: true });
   }
-  // A secondary that found no main and promoted itself keeps the marker if it is killed.
+  // A secondary instance promotes itself if it finds no main instance, and leaves this marker
+  // behind if it is then killed.
   await unlinkIfPresent(`${instance}/is_main_node`);
   if (!(await hasContent(resume)) && !(await hasContent(queue))) {
-    // A fresh start in this directory would delete its crashes.
+    // Move the directory aside, because a fresh start would delete the crashes in it.
     await renameIfPresent(instance, `${instance}.${randomBytes(4).toString('hex')}`);
     return false;
   }

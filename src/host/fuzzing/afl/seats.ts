@@ -1,12 +1,14 @@
 /**
- * Gives each master that runs fuzzers a seat: a number that names their directories. A master takes
- * the lowest free seat, so a later run resumes the same queues on whichever hosts it has. The lock
- * of `afl-fuzz` cannot do this, because NFS locks a directory on one host only.
+ * Assigns a seat to each master that runs fuzzers. A seat is a number from which the fuzzers'
+ * directory names are derived. A master takes the lowest free seat, so a later run resumes the same
+ * queues even on different hosts. The directory lock of `afl-fuzz` cannot be used for this, because
+ * on NFS it is local to one host.
  *
- * The claims of a seat are create-once files `SEAT.N`, of which the highest N counts. A claim is the
- * line `INCARNATION VIEW held`, or `INCARNATION VIEW free` once that master's fuzzers have ended.
+ * A seat is claimed by exclusively creating the file `SEAT.N`, and the highest N is in effect. The
+ * file contains `INCARNATION VIEW held`, where the incarnation is the master's random ID, or
+ * `INCARNATION VIEW free` once that master's fuzzers have exited.
  *
- * Guarantee: no two members of a view hold one seat.
+ * Guarantee: no two members of a view hold the same seat.
  */
 import { readFile } from 'node:fs/promises';
 import { makeDirectoriesDurable } from '../../fs/durable.ts';
@@ -17,7 +19,7 @@ import { namesIn } from './names.ts';
 export interface Seat {
   readonly number: number;
   readonly claim: number;
-  /** The last holder has not freed the seat, so its fuzzers may still be ending. */
+  /** True if the previous holder did not free the seat, so its fuzzers may still be running. */
   readonly wasLost: boolean;
 }
 
@@ -30,7 +32,8 @@ const stateOf = (line: string, { view, members }: SeatView): 'free' | 'lost' | '
   const [holder, since, state] = line.trim().split(' ');
   if (state === 'free') return 'free';
   const isMember = members.some(({ incarnation }) => incarnation === holder);
-  // A claim from a later view may be that of a member whom this master does not know yet.
+  // A claim from a later view counts as held, because it may belong to a member that this master
+  // has not seen yet.
   return isMember || Number(since) >= view ? 'held' : 'lost';
 };
 
@@ -63,7 +66,7 @@ export class Seats {
     const path = `${this.#directory}/${number}.${listed}`;
     let line: string | null = '- 0 free';
     if (listed > 0) line = await readFile(path, 'latin1').catch(asStoreError('read', path));
-    // This master has made the claim, but was told of an error.
+    // The claim is our own: an earlier attempt created it but reported an error.
     if (line.startsWith(this.#incarnation) && line.endsWith('held\n'))
       return { number, claim: listed, wasLost: true };
     for (let claim = listed + 1; ; claim++) {
@@ -78,7 +81,10 @@ export class Seats {
     await this.#write(`${number}.${claim + 1}`, view, 'free');
   }
 
-  /** Returns the line of another master that has taken the name, or null. */
+  /**
+   * Creates a claim file. Returns null on success, or the existing content if another master
+   * created it first.
+   */
   async #write(name: string, { view }: SeatView, state: 'held' | 'free'): Promise<string | null> {
     const made = await createOnceAt({
       temporaryDirectory: this.#directory,

@@ -1,4 +1,7 @@
-/** Finds the program of `--coverage` and tries it, so that a wrong one costs one clear message. */
+/**
+ * Locates the `--coverage` program and test-runs it, so that an unsuitable build fails early with
+ * one clear message.
+ */
 import { hash, randomBytes } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
@@ -20,7 +23,9 @@ const refuse = (why: string): never => {
   refuseUsage(`--coverage: ${why}`);
 };
 
-/** Returns why the build gives no coverage, or ''. */
+/**
+ * Runs the build on a trivial input. Returns '' if it yields coverage, and otherwise the reason.
+ */
 const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
   const mark = randomBytes(16).toString('hex');
   const showmap = new Showmap(build, directory, mark);
@@ -41,7 +46,10 @@ const absolute = (path: string): string =>
     ? path
     : `${workingDirectory()}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
-/** A plain word, such as a subcommand, may equal the name of a file by chance. */
+/**
+ * Whether an argument is the path of an existing file. It must contain '.' or '/', because a plain
+ * word, such as a subcommand, may match a file name by coincidence.
+ */
 const namesFile = (word: string): boolean =>
   unlessFailing(() => /[./]/.test(word) && (statSync(word).isFile() || word.includes('/'))) ??
   false;
@@ -49,15 +57,20 @@ const namesFile = (word: string): boolean =>
 export const anchoredWords = (words: readonly string[]): string[] =>
   words.map((word) => (namesFile(word) ? absolute(word) : word));
 
-/** Mount points differ between hosts, so only the last component of a path counts. */
+/** Reduces absolute paths to their last component, because mount points differ between hosts. */
 export const portableWords = (words: readonly string[]): string[] =>
   words.map((word) => word.replace(/^\/.*\//, '/'));
 
-/** The program whose content identifies the build, also behind a wrapper such as `timeout`. */
+/**
+ * Returns the executable whose content identifies the build, skipping wrappers such as `timeout`.
+ */
 export const targetFileOf = (file: string, words: readonly string[]): string =>
   locateHere(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
 
-/** The absolute path of a build's program, and the digest of its target. */
+/**
+ * Returns the absolute path of `program`, and the digest of the executable that `targetFileOf`
+ * finds.
+ */
 export const locateBuild = async (
   program: string,
   words: readonly string[],
@@ -86,14 +99,14 @@ export const openCoverageBuild = async (
   const { file } = found;
   const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
   const { isLibFuzzer, crashStatuses } = harness;
-  // If other exit statuses count as crashes, a kept input may be one now. The new digest makes the job
-  // measure its corpus again.
+  // The digest includes the exit statuses that count as crashes. If they change, a corpus input may
+  // now be a crash, and the new digest makes the job measure its corpus again.
   const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
   const own = anchoredWords(words);
   const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];
   const place = hasRawBytes(workingDirectory()) ? {} : { directory: workingDirectory() };
   const variables = crashVariables({ ...process.env, ...impliedVariables(harness) });
-  // The limit is no part of the digest, because it does not change the edges.
+  // The memory limit is not part of the digest, because it does not affect coverage.
   const limit = memoryBytes === undefined ? {} : { memoryBytes };
   const build = { argv, digest, hangMs, ...limit, ...named, ...place, variables };
   const why = await withScratch((directory) => probe(build, directory));

@@ -1,24 +1,33 @@
-/** What an engine adds to the command of an execution. */
+/**
+ * Adapts an exploration's executor command to its engine, such as SymCC, by adding environment
+ * variables and input redirection.
+ */
 import type { Assignment } from '../../../base/ports/workers.ts';
 import { STDIN_SHELL, type ExploreOptions } from '../../../base/records/exploration/options.ts';
 
 interface RunContext {
   readonly explore: ExploreOptions;
-  /** The number of words of the command as it was typed. */
+  /** The number of words in the command as the user typed it. */
   readonly words: number;
   readonly out: string;
-  /** A file of this worker alone, because SymCC rewrites it in place without a lock. */
+  /**
+   * The path of SymCC's coverage map for `--prune`. Each worker has its own, because SymCC rewrites
+   * it in place without a lock.
+   */
   readonly pruningMap: string;
 }
 
 /** SymCC takes standard input as symbolic only if SYMCC_INPUT_FILE is not set at all. */
 const FROM_STDIN = 'unset SYMCC_INPUT_FILE; exec "$@" <"$FLOCKSTEP_INPUT"';
 
-/** Users export this to build with SymCC. The values are those that SymCC reads as false. */
+/**
+ * Whether SYMCC_NO_SYMBOLIC_INPUT is enabled in the environment, where users often leave it after
+ * building with SymCC. The pattern lists the values that SymCC treats as false.
+ */
 const inheritsNoSymbolicInput = (): boolean =>
   !/^(?:|0|off|no)$/i.test(process.env['SYMCC_NO_SYMBOLIC_INPUT'] ?? '');
 
-/** Warns of the exported variables with which SymCC would write fewer children, or none. */
+/** Warns about environment variables that would make SymCC generate fewer children, or none. */
 export const warnOfVariables = (
   { engine, prunes }: ExploreOptions,
   warn: (text: string) => void,

@@ -1,4 +1,7 @@
-/** How a program built with AFL++ takes its inputs. Like AFL++, this reads marks in its file. */
+/**
+ * Detects how a program built with AFL++ receives its inputs. Like AFL++ itself, it searches the
+ * executable for marker strings.
+ */
 import { createReadStream } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { asksForLeaks } from '../crashes/sanitizer-options.ts';
@@ -7,22 +10,23 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 /** AFL++ replaces this word by the path of the input. */
 export const AFL_INPUT = '@@';
 /**
- * The path of the input for a build that also gets it on standard input, because AFL++ gives /dev/null
- * to a program with @@. Standard input is always a regular file here, which Linux opens anew under this
- * path, with an offset of its own. Unlike /dev/stdin, the name cannot be removed, even by root.
+ * The input path for a build that reads both a file argument and standard input. @@ cannot be used,
+ * because AFL++ then connects standard input to /dev/null. Standard input is always a regular file
+ * here, so opening this path on Linux gives an independent file offset. Unlike /dev/stdin, the path
+ * cannot be deleted, even by the root user.
  */
 export const STDIN_PATH = '/dev/fd/0';
 
 export interface Harness {
-  /** The main program is AFL++'s driver for `LLVMFuzzerTestOneInput`. */
+  /** True if `main` is AFL++'s driver for `LLVMFuzzerTestOneInput`. */
   readonly isLibFuzzer: boolean;
-  /** Under AFL++, one process runs many inputs. */
+  /** True if the program uses persistent mode, in which one process runs many inputs. */
   readonly isPersistent: boolean;
-  /** The fork server starts at `__AFL_INIT`. */
+  /** True if the fork server is deferred until `__AFL_INIT`. */
   readonly isDeferred: boolean;
   /** The AFL_CRASH_EXITCODE that the program needs, if the user has set none. */
   readonly impliedStatus: number | null;
-  /** The exit statuses that are crashes. */
+  /** The exit statuses that count as crashes. */
   readonly crashStatuses: readonly number[];
 }
 
@@ -32,7 +36,7 @@ const MARKS = {
   deferred: '##SIG_AFL_DEFER_FORKSRV##',
   asan: '__asan_init',
   lsan: '__lsan_init',
-  // Only Rust's unwinding runtime uses this message, and it stays in a stripped program.
+  // Only Rust's unwinding runtime contains this message, and it survives stripping.
   unwinds: 'Rust panics must be rethrown',
 };
 const OVERLAP_BYTES = Math.max(...Object.values(MARKS).map(({ length }) => length));
@@ -53,11 +57,12 @@ const marksIn = async (program: string): Promise<Set<string>> => {
 };
 
 const read = async (program: string): Promise<Harness> => {
-  // The tool that starts an unreadable program reports it.
+  // Read errors are ignored here. They are reported when the program is started.
   const marks = await marksIn(program).catch(onFailure(new Set<string>()));
   const seeksLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
   const chosen = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
-  // The persistent loop of cargo-afl aborts after a panic, so it needs no second run for the status.
+  // In cargo-afl's persistent mode a panic aborts, so no extra run is needed to check the exit
+  // status.
   const exitsOnPanic = marks.has(MARKS.unwinds) && !marks.has(MARKS.persistent);
   const impliedStatus = exitsOnPanic && Number.isNaN(chosen) ? PANIC_STATUS : null;
   return {
@@ -76,7 +81,7 @@ const read = async (program: string): Promise<Harness> => {
 
 const known = new Map<string, Promise<Harness>>();
 
-/** Reads the program of each build once. */
+/** Inspects a build's executable. The result is cached per build. */
 export const harnessOf = ({
   argv: [program = ''],
   digest,
@@ -87,22 +92,32 @@ export const harnessOf = ({
   return harness;
 };
 
-/** The variables to add to the user's, so that AFL++ and the examination see the same crashes. */
+/**
+ * Environment variables to add to the user's, so that AFL++ and flockstep's crash analysis agree on
+ * what counts as a crash.
+ */
 export const impliedVariables = ({ impliedStatus }: Harness): Record<string, string> =>
   impliedStatus === null ? {} : { AFL_CRASH_EXITCODE: `${impliedStatus}` };
 
-/** With its only argument, such as -1000, the driver is told how many inputs a process runs. */
+/**
+ * True for an argument such as -1000, which, as the driver's only argument, sets the number of
+ * inputs per process.
+ */
 const isLoopCount = (word: string): boolean => /^-\d+$/.test(word);
 
-/** Outside AFL++ the driver runs its arguments as files, but crashes if the first is an option. */
+/**
+ * Returns the driver's arguments for running outside AFL++. It then treats them as input files, but
+ * crashes if the first is an option.
+ */
 export const standaloneDriverWords = (words: readonly string[]): string[] => {
   const own = words.filter((word) => ![AFL_INPUT, STDIN_PATH, '-'].includes(word));
   return own[0]?.startsWith('-') === true ? [AFL_INPUT, ...own] : [...own, AFL_INPUT];
 };
 
 /**
- * The words for a libFuzzer harness without arguments of its own under a fork server, or null for
- * any other program. The driver of AFL++ 4.04c takes a lone path for a count of 0, and aborts.
+ * Returns the argv for running a libFuzzer harness under a fork server. Returns null for any other
+ * program, or if the harness has arguments of its own. @@ is dropped, because the driver of AFL++
+ * 4.04c parses a lone path as a loop count of 0, and aborts.
  */
 export const bareDriverArgv = (
   { argv: [program = '', ...words] }: CoverageBuild,
@@ -112,6 +127,6 @@ export const bareDriverArgv = (
   return isLibFuzzer && own.length <= 1 && own.every(isLoopCount) ? [program, ...own] : null;
 };
 
-/** The name of the file that the program gets. */
+/** Returns the name of the input file that is passed to the program. */
 export const withExtension = (name: string, extension: string | undefined): string =>
   extension === undefined ? name : `${name}.${extension}`;

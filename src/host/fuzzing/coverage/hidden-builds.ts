@@ -1,4 +1,7 @@
-/** Finds the builds that a script starts. A job compares only the program that its option names. */
+/**
+ * Warns if a build is started through a script. A job detects changes only in the program that the
+ * option names, so it would not notice when the real target is rebuilt.
+ */
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { INTERPRETER } from '../../../base/template/shell/script-commands.ts';
@@ -6,7 +9,7 @@ import { basename } from 'node:path';
 import { targetFileOf } from './coverage-build.ts';
 import { magicOf } from '../../workers/command/programs.ts';
 
-/** One warning for each option that names a script or its interpreter. */
+/** Returns one warning for each option that names a script or an interpreter. */
 export const warningsOfHiddenBuilds = async (build?: CoverageBuild | null): Promise<string[]> => {
   const options = { '--coverage': build?.argv, '--sanitizer-build': build?.sanitizerArgv };
   const warnings: string[] = [];

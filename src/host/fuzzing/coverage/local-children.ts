@@ -1,7 +1,10 @@
 /**
- * Implements base/ports/children.ts in a scratch directory of this host. Each batch has a directory,
- * which is the executor's {out}: NAME.features lists the features of the child NAME, and .features
- * those of the input. From there the children move to a workspace (workspace.ts).
+ * Collects and measures the children of an exploration, in a scratch directory on this host
+ * (implements base/ports/children.ts).
+ *
+ * The children of one executor run form a batch, whose directory is the executor's {out}. The
+ * executor may list the coverage features of child NAME in NAME.features, and those of its input in
+ * .features. The children are then moved to a workspace (workspace.ts) to be measured.
  */
 import { type BigIntStats, chmodSync, rmSync, statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -36,22 +39,27 @@ import { withoutWrappers } from '../../process/wrappers.ts';
 import { Scratch } from './scratch.ts';
 
 const FEATURES = '.features';
-/** The builds may lie on a file server, which must not get a request for each execution. */
+/**
+ * The interval between checks for a changed build. The builds may be on a file server, which should
+ * not get a request for every execution.
+ */
 const BUILD_CHECK_MS = 5_000;
 
 export interface LocalChildrenOptions {
   readonly explore: ExploreOptions;
-  /** The number of words of the command as it was typed. */
+  /** The number of words in the command as the user typed it. */
   readonly words: number;
-  /** Larger files are left out. */
+  /** Files larger than this are skipped. */
   readonly bytesMax: number;
   readonly warn: (text: string) => void;
 }
 
-/** Warns once of each build whose file changes during the run. */
+/** Warns once for each build whose executable changes during the run. */
 export class BuildWatch {
   readonly #warn: (text: string) => void;
-  /** The status of each path, until its change has been reported. */
+  /**
+   * The last stat result of each executable. An entry is removed once its change has been reported.
+   */
   readonly #versions = new Map<string, BigIntStats | null>();
   #checkedAtMs = performance.now();
 
@@ -70,7 +78,8 @@ export class BuildWatch {
   check(): void {
     this.#checkedAtMs = performance.now();
     for (const [path, before] of this.#versions) {
-      // A missing build is no change here, because each attempt to start it reports an error.
+      // A missing build is not reported as changed, because every attempt to start it already
+      // reports an error.
       const now = cachedStatus(bytesOfText(path)) ?? before;
       this.#versions.set(path, now);
       if (isUnchanged(before, now)) continue;
@@ -86,10 +95,10 @@ export class BuildWatch {
 export class LocalChildren implements ChildrenPort {
   readonly #options: LocalChildrenOptions;
   readonly #scratch = new Scratch();
-  /** The key is the name of the batch that the workspace holds. */
+  /** The workspaces in use, by batch name. */
   readonly #busy = new Map<string, Workspace>();
   readonly #idle: Workspace[] = [];
-  /** The file whose copy the executor of each batch has got, and may have changed. */
+  /** The original input of each batch. The executor receives a copy, which it may modify. */
   readonly #originals = new Map<string, string>();
   readonly #workspaceOptions: WorkspaceOptions;
   readonly #builds: BuildWatch;
@@ -110,7 +119,10 @@ export class LocalChildren implements ChildrenPort {
     return `${this.#scratch.path}/${batch}`;
   }
 
-  /** The copy has a directory of its own, because a program may write further files beside it. */
+  /**
+   * Copies the input for the executor. The copy has its own directory, because a program may write
+   * other files next to it.
+   */
   async copyInput(batch: string, path: string): Promise<CopiedInput> {
     const { extension } = this.#options.explore;
     const directory = `${this.outOf(batch)}.input`;
@@ -123,7 +135,8 @@ export class LocalChildren implements ChildrenPort {
       chmodSync(target, statSync(target).mode | 0o600);
     } catch (error) {
       const errno = errnoOf(error);
-      // A list may name a directory, which is never a stored file.
+      // An input list may name a directory. It needs no protective copy, because it cannot be one
+      // of the job's stored files.
       if (errno === 'EISDIR') return {};
       if (errno === 'ENOENT' || errno === 'EACCES')
         return { refusal: `not run: ${printable(path)} cannot be read (${errno})` };

@@ -1,10 +1,16 @@
-/** A scratch directory for one task. After `kill -9`, the next master on this host clears it away. */
+/**
+ * A temporary directory for one task. It is recorded in a per-host registry (`Neighbours`), so that
+ * after a `kill -9` the next master on this host removes it.
+ */
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { newScratch, Neighbours } from '../../workers/neighbours.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-/** Does not create the directory. An unusable registry is no error here, because the pool warns of it. */
+/**
+ * Chooses and registers a path, but does not create the directory. Registry errors are ignored,
+ * because the worker pool already warns about them.
+ */
 export class Scratch {
   readonly path = newScratch(scratchParent());
   private neighbours = unlessFailing(() => new Neighbours());
@@ -16,7 +22,7 @@ export class Scratch {
   async remove(): Promise<void> {
     const { neighbours } = this;
     this.neighbours = null;
-    // If this fails, the registry tries again.
+    // If this fails, the registry's own cleanup retries the removal.
     await removeGradually(this.path).catch(ignoreFailure);
     await neighbours?.close();
   }

@@ -1,8 +1,9 @@
 /**
- * Measures inputs with `afl-showmap`, from AFL++ 4.00 on.
+ * Measures the coverage of inputs with `afl-showmap` (AFL++ 4.00 or later).
  *
- * Without `-r`, version 4.04c drops the edges whose count is not a power of two. It writes ordinary
- * maps also for crashes and hangs, so only its messages tell them apart.
+ * It always passes `-r`, without which version 4.04c drops edges whose count is not a power of two.
+ * The tool writes ordinary maps even for crashes and hangs, so these are detected by parsing its
+ * messages.
  */
 import { mkdirSync, readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile, rm } from 'node:fs/promises';
@@ -33,26 +34,46 @@ import { withoutVariables } from '../../../base/records/environment.ts';
 
 export const SHOWMAP = 'afl-showmap';
 
-/** The time for a batch in addition to that of its inputs. */
+/** The time allowed for a batch on top of the time limits of its inputs. */
 const START_MS = 60_000;
 /** The time between TERM and KILL. */
 const STOP_MS = 2_000;
-/** The time limit in `#endsByItself`. A slower program gets `#oneByOne`, with the same results. */
+/**
+ * The time limit of the trial run in `#endsByItself`. A slower program falls back to `#oneByOne`,
+ * which gives the same results.
+ */
 const TRIAL_MS = 1_000;
-/** These variables change the messages or the maps. */
+/**
+ * Variables that are removed from the environment, because they change the tool's messages or maps.
+ */
 const WITHHELD = /^AFL_(?:QUIET|DEBUG|DEBUG_CHILD|CMIN_\w+)$/;
 
-/** A batch skips an empty input, and reads only this much of a larger one. */
+/** In batch mode, `afl-showmap` truncates inputs to this size and skips empty ones. */
 const BATCH_BYTES_MAX = 1024 * 1024;
-/** The libraries of AFL_PRELOAD may need the program's symbols, so the shell must not load them. */
+/**
+ * Sets LD_PRELOAD only for the target. The AFL_PRELOAD libraries may need the target's symbols, so
+ * the wrapping shell must not load them.
+ */
 const EXEC = '[ -z "$TARGET_PRELOAD" ] || export LD_PRELOAD="$TARGET_PRELOAD"; exec "$@"';
-/** Outside a batch, the program would inherit both streams of `afl-showmap`. */
+/**
+ * A wrapper that redirects stdin and stdout. Outside batch mode, the target would otherwise inherit
+ * them from `afl-showmap`.
+ */
 const REDIRECTED = ['/bin/sh', '-c', `${EXEC} <"$0" >/dev/null`];
-/** `afl-showmap` looks for the marks of persistent mode in the shell, and forks for each input. */
+/**
+ * A wrapper that disables persistent mode. `afl-showmap` searches the shell for the persistent-mode
+ * marker instead of the target, and so forks for each input.
+ */
 const FORKED = ['/bin/sh', '-c', EXEC, 'sh'];
-/** Set by the shell, because `afl-showmap` pauses for 2 s if it gets this or AFL_DEFER_FORKSRV. */
+/**
+ * Like `FORKED`, for a deferred fork server. The shell sets the variable, because `afl-showmap`
+ * pauses for 2 s if it sees this variable or AFL_DEFER_FORKSRV.
+ */
 const FORKED_LATE = ['/bin/sh', '-c', `export __AFL_DEFER_FORKSRV=1; ${EXEC}`, 'sh'];
-/** Reads one path a line, and prints one status a line. The program may change its copy. */
+/**
+ * A script that reads one path per line, runs the target on it, and prints the exit status. The
+ * target gets a copy of each file, since it may modify it.
+ */
 const PRINT_STATUSES = `ulimit -c 0; while IFS= read -r file; do
 rm -f "$0"; cat "$file" >"$0" || exit; "$@" </dev/null >/dev/null 2>&1; echo $?; done`;
 
@@ -62,7 +83,10 @@ const FATE = /^Processing .*\/(\d+)$|^\+\+\+ Program (?:killed by signal (\d+)|t
 const ERROR = /(?:PROGRAM ABORT|SYSTEM ERROR) : .*|aborted by user/;
 const UNNAMED = -1;
 
-/** The key is the number of the input. The messages about a single input name none. */
+/**
+ * Parses crashes and hangs from the tool's messages, keyed by input number. A run on a single input
+ * prints no number, and uses the key `UNNAMED`.
+ */
 const findingsIn = (messages: string): Map<number, Finding | null> => {
   const findings = new Map<number, Finding | null>();
   let number = UNNAMED;
@@ -77,30 +101,31 @@ const findingsIn = (messages: string): Map<number, Finding | null> => {
 };
 
 const takeMap = (path: string, finding: Finding | null): Measurement => {
-  // Node reads UTF-8 in one native call.
+  // Read as UTF-8 because that is fastest: Node does it in one native call.
   const features = parseMap(readFileSync(path, 'utf8'));
   unlinkSync(path);
   return finding === null ? { features } : { features, finding };
 };
 
-/** Why the call has failed, or ''. */
+/** Returns the reason why `afl-showmap` failed, or '' if it succeeded. */
 const faultOf = ({ status, signal, startError }: ChildEnd, messages: string): string => {
   if (startError !== null) return messageOf(startError);
   const [error] = ERROR.exec(messages) ?? [];
   if (error !== undefined) return error.replace(/^.* : /, '').trim();
-  // A status up to 3 may only say that the last input has crashed or hung.
+  // Statuses up to 3 are not failures, since they may only mean that the last input crashed or
+  // hung.
   return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : '';
 };
 
 const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
 
-/** Throws a programming error again. */
+/** Converts an error to an `Unmeasured` result. Rethrows programming errors. */
 const failure = (error: unknown): Unmeasured => {
   ignoreFailure(error);
   return { failed: boundedText(NOT_MEASURED + messageOf(error)) };
 };
 
-/** The cause alone, for a failure that `Showmap` has returned. */
+/** Strips the common prefix from a failure that `Showmap` returned. */
 export const causeOfFailure = ({ failed }: Unmeasured): string => failed.slice(NOT_MEASURED.length);
 
 const environmentWith = (mark: string): NodeJS.ProcessEnv => {
@@ -108,7 +133,8 @@ const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   const added = {
     ...sanitizerVariables(process.env, 'measure'),
     AFL_PRINT_FILENAMES: '1',
-    // Otherwise each call pauses for 2 s if the user has a variable of another version.
+    // Without this, each call pauses for 2 s if the user has set a variable from another AFL++
+    // version.
     AFL_IGNORE_UNKNOWN_ENVS: '1',
   };
   return markedEnvironment({ ...inherited, ...added }, mark);
@@ -119,51 +145,65 @@ const behindShell = ({ AFL_PRELOAD = '', ...others }: NodeJS.ProcessEnv): NodeJS
   TARGET_PRELOAD: AFL_PRELOAD,
 });
 
-/** The words after `--`, and what they need. */
+/** How to run the target: the arguments after `--`, with their environment and limits. */
 interface Launch {
   readonly argv: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
-  /** The file that the program gets. */
+  /** The input file that is passed to the target. */
   readonly current: string;
-  /** Replaces the build's. */
+  /** Overrides the build's time limit. */
   readonly hangMs?: number;
-  /** An input that is still growing at the time limit may continue up to the memory limit. */
+  /**
+   * If true, a run whose memory is still growing at the time limit may continue until it reaches
+   * the memory limit.
+   */
   readonly mayGrow?: boolean;
 }
 
 type Measured = Map<number, Measurement> | Unmeasured;
 
-/** Calls of one instance must not overlap. */
+/** Calls on one instance must not overlap. */
 export class Showmap {
   readonly #build: CoverageBuild;
   readonly #directory: string;
   readonly #environment: NodeJS.ProcessEnv;
-  /** Takes the messages, because Node's own pipe would wake this process for each line. */
+  /**
+   * Captures the tool's messages. Node's own pipe is not used, because it would wake this process
+   * for each line.
+   */
   #pipe: CapturePipe | null = null;
   #child: Child | null = null;
   #isClosed = false;
-  /** The memory watch of the latest call. */
+  /** The memory monitor of the latest `afl-showmap` run. */
   #memory: TargetMemory | null = null;
-  /** A call since the last `checkMemory` has seen a program grow towards the limit. */
+  /**
+   * True if, since the last `checkMemory`, the target's memory has grown fast enough that it might
+   * have reached the limit.
+   */
   #hasGrown = false;
-  /** Whether the persistent program ends after one input if it is forked. Null until it is tried. */
+  /**
+   * Whether a persistent-mode target exits after one input when run through `FORKED`. Null until
+   * this has been tested.
+   */
   #canFork: boolean | null = null;
 
   /**
-   * Uses the names `map`, `maps`, `trial`, `current…` and that of `targetDirectory` in `directory`,
-   * which is an absolute path. With `mark`, `killMarked` finds the processes that inputs leave running.
+   * `directory` is an absolute path, in which this class creates `map`, `maps`, `trial`, `current…`
+   * and the target's working directory. `mark` is added to the target's environment, so that
+   * `killMarked` can find processes that it leaves running.
    */
   constructor(build: CoverageBuild, directory: string, mark: string) {
     this.#build = build;
     this.#environment = environmentWith(mark);
-    // `afl-showmap` takes a map below /dev/, as in /dev/shm, for a device that exists already.
+    // Prefix "/." to the path, because `afl-showmap` treats any output path that starts with /dev/,
+    // including /dev/shm, as an existing device.
     this.#directory = `/.${directory}`;
   }
 
   /**
-   * Measures the `count` files in this folder of the directory, which are named by numbers. The
-   * result is valid for those that `fitsBatch` accepts. Each runs in a process of its own, so that
-   * none sees what another has left, and LSan looks for its leaks.
+   * Measures the `count` numbered files in `subdirectory`. The result is valid only for files that
+   * `fitsBatch` accepts. Each input runs in its own process, so that it sees no state from other
+   * inputs and LSan checks it for leaks.
    */
   async measure(folder: string, count: number, extension?: string): Promise<Measured> {
     const harness = await harnessOf(this.#build);
@@ -184,7 +224,10 @@ export class Showmap {
     return `${this.#directory}/${withExtension('current', extension)}`;
   }
 
-  /** In later versions of AFL++, `__AFL_LOOP` waits for the next input under any fork server. */
+  /**
+   * Tests whether the target exits after one input. In later versions of AFL++ it does not, because
+   * `__AFL_LOOP` waits for the next input under any fork server.
+   */
   async #endsByItself(launch: Launch): Promise<boolean> {
     mkdirSync(`${this.#directory}/trial`, { recursive: true });
     writeFileSync(`${this.#directory}/trial/0`, '\n');
@@ -192,7 +235,10 @@ export class Showmap {
     return !('failed' in measured) && measured.get(0)?.finding?.kind !== 'hang';
   }
 
-  /** Without the fork server the start counts as run time, so a hang must also happen with it. */
+  /**
+   * Measures each input separately, without the fork server. Startup then counts towards the time
+   * limit, so hangs are confirmed in a second run with the fork server.
+   */
   async #oneByOne(folder: string, persistent: Launch): Promise<Measured> {
     const measurements = new Map<number, Measurement>();
     const hangs: number[] = [];
@@ -226,7 +272,7 @@ export class Showmap {
     }
   }
 
-  /** Measures a file of any size. It costs as much as dozens in a batch. */
+  /** Measures one file of any size. This takes as long as dozens of files in a batch. */
   async measureAlone(
     path: string,
     { current = this.#current(), mayGrow = false } = {},
@@ -235,7 +281,7 @@ export class Showmap {
     const argv = [...REDIRECTED, current, ...this.#build.argv];
     const launch = { argv, environment: behindShell(this.#environment), current, mayGrow };
     try {
-      // The program may change the file that it gets.
+      // Pass a copy, because the target may modify its input.
       await copyFile(path, current);
       await chmod(current, 0o600);
       const messages = await this.#run(['-o', map], launch, 1);
@@ -247,8 +293,9 @@ export class Showmap {
   }
 
   /**
-   * Adds a finding to each of these files on which the program exits with the status of a crash. They run
-   * without `afl-showmap`, which never shows a status, although it reads AFL_CRASH_EXITCODE.
+   * Marks files as crashes if the target exits on them with a status that counts as a crash. The
+   * target runs without `afl-showmap`, which never reports the exit status, although it reads
+   * AFL_CRASH_EXITCODE.
    */
   async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     const { crashStatuses } = await harnessOf(this.#build);
@@ -262,7 +309,7 @@ export class Showmap {
       current,
       ...argv.map((word) => word.replace(AFL_INPUT, () => current)),
     ];
-    // Without a fork server, the program needs time to start.
+    // Allow an extra second for startup, since there is no fork server.
     const limit = ['timeout', '-s', 'KILL', `${Math.ceil(hangMs / 1000) + 1}`];
     const child = new Child('/bin/sh', ['-c', PRINT_STATUSES, current, ...limit, ...words], {
       detached: true,
@@ -284,9 +331,9 @@ export class Showmap {
   }
 
   /**
-   * Finds the measured files that are out of memory, and corrects their measurements. Each candidate
-   * runs alone, because the memory of a persistent loop is also that of the inputs before it, and
-   * because the time limit may come before the memory limit.
+   * Finds the files on which the target runs out of memory, and corrects their measurements. Each
+   * candidate is rerun alone, because a persistent-mode process also holds memory from earlier
+   * inputs, and because the time limit may have been reached before the memory limit.
    */
   async checkMemory(files: MeasuredFile[]): Promise<Unmeasured | null> {
     const hasGrown = this.#hasGrown;
@@ -305,7 +352,7 @@ export class Showmap {
     return null;
   }
 
-  /** Returns the messages, and throws if the call fails. */
+  /** Runs `afl-showmap` and returns its messages. Throws if it fails. */
   async #run(words: readonly string[], launch: Launch, count: number): Promise<string> {
     const { mayGrow } = launch;
     if (this.#isClosed) throw new Error('it was stopped');
@@ -318,7 +365,7 @@ export class Showmap {
     };
     const common = ['-r', '-t', `${hangMs}`, '-H', launch.current];
     const child = new Child(SHOWMAP, [...common, ...words, '--', ...launch.argv], {
-      // Its own process group, so that the terminal's INT lets it finish like a command.
+      // Use a separate process group, so that it can finish after Ctrl-C, as commands do.
       detached: true,
       stdio: ['ignore', pipe.hold(), 'ignore'],
       cwd: targetDirectory(this.#directory),
@@ -330,7 +377,9 @@ export class Showmap {
     const memory = (this.#memory = new TargetMemory(child.process.pid, this.#build, mayGrow));
     const end = await child.ended;
     memory.stop();
-    // After `kill -9`, a batch system may empty the scratch directory before another master looks.
+    // Move back any of the user's files that the target moved into its working directory. This
+    // cannot wait for cleanup: after a `kill -9`, a batch system may wipe the scratch directory
+    // before another master recovers them.
     returnMovedFiles(this.#directory);
     this.#hasGrown ||= memory.hasGrown;
     this.#child = null;
@@ -346,10 +395,11 @@ export class Showmap {
     this.#pipe = null;
   }
 
-  /** Ends a running measurement, and fails all later ones. */
+  /** Aborts a running measurement, and makes all later ones fail. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    // On TERM it kills the input that is running, which KILL would leave behind.
+    // Use TERM, on which `afl-showmap` kills the running target. KILL would leave the target
+    // behind.
     this.#child?.signal('SIGTERM');
     this.#child?.setDeadline(STOP_MS);
     await this.#child?.ended;

@@ -1,6 +1,6 @@
 /**
- * Warns once about a target that measures badly. It runs a few files of batches 1, 2, 4, 8 and so on
- * again, so its cost for each execution tends to nothing.
+ * Warns, once per problem, about a target whose coverage cannot be measured reliably. The checks
+ * rerun a few files from batches 1, 2, 4, 8 and so on, so their amortized cost approaches zero.
  */
 import { extname } from 'node:path';
 import type { MeasuredFile } from '../../../base/ports/children.ts';
@@ -9,13 +9,16 @@ import { plural, printable } from '../../../base/strings/words.ts';
 
 const FILES_MAX = 8;
 
-/** Measures files of the batch again, by default with the build's extension. Null after a failure. */
+/**
+ * Measures files of the batch again, by default with the configured `--extension`. Resolves to null
+ * on failure.
+ */
 export type MeasureAgain = (
   files: readonly MeasuredFile[],
   extension?: string,
 ) => Promise<(Measurement | undefined)[] | null>;
 
-/** The edges that only one measurement has, or has with another class of counts. */
+/** Counts the edges that appear in only one measurement, or whose hit count buckets differ. */
 const differingEdges = (a: Measurement | undefined, b: Measurement | undefined): number => {
   const [first, second] = [new Set(a?.features), new Set(b?.features)];
   const single = [...first, ...second].filter((each) => first.has(each) !== second.has(each));
@@ -69,7 +72,10 @@ export class TargetChecks {
     );
   }
 
-  /** `files` have run in one batch without a finding. */
+  /**
+   * Runs the checks if they are due. `files` are the inputs of one batch that neither crashed nor
+   * hung.
+   */
   async check(files: readonly MeasuredFile[], measureAgain: MeasureAgain): Promise<void> {
     if (files.length === 0 || this.#isUnstable || !Number.isInteger(Math.log2(++this.#batches)))
       return;
@@ -81,7 +87,7 @@ export class TargetChecks {
 
   async #checkStability(files: readonly MeasuredFile[], measureAgain: MeasureAgain): Promise<void> {
     const again = (await measureAgain(files)) ?? [];
-    // A busy host may make any input a hang.
+    // Ignore reruns with a finding, because any input may time out on a busy host.
     const counts = again.map((each, at) => (each?.finding ? 0 : differingEdges(files[at], each)));
     const edges = Math.max(0, ...counts);
     if (edges === 0 || this.#isUnstable) return;
@@ -93,7 +99,10 @@ export class TargetChecks {
     );
   }
 
-  /** The other name is as long, so that only a program that reads the extension can differ. */
+  /**
+   * Tests whether the target depends on the file extension, by comparing the real one with a dummy.
+   * Both have the same length, so that the path's length cannot affect coverage.
+   */
   async #checkExtension(file: MeasuredFile, measureAgain: MeasureAgain): Promise<void> {
     this.#isExtensionSettled = true;
     const extension = extensionOf(file);

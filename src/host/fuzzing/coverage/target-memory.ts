@@ -1,20 +1,27 @@
 /**
- * Applies the memory limit to the executions of a tool of AFL++. The tool reports an execution that
- * was killed here as a crash by SIGKILL, and goes on with the next input.
+ * Enforces the memory limit on target processes that an AFL++ tool starts. The tool reports an
+ * execution that is killed here as a crash by SIGKILL, and continues with the next input.
  *
- * The tools' own -m limits addresses. ASan's hard_rss_limit_mb is checked by a thread, which the
- * children of a fork server lack.
+ * The built-in limits are unsuitable. The tools' -m option limits address space rather than
+ * resident memory. ASan's hard_rss_limit_mb is checked by a thread, which the children of a fork
+ * server lack.
  */
 import { existsSync } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { watchMemory } from '../../workers/command/memory-watch.ts';
 import { childrenOf, signalEach, treeOf } from '../../process/process-tree.ts';
 
-/** A fork server reports on this descriptor, and closes it in each process that runs an input. */
+/**
+ * This descriptor identifies a fork server: it is open in the server, and closed in the children
+ * that run inputs.
+ */
 const STATUS_DESCRIPTOR = 199;
-/** An input that is still growing at the time limit gets this long to reach the memory limit. */
+/**
+ * An execution whose memory is still growing at the time limit gets this long to reach the memory
+ * limit.
+ */
 export const GROWTH_MS_MAX = 30_000;
-/** Growth is judged over at least this time, because a busy host may delay the program. */
+/** Growth is measured over at least this time, because a busy host may delay the program. */
 const WINDOW_MS_MIN = 1_000;
 
 const isForkServer = (pid: number): boolean =>
@@ -24,9 +31,9 @@ const executionsBelow = (parent: number): number[][] =>
   childrenOf(parent).flatMap((pid) => (isForkServer(pid) ? executionsBelow(pid) : [treeOf(pid)]));
 
 export class TargetMemory {
-  /** An execution was killed because it was above the limit. */
+  /** True if an execution was killed for exceeding the limit. */
   hasExceeded = false;
-  /** An execution was killed because it had stopped growing. */
+  /** True if an execution was killed because its memory stopped growing. */
   hasStalled = false;
   readonly stop: () => void;
   readonly #tool: number;
@@ -36,8 +43,9 @@ export class TargetMemory {
   #window: { readonly atMs: number; readonly bytes: number } | null = null;
 
   /**
-   * Does nothing if the build has no limit or the tool has not started. `endsStalled` is for a tool
-   * that runs one input without its usual time limit: that input is killed once it stops growing.
+   * `tool` is the pid of the AFL++ tool. Does nothing if that is undefined or the build has no
+   * memory limit. Set `endsStalled` if the tool runs one input without the usual time limit: the
+   * execution is then killed once its memory stops growing.
    */
   constructor(tool: number | undefined, build: CoverageBuild, endsStalled = false) {
     this.#tool = tool ?? 0;
@@ -60,12 +68,18 @@ export class TargetMemory {
     });
   }
 
-  /** What a program must gain in this time to reach the limit in GROWTH_MS_MAX. */
+  /**
+   * The number of bytes by which a program must grow in `timeMs` to be on course to reach the limit
+   * within GROWTH_MS_MAX.
+   */
   #growthIn(timeMs: number): number {
     return (this.#limitBytes * timeMs) / GROWTH_MS_MAX;
   }
 
-  /** A hang may have been on its way to the limit. The last sample precedes the time limit. */
+  /**
+   * True if memory grew fast enough that an apparent hang may really be running out of memory. Only
+   * half the time limit is assumed, because the last sample is taken before the limit expires.
+   */
   get hasGrown(): boolean {
     return this.#hangMs < GROWTH_MS_MAX && this.#peakBytes >= this.#growthIn(this.#hangMs / 2);
   }

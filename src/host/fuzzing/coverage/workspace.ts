@@ -1,12 +1,15 @@
 /**
- * A local directory in which one batch of files after another is measured:
+ * A local directory in which the coverage of successive batches of files is measured. It contains:
  *
- *   inputs/     the files to measure, named by numbers, so that no name of a child reaches a tool
- *   again/      the same for a second try
- *   crashes/    the second runs of crashes, and their reports
- *   sanitized/  the same for the files that only the sanitizer build may crash on
+ * - `inputs/`: the files to measure, renamed to numbers so that tools never see a name chosen by
+ *   the executor.
+ * - `again/`: the files that are measured a second time.
+ * - `crashes/`: reruns of crashing inputs, and their reports.
+ * - `sanitized/`: runs of the sanitizer build on inputs that did not crash the coverage build, and
+ *   their reports.
  *
- * It is reused, because making and removing directories costs more than a small batch.
+ * A workspace is reused, because creating and removing directories costs more than measuring a
+ * small batch.
  */
 import { constants, copyFileSync, readFileSync, renameSync, unlinkSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
@@ -33,23 +36,32 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
 
 export interface Source extends Omit<LocalFile, 'path'> {
   readonly path: string | Buffer;
-  /** A child is moved. Any other file is copied, because it may change or lie on another disk. */
+  /**
+   * A child is moved into the workspace. Any other file is copied, because it may change or be on
+   * another disk.
+   */
   readonly role: 'child' | 'input' | 'outside';
-  /** The executor's list of its features. */
+  /** The path of the file in which the executor listed this file's coverage features. */
   readonly list?: string | Buffer | undefined;
 }
 
 export interface WorkspaceOptions {
-  /** Without it, the executor lists the features. */
+  /** The coverage build. If null, the executor reports coverage features itself. */
   readonly coverage: CoverageBuild | null;
-  /** Larger files are left out. */
+  /** Files larger than this are skipped. */
   readonly bytesMax: number;
-  /** Marks the processes of the coverage build. */
+  /**
+   * A tag added to the environment of the coverage build's processes, so that leftover ones can be
+   * found and killed.
+   */
   readonly mark: string;
   readonly checks?: TargetChecks;
 }
 
-/** Returns false for a file that cannot be read. Throws if the disk is full, which no file is to blame for. */
+/**
+ * Moves or copies a file into the workspace. Returns false if it cannot be read. Throws if the disk
+ * is full, since that is not a problem with the file.
+ */
 const transfer = async ({ role, path }: Source, target: string): Promise<boolean> => {
   try {
     if (role === 'child') renameSync(path, target);
@@ -76,9 +88,12 @@ export class Workspace {
   readonly #showmap: Showmap | null;
   readonly #crashes: BatchExaminer | null;
   readonly #sanitized: BatchExaminer | null;
-  /** The content of `inputs`, by number. */
+  /** The files in `inputs/`, indexed by their number. */
   #files: MeasuredFile[] = [];
-  /** The directory holds nothing else, or a later batch would measure that too. */
+  /**
+   * False if `inputs/` may contain untracked files. The workspace then cannot be reused, because a
+   * later batch would measure them too.
+   */
   #isTidy = true;
   #isStopped = false;
 
@@ -96,7 +111,8 @@ export class Workspace {
   /** Call `clear` before the next batch. */
   async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
     this.#isTidy = false;
-    // Made for each batch, because a cleaner of old temporary files may have removed it.
+    // Recreate the directory for each batch, because a cleaner of old temporary files may have
+    // removed it.
     makePrivateDirectory(`${this.#directory}/inputs`);
     const skipped = await this.#bring(sources, isKnown);
     const failure = this.#showmap && (await this.#run(this.#showmap));
@@ -116,12 +132,15 @@ export class Workspace {
     return this.#crashes?.examine(this.#files) ?? null;
   }
 
-  /** For files of the measured batch. */
+  /** Runs the sanitizer build on files from the batch that was just measured. */
   async sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
     return (await this.#sanitized?.sanitize(files)) ?? new Map();
   }
 
-  /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
+  /**
+   * Fills `inputs/`, skipping duplicates and known content. Returns the number of children or
+   * imported files that were skipped.
+   */
   async #bring(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
     const files = this.#files;
     const { bytesMax, checks } = this.#options;
@@ -209,7 +228,10 @@ export class Workspace {
       checks?.noteSkippedEmpty();
   }
 
-  /** Measures the files that are too large for a batch, and an empty one. */
+  /**
+   * Individually measures the files that batch mode cannot handle: those that are too large or
+   * empty.
+   */
   async #runOthers(showmap: Showmap): Promise<Unmeasured | null> {
     for (const file of this.#files.filter(({ bytes }) => !fitsBatch(bytes))) {
       const first = await showmap.measureAlone(file.path);
@@ -221,7 +243,7 @@ export class Workspace {
     return null;
   }
 
-  /** Removes the files of the batch. Returns false if the workspace is unfit for another one. */
+  /** Removes the files of the batch. Returns false if the workspace cannot be reused. */
   async clear(): Promise<boolean> {
     if (!this.#isTidy) return false;
     const files = this.#files;
@@ -241,7 +263,7 @@ export class Workspace {
     }
   }
 
-  /** Ends a running measurement, and fails all later ones. */
+  /** Aborts a running measurement, and makes all later ones fail. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all([this.#showmap?.close(), this.#crashes?.stop(), this.#sanitized?.stop()]);

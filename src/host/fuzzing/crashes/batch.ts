@@ -1,4 +1,7 @@
-/** Examines the crashes of a batch. Only in a flood of one bug are some of them left out. */
+/**
+ * Reruns and diagnoses the crashing inputs in a batch of measured files. Every crash is examined,
+ * unless the batch is flooded with crashes that appear to come from the same bug.
+ */
 import { yieldIfDue } from '../../fs/listing.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import type {
@@ -17,7 +20,10 @@ import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
-/** A batch is a flood once it has taken this long, and one bug has this many examined crashes. */
+/**
+ * Crashes that resemble a known bug are skipped once the batch has taken `afterMs` and that bug has
+ * at least `crashes` examined crashes.
+ */
 const FLOOD = { afterMs: 30_000, crashes: 100 };
 
 /** The examined crashes of one bug with one signal. */
@@ -33,7 +39,10 @@ const edgesOf = ({ features }: MeasuredFile): number[] => features?.map(edgeOf) 
 const needsExamining = ({ finding, suspected }: MeasuredFile): boolean =>
   (finding ?? suspected)?.kind === 'crash';
 
-/** Files with a new edge come first, and otherwise the smaller ones, which a bug keeps. */
+/**
+ * Orders files for examination: those with a new edge first, and otherwise by size, because the
+ * smallest inputs are the ones stored for a bug.
+ */
 const inOrder = (files: readonly MeasuredFile[]): MeasuredFile[] => {
   const seen = new Set<number>();
   const [novel, others]: [MeasuredFile[], MeasuredFile[]] = [[], []];
@@ -51,7 +60,10 @@ const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>):
   group.commonEdges.every((edge) => edges.has(edge)) &&
   [...edges].every((edge) => group.anyEdges.has(edge));
 
-/** Sets `examination`, and `finding` for a suspected file that crashes only now. */
+/**
+ * Sets `examination` on each crashing file. Also sets `finding` on a `suspected` file that crashes
+ * here although it did not when it was measured.
+ */
 export const examineBatch = async (
   files: readonly MeasuredFile[],
   examiner: Pick<Examiner, 'examine'>,
@@ -62,15 +74,15 @@ export const examineBatch = async (
   for (const file of inOrder(files.filter(needsExamining))) {
     await yieldIfDue();
     const edges = new Set(edgesOf(file));
-    // A file that has crashed before is never left out, because it shows whether its bug is fixed.
+    // A file that has crashed before is never skipped, because it shows whether its bug is fixed.
     const isOptional = file.suspected === undefined && edges.size > 0 && now() >= floodFrom;
     if (isOptional && [...groups.values()].some((group) => explains(group, file, edges))) {
       Object.assign(file, { examination: 'unexamined' });
       continue;
     }
     const { examined, isInDoubt } = await examiner.examine(file.path, file.variables);
-    // The file has exceeded the memory limit twice already. If this run finds no crash, or only a leak,
-    // it may have missed a short peak, so the file stays out of memory.
+    // The file has already exceeded the memory limit twice. If this run finds no crash, or only a
+    // leak, it may have missed a brief peak, so the out-of-memory diagnosis stands.
     if (file.examination === OUT_OF_MEMORY && (examined?.diagnosis.type ?? LEAK) === LEAK) continue;
     if (file.isStored === true && isInDoubt) {
       Object.assign(file, { examination: 'unexamined' });
@@ -80,7 +92,7 @@ export const examineBatch = async (
     if (examined === null) continue;
     const { diagnosis, evidence: _evidence, ...ending } = examined;
     if (file.finding === undefined) {
-      // Its edges are those of a run without a crash.
+      // Do not add the file to a group, because its edges come from a run that did not crash.
       Object.assign(file, { finding: { kind: 'crash', ...ending } });
       continue;
     }
@@ -101,7 +113,7 @@ export class BatchExaminer {
   readonly #newExaminer: () => Examiner;
   #running: Promise<unknown> | null = null;
 
-  /** `onRefusal` learns why the sanitizer build cannot be started. */
+  /** `onRefusal` is called with the reason if the sanitizer build cannot be started. */
   constructor(
     build: CoverageBuild,
     directory: string,
@@ -154,7 +166,7 @@ export class BatchExaminer {
     this.#running = null;
   }
 
-  /** Ends a running examination, and fails all later ones. */
+  /** Aborts a running examination, and makes all later ones fail. */
   async stop(): Promise<void> {
     this.#processes.stop();
     await this.#running?.catch(handledElsewhere);

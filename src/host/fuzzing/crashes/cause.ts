@@ -1,4 +1,7 @@
-/** Says what kind of error a crash is and where it happened. The texts may hold anything. */
+/**
+ * Determines the type and location of a crash from the sanitizer or debugger report and the
+ * program's stderr. Both may contain arbitrary text.
+ */
 import {
   FAILED_CHECK,
   familyOf,
@@ -18,11 +21,14 @@ import {
 } from './stacks.ts';
 
 export interface Evidence {
-  /** What a sanitizer or the debugger says, with symbols. The program cannot write into it. */
+  /**
+   * The symbolized report of a sanitizer or the debugger. It is separate from the program's own
+   * output.
+   */
   readonly report: string;
   /** The end of the program's standard error. */
   readonly messages: string;
-  /** The signal, or a text such as `exit-101`. */
+  /** How the program ended: a signal name, or a string such as `exit-101`. */
   readonly ending: string;
 }
 
@@ -36,14 +42,20 @@ const HEAP = 'heap-corruption';
 export const HEADING =
   /^(?:==\d+== ?)?(?:ERROR|WARNING): (?:\w+Sanitizer|libFuzzer): (?!failed to )(.*)|^(.*): runtime error: /m;
 const SUMMARY = /^SUMMARY: (?:\w+Sanitizer|libFuzzer): (.*)/m;
-/** The words before the first address, size or place. */
+/** Matches the error type in a report: the words before the first address, size or location. */
 const KIND = /^[a-z_-]+(?: (?!on\b|in\b|at\b|after\b)[a-z_-]+(?= |$))*/i;
 const SIGNAL = /^(?:SEGV|BUS|ABRT|FPE|ILL|TRAP)$/;
 
-/** Other errors show wherever the program next touches what is damaged. */
+/**
+ * Terminations that indicate a failed check, such as an assertion, and so occur at the bug's
+ * location. Other errors surface wherever the program next touches corrupted memory.
+ */
 const CHECKS = new Set(['SIGABRT', 'SIGILL', 'SIGTRAP', 'fuzz-target-exited']);
 
-/** The last words of the C and C++ libraries before they abort, and whether a check has failed. */
+/**
+ * Messages that runtime libraries print before they abort, each with its bug type and whether it
+ * indicates a failed check.
+ */
 const ABORTS: readonly (readonly [RegExp, type: string, isCheck: boolean])[] = [
   [/\*\*\* stack smashing detected \*\*\*.*\n*$/, 'stack-smashing', false],
   [/\*\*\* buffer overflow detected \*\*\*.*\n*$/, 'buffer-overflow', true],
@@ -67,7 +79,10 @@ const causeAt = (type: string, stack: Stack, isCheck: boolean): Cause => {
 const checkAt = (type: string, stack: Stack, location?: SourceLocation): Cause =>
   causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, location), true);
 
-/** The program's own message comes first, because an optimiser cannot change it. */
+/**
+ * Classifies a crash by its signal or exit status. A location in the program's own message takes
+ * precedence over the stack, because optimization cannot change it.
+ */
 const causeOfEnding = (ending: string, stack: Stack, messages: string): Cause => {
   const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
   const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
@@ -91,7 +106,10 @@ export const isRethrown = (type: string, report: string): boolean =>
 const typeOf = (words: string): string =>
   (KIND.exec(words)?.[0] ?? 'unknown-crash').replaceAll(' ', '-').slice(0, TYPE_CHARACTERS_MAX);
 
-/** Leaks are listed by size, and the accesses of a race by time. Neither order may choose the bug. */
+/**
+ * Picks the cause that sorts first by name. Reports order leaks by size and racing accesses by
+ * time, and a bug's identity must not depend on either.
+ */
 const firstByName = (type: string, stacks: readonly { stack: Stack }[]): Cause => {
   const causes = stacks.map(({ stack }) => causeAt(type, stack, false));
   const placed = causes.filter(({ frames }) => frames.length > 0);
@@ -102,7 +120,7 @@ export const causeOf = ({ report, messages, ending }: Evidence): Cause => {
   const heading = HEADING.exec(report);
   const text = report.slice(heading?.index);
   const stacks = stacksIn(text);
-  // Later stacks say where the memory was allocated or freed.
+  // Ignore any later stacks, which show where the memory was allocated or freed.
   const stack = (stacks.find(({ title }) => title === THROWN) ?? stacks[0])?.stack ?? [];
   if (heading === null) return causeOfEnding(ending, stack, messages);
   const [, words = '', location] = heading;

@@ -1,6 +1,7 @@
 /**
- * Gets the stack of a crash from gdb, for a build without a sanitizer. One session serves many
- * inputs. It gives only addresses, so that symbolizer.ts names the frames of all reports alike.
+ * Gets the stack trace of a crash from gdb, for a build without a sanitizer. One gdb session serves
+ * many inputs. Only addresses are extracted, so that symbolizer.ts names the frames in the same way
+ * as for sanitizer reports.
  */
 import type { Child } from '../../process/child.ts';
 import { treeOf } from '../../process/process-tree.ts';
@@ -9,10 +10,12 @@ import { THROWN } from './cause.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { moduleAt } from './symbolizer.ts';
 
-/** As many as a sanitizer prints. */
+/** The same frame limit as the sanitizers use. */
 const STACK_FRAMES_MAX = 256;
 const DONE = '@done';
-/** The same bounds as in ASan: a fault this near to the stack pointer means that the stack is full. */
+/**
+ * A fault this close to the stack pointer counts as a stack overflow. ASan uses the same bounds.
+ */
 const NEAR_STACK_BYTES = { below: 4096, above: 0xffff };
 
 const SETTINGS = [
@@ -20,7 +23,7 @@ const SETTINGS = [
   'debuginfod enabled off',
   'debug-file-directory',
   'confirm off',
-  // The commands below are C, whatever the program's language.
+  // The expressions in our gdb commands use C syntax, whatever the program's language.
   'language c',
   'width 0',
   'height 0',
@@ -31,7 +34,10 @@ const SETTINGS = [
 ];
 
 const PRINT_FRAME = String.raw`printf "@frame 0x%lx 0x%lx\n", $pc, $sp`;
-/** `backtrace` leaves some addresses out. The loop ends with an error at the outermost frame. */
+/**
+ * Prints each frame in a loop, because gdb's `backtrace` omits some addresses. The loop ends with
+ * an error at the outermost frame.
+ */
 const PRINT_STACK = [
   'set $count = 0',
   `while $count++ < ${STACK_FRAMES_MAX}`,
@@ -42,7 +48,10 @@ const PRINT_STACK = [
 const THROW = '@throw';
 const OBJECT = /@object (thrown|rethrown) (\w+)$/;
 
-/** An error in an action would skip `continue`. */
+/**
+ * Sets a breakpoint that runs `actions` and continues. The actions must not fail, because gdb would
+ * then skip `continue`.
+ */
 const atEach = (location: string, ...actions: string[]): string[] => [
   `break ${location}`,
   'commands',
@@ -53,8 +62,10 @@ const atEach = (location: string, ...actions: string[]): string[] => [
 ];
 
 /**
- * `throw;` does not call __cxa_throw. The probes of libstdc++ name the object (eh_throw.cc), and the one
- * that ends the program is the last to be rethrown (vterminate.cc). Without probes, the last throw counts.
+ * Prints the stack at each throw, to find the origin of the fatal exception. A rethrow (`throw;`)
+ * does not call __cxa_throw, so libstdc++'s probes are used to identify the exception object
+ * (eh_throw.cc). The fatal exception is the last to be rethrown (vterminate.cc). Without probes,
+ * the last throw is used.
  */
 const PRINT_EACH_THROW = [
   ...['throw', 'rethrow'].flatMap((probe) =>
@@ -70,14 +81,17 @@ const PRINT_EACH_THROW = [
   ),
 ];
 
-/** The stack at the signal, or where the C++ exception that led to it was thrown. */
+/**
+ * Where to capture the stack: at the fatal signal, or at the throw of the C++ exception that caused
+ * it.
+ */
 export type Moment = 'signal' | 'throw';
 
 const MAPPING = /^ *(0x[\da-f]+) +(0x[\da-f]+) +0x[\da-f]+ +(0x[\da-f]+) +(?:[-rwxps]{4} +)?(.*)/gm;
 const FRAME = /(?<=@frame )0x[\da-f]+ .*/g;
 
 export interface Backtrace {
-  /** In the form of a sanitizer's report, without symbols. */
+  /** The stack in the format of a sanitizer report, without symbols. */
   readonly report: string;
   /** The signal, or `stack-overflow`. */
   readonly ending: string;
@@ -92,10 +106,10 @@ const backtraceIn = async (output: string, signal: string): Promise<Backtrace | 
     path: path.trimEnd(),
   }));
   const frames: string[] = [];
-  // An inlined function has the address and the stack pointer of its caller.
+  // The set removes inlined frames, which have the same address and stack pointer as their caller.
   for (const frame of new Set(output.match(FRAME))) {
     const [text] = frame.split(' ');
-    // A return address may belong to the next line or function.
+    // Subtract 1 from a return address, which may belong to the next line or function.
     const address = Number(text) - (frames.length > 0 ? 1 : 0);
     const { path = '' } =
       mappings.find(({ start, end }) => start <= address && address < end) ?? {};
@@ -112,7 +126,8 @@ const backtraceIn = async (output: string, signal: string): Promise<Backtrace | 
     signal === 'SIGSEGV' &&
     distance > -NEAR_STACK_BYTES.below &&
     distance < NEAR_STACK_BYTES.above &&
-    // Neither a write beyond the outermost frame nor a jump into the stack.
+    // Exclude a write beyond the outermost frame and a jump into the stack, which are not stack
+    // overflows.
     !mappings.some(
       ({ start, end, path }) =>
         path === '[stack]' && Number(fault) >= start && Number(fault) <= end + 4096,
@@ -125,7 +140,7 @@ const backtraceIn = async (output: string, signal: string): Promise<Backtrace | 
 export class Debugger {
   readonly #child: Child;
   #output = '';
-  /** The output about each throw, by the address of its exception. */
+  /** The stack printed at each throw, keyed by the address of the exception object. */
   readonly #throws = new Map<string, string>();
   #onDone = (): void => undefined;
 
@@ -159,7 +174,10 @@ export class Debugger {
     return pid === undefined || !this.isRunning ? [] : treeOf(pid).slice(1);
   }
 
-  /** Runs the script once. Returns null unless it gets this signal or exits in time. */
+  /**
+   * Runs the script once under gdb. Returns the stack if the program receives `signal`, 'exited' if
+   * it exits, and otherwise null, as after a timeout.
+   */
   async backtrace(
     signal: string,
     limitMs: number,
@@ -187,7 +205,7 @@ export class Debugger {
     return this.#output.includes('[Inferior ') ? 'exited' : backtraceIn(this.#output, signal);
   }
 
-  /** gdb collects the program's exit status before it ends. */
+  /** Lets gdb exit normally, so that it reaps the program first. */
   async close(): Promise<void> {
     this.#child.process.stdin?.end();
     this.#child.setDeadline(KILL_WAIT_MS);

@@ -1,19 +1,20 @@
 /**
- * Reads the table of functions of a program or library. It needs no tool, and unlike addr2line it
- * knows where a function ends, so it gives no name to code that was stripped.
+ * Reads the function symbols of an ELF executable or library without external tools. Unlike
+ * addr2line, it checks each symbol's size, so stripped code is not attributed to the preceding
+ * function.
  */
 import { open, type FileHandle } from 'node:fs/promises';
 import { ELF_MAGIC } from '../../process/locate-program.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface ElfSymbols {
-  /** The address in the file's own terms of the first byte that is mapped. */
+  /** The link-time virtual address of the first mapped byte of the file. */
   readonly base: number;
-  /** The function at this address, or ''. */
+  /** The name of the function at this address, or '' if there is none. */
   nameAt(address: number): string;
 }
 
-/** 64 bits, with the least significant byte first. */
+/** The header of a 64-bit, little-endian ELF file. */
 const MAGIC = `${ELF_MAGIC}\x02\x01`;
 const [PT_LOAD, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [1, 2, 11, 2];
 const [SEGMENT_BYTES, SECTION_BYTES, SYMBOL_BYTES] = [56, 64, 24];
@@ -55,19 +56,23 @@ const symbolsIn = async (file: FileHandle): Promise<ElfSymbols | null> => {
   };
 };
 
-/** Returns null for a file of another kind, or one that cannot be read. */
+/** Returns null if the file is not 64-bit little-endian ELF, or cannot be read. */
 export const readElfSymbols = async (path: string): Promise<ElfSymbols | null> => {
   const file = await open(path).catch(onFailure(null));
   if (file === null) return null;
   try {
-    // A read beyond the end of a damaged table fails with a code of Node, so it counts as a failure.
+    // An out-of-range read in a damaged table throws an error with a Node error code, which
+    // `onFailure` treats as an ordinary failure rather than a bug.
     return await symbolsIn(file).catch(onFailure(null));
   } finally {
     await file.close();
   }
 };
 
-/** The scopes and the name at the start of a C++ or Rust symbol, for hosts without a tool. */
+/**
+ * A minimal demangler for hosts without a symbolizer. It extracts only the qualified name from a
+ * C++ or Rust symbol.
+ */
 export const demangled = (symbol: string): string => {
   if (/^_Z(?:N[rVK]*)?S[tabsiod]/.test(symbol)) return `std::${symbol}`;
   if (/^_Z(?:n[wa]|d[la])/.test(symbol)) return `operator ${symbol[2] === 'n' ? 'new' : 'delete'}`;

@@ -1,4 +1,4 @@
-/** Runs an input that has crashed again, and says why it crashes. */
+/** Reruns a crashing input and diagnoses the crash. */
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -17,19 +17,22 @@ import { Symbolizer } from './symbolizer.ts';
 import { Target, type Run } from './target.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
-/** A crash that happens in every second run is missed once in 32 times. */
+/**
+ * The number of attempts to reproduce a crash. A crash that occurs in half of all runs is then
+ * missed once in 32 times.
+ */
 const TRIES = 5;
 const MESSAGES_CHARACTERS_MAX = 8 * 1024;
 const REPORT_CHARACTERS = { head: 48 * 1024, tail: 8 * 1024 };
 
 interface Crash extends Evidence {
-  /** Absent if the program has exited. */
+  /** The fatal signal. Absent if the program exited with a status. */
   readonly signal?: string;
 }
 
 export interface Examined {
   readonly diagnosis: Diagnosis;
-  /** What the diagnosis rests on. */
+  /** The report and output on which the diagnosis is based. */
   readonly evidence?: Evidence;
   readonly signal?: string;
 }
@@ -37,14 +40,20 @@ export interface Examined {
 export interface Examination {
   /** Null if no build has crashed. */
   readonly examined: Examined | null;
-  /** A build whose run could have changed the answer did not start, or did not finish. */
+  /**
+   * True if the result is uncertain, because a build that could have changed it failed to start or
+   * to finish.
+   */
   readonly isInDoubt: boolean;
 }
 
 type BuildKind = 'sanitizer' | 'coverage';
 type Attempt = Crash | 'no-crash' | 'inconclusive';
 
-/** The end of the program's messages and the report, safe to print on a terminal. */
+/**
+ * Formats the end of the program's stderr, followed by the report, as text that is safe to print on
+ * a terminal.
+ */
 export const reportText = ({ messages, report }: Omit<Evidence, 'ending'>): string => {
   const { head, tail } = REPORT_CHARACTERS;
   const parts = [
@@ -61,23 +70,24 @@ export const reportText = ({ messages, report }: Omit<Evidence, 'ending'>): stri
     .join('');
 };
 
-/** Calls of one instance must not overlap. */
+/** Calls on one instance must not overlap. */
 export class Examiner {
   readonly #build: CoverageBuild;
   readonly #directory: string;
   readonly #processes: Processes;
   readonly #symbolizer: Symbolizer;
   readonly #hasDebugger = locateHere('gdb').file !== null;
-  /** The variables with which the builds run in the present examination. */
+  /** The environment variables for the current examination. */
   #variables: CoverageBuild['variables'];
-  /** A target is kept for each build and set of variables. */
+  /** Caches one `Target` for each combination of build and environment variables. */
   readonly #targets = new Map<string, Target>();
   readonly #onRefusal: ((why: string) => void) | undefined;
   #reports = 0;
 
   /**
-   * The reports stay in `directory`. Call `close` at the end. With `onRefusal`, the coverage build
-   * replaces a sanitizer build that cannot be started.
+   * Reports are written to `directory` and left there. Call `close` when done. If `onRefusal` is
+   * given and the sanitizer build cannot be started, it is called with the reason, and the coverage
+   * build is used instead.
    */
   constructor(
     build: CoverageBuild,
@@ -104,7 +114,8 @@ export class Examiner {
 
   async #crashOf(target: Target, path: string, first?: Run): Promise<Attempt> {
     let run = first ?? (await target.run(path));
-    // ASan gives no stack if the signal arrives while it records that of an allocation.
+    // Retry if the stack is empty, which happens if the signal arrives while ASan is recording the
+    // stack of an allocation.
     for (
       let tries = 1;
       tries < TRIES && run.exceededMemory && run.report.includes('<empty stack>');
@@ -126,7 +137,7 @@ export class Examiner {
     if (report !== '') return crash;
     if (signal === null) {
       const code = target.invocation.variables['AFL_CRASH_EXITCODE'];
-      // AFL++ also takes a negative number.
+      // Compare the low byte, because AFL++ also accepts a negative exit code.
       return code !== undefined && ending === `exit-${Number(code) & 0xff}` ? crash : 'no-crash';
     }
     if (!this.#hasDebugger || ending === 'SIGKILL') return crash;
@@ -174,8 +185,9 @@ export class Examiner {
   }
 
   /**
-   * Runs the input with the `former` variables of a stored crash, and if no build crashes, with
-   * those of this run. Throws if a build cannot be started, or after a stop.
+   * Runs the input with `former`, the environment variables under which a stored crash was found.
+   * If no build crashes, tries again with the current variables. Throws if a build cannot be
+   * started, or after a stop.
    */
   async examine(path: string, former?: readonly string[]): Promise<Examination> {
     const { variables } = withFormerVariables(this.#build, former);
@@ -186,15 +198,16 @@ export class Examiner {
   }
 
   /**
-   * Runs the sanitizer build on an input that the coverage build runs well. Null if it does not crash.
-   * Throws if that build cannot run on this host, or after a stop.
+   * Runs the sanitizer build on an input that did not crash the coverage build. Returns null if it
+   * does not crash either. Throws if the sanitizer build cannot run on this host, or after a stop.
    */
   async sanitize(path: string): Promise<Examined | null> {
     this.#variables = this.#build.variables;
     const target = this.#target('sanitizer');
     const run = await target.run(path);
     if (run.fault !== '') throw new Error(run.fault);
-    // A sanitizer needs memory of its own, so only the coverage build decides on the limit.
+    // Only the coverage build can establish an out-of-memory finding, because a sanitizer needs
+    // extra memory.
     if (run.exceededMemory || (run.ending === 'SIGKILL' && run.report === '')) return null;
     const crash = await this.#crashOf(target, path, run);
     if (typeof crash === 'string') return null;
@@ -215,7 +228,10 @@ export class Examiner {
     return { examined, isInDoubt };
   }
 
-  /** Removes the builds that give no answer from `builds`. */
+  /**
+   * Tries each of `builds` until one yields a diagnosis. Removes those whose run is inconclusive
+   * from the set.
+   */
   async #examineWith(builds: Set<BuildKind>, path: string): Promise<Examined | null> {
     let weak: Examined | null = null;
     let sanitizerAboveLimit: Examined | null = null;
@@ -226,7 +242,8 @@ export class Examiner {
         if (typeof crash === 'string') continue;
         const examined = this.#diagnose(await this.#evidenceOf(crash, kind, path), kind);
         const { type, frames } = examined.diagnosis;
-        // A sanitizer needs memory of its own, so only the coverage build decides on the limit.
+        // Only the coverage build can establish an out-of-memory finding, because a sanitizer needs
+        // extra memory.
         if (crash.ending === OUT_OF_MEMORY.type) {
           if (kind === 'coverage')
             return frames.length > 0 ? examined : (sanitizerAboveLimit ?? examined);

@@ -1,16 +1,25 @@
-/** The variables with which a stored crash runs again. Another shell must not make it seem fixed. */
+/**
+ * Restores the environment variables under which a stored crash was found, so that rerunning it
+ * from a shell with different settings does not make it appear fixed.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 
-/** A new build may need other libraries, so the present value of these counts, if there is one. */
+/**
+ * Dynamic loader variables. Their current values take precedence, because a new build may need
+ * different libraries.
+ */
 const OF_LOADER = /^(?:LD_LIBRARY_PATH|LD_PRELOAD|AFL_PRELOAD)=/;
-/** A sanitizer ends the program at its start if such a file is missing. */
+/**
+ * Matches sanitizer options that name a file. A sanitizer aborts at startup if that file is
+ * missing.
+ */
 const NAMED_FILE = /(?<=[\s,:=])(?:suppressions|include)=(?:"([^"]*)"|'([^']*)'|([^\s,:]*))/g;
 
 const nameOf = (variable: string): string => variable.slice(0, variable.indexOf('='));
 
-/** `former` are the variables with which the input has crashed, if they are known. */
+/** `former` holds the variables under which the input originally crashed, if they are known. */
 export const withFormerVariables = (
   build: CoverageBuild,
   former: readonly string[] | undefined,

@@ -1,4 +1,7 @@
-/** Says when a build hides the difference between bugs, and which compiler options show it. */
+/**
+ * Hints for builds whose crash reports cannot distinguish different bugs, with the compiler options
+ * that fix this.
+ */
 import { FAILED_CHECK, type Cause } from '../../../base/records/exploration/bugs.ts';
 import { isRethrown } from './cause.ts';
 import type { Trait } from './invocation.ts';
@@ -16,14 +19,26 @@ export const HINTS = {
   merged: 'the optimiser may have given several checks one line; build with -g -O0',
 } as const;
 
-/** A counter is one byte of a global array. */
+/**
+ * Matches a race report that may concern an AFL++ coverage counter, which is one byte of a global
+ * array.
+ */
 const ON_COUNTER = / of size 1 at [^]*Location is global/;
-/** A check in a library fails for many callers. */
+/**
+ * Matches the source paths of Rust libraries. Their frames do not identify a bug, because many
+ * callers can fail the same check there.
+ */
 const DEPENDENCY = /\/\.cargo\/|\/rustlib\/|^\/rustc\/|^library\/(?:core|alloc|std)\//;
-/** An optimiser does not change the place in a message. That of the C++ library is of no use. */
+/**
+ * Matches a message that contains its own source location, which optimization cannot change.
+ * Locations in the C++ standard library are excluded, because they do not identify the bug.
+ */
 const NAMES_LOCATION = /: runtime error: |^(?!.*\/include\/c\+\+\/).*Assertion .*failed/m;
 
-/** `report` is the stored text, and `traits` are those of the build that has given it. */
+/**
+ * Returns the hint for a crash, if any. `report` is the stored report, and `traits` describes the
+ * build that produced it.
+ */
 export const hintOf = (
   { type, frames, isCheck }: Cause,
   report: string,
@@ -38,7 +53,8 @@ export const hintOf = (
   const isRust = type === 'panic' || traits.has('rust');
   if (top?.file === undefined || (isRust && top.line === undefined))
     return isRust ? HINTS.noRustLines : HINTS.noLines;
-  // LLVM gives a call that stands for several no line, and gcc gives it that of one of them.
+  // When the optimizer merges several calls into one, LLVM gives it no line number, and gcc gives
+  // it the line of one of them.
   if (top.line === undefined) return isCheck === true ? HINTS.merged : HINTS.noLines;
   const isByStack =
     isCheck === true && type !== 'panic' && type !== FAILED_CHECK && !NAMES_LOCATION.test(report);

@@ -1,4 +1,7 @@
-/** How a build is started on one input, outside the fork server of AFL++. */
+/**
+ * Builds the command line and environment for running a target on one input, outside the AFL++ fork
+ * server.
+ */
 import { existsSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { versionKey } from '../../fs/file-stamp.ts';
@@ -12,7 +15,7 @@ import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import { limitingWords } from './out-of-memory.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
 
-/** Texts by which a program's file shows what it was linked with. */
+/** Strings whose presence in an executable shows which runtimes it was linked with. */
 const SIGNS = {
   driver: ['AFL_DRIVER_DONT_DEFER', 'ERROR: libFuzzer'],
   persistent: ['##SIG_AFL_PERSISTENT##'],
@@ -28,9 +31,10 @@ export type Trait = keyof typeof SIGNS | 'mergesCalls';
 export const SANITIZERS = ['ASAN', 'MSAN', 'TSAN', 'LSAN', 'UBSAN'] as const;
 type Sanitizer = (typeof SANITIZERS)[number];
 /**
- * These options only decide how a report looks, where it goes and how the program ends after it, or
- * are on by default. Any other may decide whether the program fails: even the way in which a stack is
- * recorded changes what uninitialised memory holds.
+ * Sanitizer options that are omitted from the command shown for reproducing a crash. They are on by
+ * default, or affect only the report's format, its destination and how the program exits
+ * afterwards. Any other option may affect whether the program fails: even the stack unwinding
+ * method changes the content of uninitialized memory.
  */
 const LEFT_OUT = [
   'symbolize',
@@ -84,7 +88,7 @@ const scan = (path: Buffer): Set<Trait> => {
   });
 };
 
-/** Empty if the program is not on this host. */
+/** Scans an executable for its traits. Returns an empty set if it does not exist on this host. */
 const traitsOf = (program: string): ReadonlySet<Trait> =>
   unlessFailing(() => {
     const found = statSync(bytesOfText(program), { bigint: true });
@@ -96,7 +100,7 @@ const traitsOf = (program: string): ReadonlySet<Trait> =>
 
 export interface Invocation {
   readonly program: string;
-  /** With @@ for the input. */
+  /** The arguments, in which @@ stands for the input path. */
   readonly words: readonly string[];
   readonly readsFile: boolean;
   readonly readsStdin: boolean;
@@ -119,7 +123,8 @@ export const invocationOf = (build: CoverageBuild, isOfSanitizerBuild: boolean):
   const [path = '', ...given] = (isOfSanitizerBuild && build.sanitizerArgv) || build.argv;
   const program = resolve(path);
   const traits = traitsOf(program);
-  // Without a file, the driver of AFL++ waits for a fork server, and libFuzzer begins to fuzz.
+  // A fuzzing driver needs a file argument. Without one, the AFL++ driver waits for a fork server,
+  // and libFuzzer starts fuzzing.
   const words = traits.has('driver') ? standaloneDriverWords(given) : given;
   const readsFile = words.some((word) => word.includes(AFL_INPUT));
   // The runtime of ASan contains LSan.
@@ -135,16 +140,20 @@ export const invocationOf = (build: CoverageBuild, isOfSanitizerBuild: boolean):
     inputName: withExtension('input', build.extension),
     variables: variablesOf(build),
     traits,
-    // A sanitizer build that shows none may be a script.
+    // If no sanitizer is detected in a sanitizer build, it may be a wrapper script, so assume the
+    // usual ones.
     sanitizers: isOfSanitizerBuild && linked.length === 0 ? ['ASAN', 'UBSAN'] : linked,
   };
 };
 
-/** A word for any POSIX shell. Bytes that are not UTF-8, and those of a terminal, stay printable. */
+/**
+ * Quotes text as one word for any POSIX shell. Non-UTF-8 bytes and control characters are written
+ * with `printf`, so that the result is safe to print.
+ */
 export const shellWord = (text: string): string => {
   const printed = (bytes: Iterable<number>): string =>
     `'"$(printf '${Array.from(bytes, (byte) => `\\${byte.toString(8)}`).join('')}')"'`;
-  // A substitution would drop a newline.
+  // Newlines stay literal, because command substitution would strip them.
   const visible = shellWords([text]).replaceAll(/(?!\n)[\p{Cc}\p{Bidi_C}]/gu, (letter) =>
     printed(Buffer.from(letter)),
   );
@@ -154,7 +163,7 @@ export const shellWord = (text: string): string => {
 export const assignments = (variables: Readonly<Record<string, string>>): string[] =>
   Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}`);
 
-/** The command for a shell. `input` is the input's path, quoted already. */
+/** Formats the shell command. `input` is the input's path, already quoted. */
 export const commandLine = ({ program, words, readsStdin }: Invocation, input: string): string => {
   const withInput = (word: string): string =>
     word
@@ -165,11 +174,15 @@ export const commandLine = ({ program, words, readsStdin }: Invocation, input: s
   return readsStdin ? `${line} <${input}` : line;
 };
 
-/** The variables with which the crash was examined. */
+/**
+ * Returns the environment variables to show for reproducing a crash, based on those with which it
+ * was examined.
+ */
 const shownVariables = ({ program, variables, sanitizers }: Invocation): Record<string, string> => {
   const shown: Record<string, string> = { ...variables, AFL_CRASH_EXITCODE: '' };
   const used = sanitizerVariables(variables, 'report');
-  // The command may be meant for another host, whose build cannot be read here.
+  // If the build exists only on another host, its sanitizers are unknown, so include the options
+  // for all of them.
   const linked = existsSync(bytesOfText(program)) ? sanitizers : SANITIZERS;
   for (const sanitizer of SANITIZERS) {
     const name = `${sanitizer}_OPTIONS`;
@@ -180,8 +193,8 @@ const shownVariables = ({ program, variables, sanitizers }: Invocation): Record<
 };
 
 /**
- * The command with which a person repeats a crash. A line for a POSIX shell in any directory. The
- * program gets a copy of the file.
+ * Returns a POSIX shell command with which a user can reproduce a crash from any directory. The
+ * program runs on a copy of the input.
  */
 export const reproducingCommand = (
   build: CoverageBuild,

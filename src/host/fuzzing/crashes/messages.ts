@@ -1,4 +1,7 @@
-/** Reads what a program has said about its own crash. The text may hold anything. */
+/**
+ * Parses the messages that a crashing program prints to stderr: Rust panics, failed assertions,
+ * fatal log lines and uncaught C++ exceptions. The input may contain arbitrary text.
+ */
 import { printable } from '../../../base/strings/words.ts';
 import {
   anyOf,
@@ -19,17 +22,24 @@ const firstLocation = (patterns: readonly RegExp[], text: string): SourceLocatio
 
 const lastLineOf = (messages: string): string => messages.trimEnd().split('\n').at(-1) ?? '';
 
-/** Before Rust 1.73, the message stands in quotes before the place. */
+/** Matches a Rust panic. Before Rust 1.73, the message appears in quotes before the location. */
 const PANIC =
   /^thread '.*' (?:\(\d+\) )?panicked at (?:'[^]*?', )?(?:(?<file>.+?):(?<line>\d{1,9}))?/m;
 const PANIC_START = /(?=thread '[^'\n]*' (?:\(\d+\) )?panicked at )/;
-/** What the library or an `unwrap` says after an earlier panic. */
+/**
+ * Matches secondary panics, which the standard library or an `unwrap` raises as a result of an
+ * earlier one.
+ */
 const CONSEQUENCE =
   /function that cannot unwind|destructor during cleanup|Any \{ \.\. \}|PoisonError|JoinError/;
 
 const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked at '));
 
-/** Other threads fail because the first has. That thread may have caught all its panics but the last. */
+/**
+ * Finds the panic that caused the crash. Only the first thread to panic is considered, because the
+ * others usually fail as a result. Its last primary panic is used, because it may have caught the
+ * earlier ones.
+ */
 export const panicIn = (
   messages: string,
 ): { location: SourceLocation | undefined; stack: Stack } | null => {
@@ -71,10 +81,16 @@ const FAILURE = anyOf(
   /(?:check|require(?:ment)?|verify|ensures?|expects?|condition)(?![a-z]).*\bfail/,
 );
 const HARMLESS = /\b(?:warn(?:ing)?|info|debug|non-fatal)[:\]]/;
-/** A target that reads source code names places in its input, too. */
+/**
+ * Matches the path of the test input. A target that parses source code also prints locations in its
+ * input, which must be ignored.
+ */
 const INPUT_FILE = /(?:^|\/)input\/input\.\w+$/;
 
-/** The place of a failed check that a logging library or the program's last line names. */
+/**
+ * Returns the source location of a failed check, from a logging library's fatal message or the last
+ * line of stderr.
+ */
 export const failedCheckIn = (messages: string, stack: Stack): SourceLocation | undefined => {
   const logged = firstLocation(FATAL_LOGS, messages);
   if (logged !== undefined) return logged;

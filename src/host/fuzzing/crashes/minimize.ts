@@ -1,7 +1,7 @@
 /**
- * Shrinks an input so that it still shows the same bug. afl-tmin is fast, but cannot tell bugs apart,
- * so each of its results is examined. Where that is not enough, blocks are removed one by one, with
- * an examination of each step.
+ * Shrinks a crashing input while preserving its bug. afl-tmin is fast but cannot distinguish bugs,
+ * so each of its results is rerun and diagnosed. If that does not yield a minimal input, blocks are
+ * removed one at a time, and every candidate is diagnosed.
  */
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -16,9 +16,15 @@ import { runTmin } from './tmin.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
 
-/** Each of the two runs of afl-tmin gets this share of the time, so that some is left to check them. */
+/**
+ * Each of the two afl-tmin runs gets this fraction of the time limit, which leaves time to verify
+ * their results.
+ */
 const TMIN_SHARE = 1 / 3;
-/** An input may crash in several ways, for example if the program reads uninitialised memory. */
+/**
+ * The number of attempts to reproduce the bug at the start. An input may crash differently each
+ * time, for example if the program reads uninitialized memory.
+ */
 const START_TRIES = 5;
 
 export interface MinimizeOptions {
@@ -31,11 +37,11 @@ export interface MinimizeOptions {
 }
 
 export type Minimized =
-  /** `best` is null if the time was over before any input had shown the bug. */
+  /** `best` is null if time ran out before any input reproduced the bug. */
   | { readonly outcome: 'complete' | 'unfinished'; readonly best: Uint8Array | null }
   | { readonly outcome: 'impossible'; readonly reason: string };
 
-/** Calls `use` with a signal that is aborted with `outer`, or after `limitMs`. */
+/** Calls `use` with a signal that aborts when `outer` does, or after `limitMs`. */
 const within = async <T>(
   limitMs: number,
   outer: AbortSignal,
@@ -51,9 +57,10 @@ const within = async <T>(
 };
 
 /**
- * Shrinks bytes by removing blocks, for a test that costs too much to try anything else. Tries
- * blocks of half the size, then of a quarter, and so on, and repeats that until no single byte can
- * be removed. `accepts` is asked once for each content. Returns early once `stop` is aborted.
+ * Shrinks an input by removing blocks. No other mutation is tried, because each test is expensive.
+ * Tries blocks of half the size, then a quarter, and so on, and repeats until no single byte can be
+ * removed. `accepts` is called at most once per distinct candidate. Returns early once `stop` is
+ * aborted.
  */
 export const removeBlocks = async (
   start: Uint8Array,
@@ -79,9 +86,9 @@ export const removeBlocks = async (
 };
 
 class Minimizer {
-  /** The smallest input that has shown the bug. */
+  /** The smallest input that has reproduced the bug. */
   best: Uint8Array | null = null;
-  /** What the last input has shown. */
+  /** The crash that the last candidate caused, or null if it did not crash. */
   #seen: Cause | null = null;
   #bug: Cause;
   readonly #options: MinimizeOptions;
@@ -96,7 +103,10 @@ class Minimizer {
     this.#stop = stop;
   }
 
-  /** Returns whether the input shows the bug, and keeps it then. It must not be larger than `best`. */
+  /**
+   * Tests a candidate, which must not be larger than `best`. If it reproduces the bug, it becomes
+   * `best` and the result is true.
+   */
   async offer(input: Uint8Array): Promise<boolean> {
     const path = `${this.#options.directory}/candidate`;
     writeFileSync(path, input);
@@ -110,7 +120,10 @@ class Minimizer {
     return true;
   }
 
-  /** Offers an input until it shows the bug or runs well. Returns what it has shown instead. */
+  /**
+   * Retries a starting input until it reproduces the bug or runs without crashing, at most
+   * `START_TRIES` times. Returns the outcomes that did not match the bug.
+   */
   async begin(input: Uint8Array): Promise<(Cause | null)[]> {
     const others: (Cause | null)[] = [];
     while (others.length < START_TRIES && !others.includes(null) && !(await this.offer(input)))
@@ -155,7 +168,11 @@ class Minimizer {
   }
 }
 
-/** Runs that all agree cannot tell a rebuild from a crash that depends on the host or on chance. */
+/**
+ * Explains why the bug could not be reproduced. If all runs agree, the message lists both possible
+ * causes, because a rebuild cannot be distinguished from a crash that depends on the host or on
+ * chance.
+ */
 const reasonOf = (runs: readonly (Cause | null)[]): string => {
   const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : titleOf(run))))];
   if (titles.length > 1)
@@ -166,8 +183,8 @@ const reasonOf = (runs: readonly (Cause | null)[]): string => {
 };
 
 /**
- * Begins with the first of `starts` that shows the bug on this host. Throws if a build cannot be
- * started.
+ * Minimizes the first input in `starts` that reproduces the bug on this host. Throws if a build
+ * cannot be started.
  */
 export const minimize = (
   bug: Cause,

@@ -1,17 +1,26 @@
-/** Applies the memory limit to the second run of a crash, and to the command that repeats it. */
+/**
+ * Enforces the memory limit when a crash is rerun for diagnosis, and in the shell command that
+ * users get for reproducing it.
+ */
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { sizeText } from '../../../base/strings/words.ts';
 import { watchMemory } from '../../workers/command/memory-watch.ts';
 import { signalEach } from '../../process/process-tree.ts';
 
-/** With this signal, a sanitizer or the debugger reports where the program is. */
+/**
+ * The signal that is sent to make a sanitizer or the debugger print the program's current stack.
+ */
 export const STACK_SIGNAL = 'SIGABRT';
-/** A program that still grows by this part of the limit has blocked or handled the signal. */
+/**
+ * If a program grows by this fraction of the limit after `STACK_SIGNAL`, it has blocked or handled
+ * the signal, and is killed.
+ */
 const GROWTH_AFTER_SIGNAL = 1 / 4;
 
 /**
- * Ends the program above the build's limit: by STACK_SIGNAL if `wantsStack` and it is one process.
- * Returns a function that ends the watch, and says whether the program was above the limit.
+ * Terminates the program if it exceeds the build's memory limit: with STACK_SIGNAL if `wantsStack`
+ * is set and it is a single process, and otherwise with SIGKILL. Returns a function that stops
+ * monitoring and returns whether the limit was exceeded.
  */
 export const limitMemory = (
   { memoryBytes: limitBytes }: CoverageBuild,
@@ -20,7 +29,8 @@ export const limitMemory = (
 ): (() => boolean) => {
   if (limitBytes === undefined) return () => false;
   let isAbove = false;
-  // Sampled after the signal, because the program grows on while this process waits for a processor.
+  // The baseline for measuring growth. It is sampled after the signal is sent, because until then
+  // the program keeps growing while this process waits for a CPU.
   let firstBytes: number | null = null;
   const stop = watchMemory({
     limitBytes,
@@ -42,13 +52,17 @@ export const limitMemory = (
 const headingOf = ({ memoryBytes = 0 }: CoverageBuild): string =>
   `out of memory: the program took more than ${sizeText(memoryBytes)} (--memory-limit)`;
 
-/** Keeps only the stack of the report about STACK_SIGNAL, which is no fault of the program. */
+/**
+ * Builds an out-of-memory report. Only the stack is taken from `report`, since the rest describes
+ * STACK_SIGNAL, which we sent ourselves.
+ */
 export const memoryReport = (build: CoverageBuild, report: string): string =>
   `${headingOf(build)}\n${/(?:^ *#\d+ .*\n)+/m.exec(report)?.[0] ?? ''}`;
 
 /**
- * Words for a shell that run the command after them under the limit. With `ulimit`, a sanitizer
- * would not start, and another program would show only what it does after a refused allocation.
+ * Returns a shell prefix that runs the following command under the memory limit. `ulimit` is
+ * unsuitable: a sanitizer would fail to start, and any other program would merely see an allocation
+ * fail.
  */
 export const limitingWords = (build: CoverageBuild, hasSanitizer: boolean): string => {
   const kibibytes = Math.floor((build.memoryBytes ?? 0) / 1024);

@@ -1,4 +1,6 @@
-/** Starts the processes of an examination, and ends all of them with their descendants. */
+/**
+ * Starts the processes needed to diagnose a crash, and kills them all, including their descendants.
+ */
 import { randomBytes } from 'node:crypto';
 import { Child, type ChildOptions } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
@@ -7,9 +9,12 @@ import { killMarked, markedEnvironment } from '../../process/process-group.ts';
 import { Watchdog } from '../watchdog.ts';
 import { withoutVariables } from '../../../base/records/environment.ts';
 
-/** The time for a killed process to go away. */
+/** How long to wait for a killed process to exit. */
 export const KILL_WAIT_MS = 2_000;
-/** With DEBUGINFOD_URLS, tools would ask a server for symbols. The target's start.sh sets LD_PRELOAD. */
+/**
+ * Variables that child processes do not inherit. DEBUGINFOD_URLS would make tools download symbols.
+ * LD_PRELOAD is set only for the target, by its start.sh.
+ */
 const WITHHELD = /^(?:DEBUGINFOD_URLS|LLVM_SYMBOLIZER_OPTS|LD_PRELOAD|__AFL_\w+)$/;
 
 export class Processes {
@@ -19,14 +24,17 @@ export class Processes {
   readonly #watchdog = new Watchdog(Infinity);
   #isStopped = false;
 
-  /** `outerMark` lets the caller find the processes too. */
+  /**
+   * Processes are tagged through their environment so that `killMarked` can find them. `outerMark`
+   * adds the caller's own tag.
+   */
   constructor(outerMark?: string) {
     const kept = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
     const own = markedEnvironment(kept, this.#mark);
     this.#environment = outerMark === undefined ? own : markedEnvironment(own, outerMark);
   }
 
-  /** A process that `stop` has killed says nothing about the input. */
+  /** Throws if `stop` was called, so that a process that it killed is not mistaken for a crash. */
   throwIfStopped(): void {
     if (this.#isStopped) throw new Error('it was stopped');
   }
@@ -55,14 +63,14 @@ export class Processes {
     return child;
   }
 
-  /** Also ends the processes that have left their group. */
+  /** Kills all processes, including those that have left their process group. */
   killAll(): void {
     for (const child of this.#running) child.signal('SIGKILL');
     killMarked(this.#mark);
     void this.#watchdog.close();
   }
 
-  /** Ends all processes, and refuses later ones. */
+  /** Kills the running processes, and makes later calls to `start` throw. */
   stop(): void {
     this.#isStopped = true;
     for (const child of this.#running) child.setDeadline(0, KILL_WAIT_MS);

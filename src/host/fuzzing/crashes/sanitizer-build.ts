@@ -1,4 +1,7 @@
-/** Finds the program of `--sanitizer-build` and tries it, so that a wrong one costs one message. */
+/**
+ * Locates the `--sanitizer-build` program and test-runs it, so that an unsuitable build fails early
+ * with one clear message.
+ */
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -15,7 +18,10 @@ const refuse = (why: string): never => {
   refuseUsage(`--sanitizer-build: ${printable(why)}`);
 };
 
-/** Returns why the build cannot run, or ''. A crash on this input is no fault of the build. */
+/**
+ * Runs the build on a trivial input. Returns '' if it works, and otherwise the reason. A crash on
+ * this input does not count as a failure.
+ */
 const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
   const processes = new Processes();
   let target: Target | undefined;
@@ -34,9 +40,9 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
 };
 
 /**
- * Without `words`, the program gets the arguments of `coverageLine`. That is the line from which the
- * coverage build was opened, because the `argv` of a libFuzzer harness names a file even with --stdin.
- * Throws E_USAGE.
+ * Adds a sanitizer build to `coverage`. If it has no arguments of its own, it gets those of
+ * `coverageLine`, the original command line of the coverage build. `coverage.argv` may differ,
+ * because for a libFuzzer harness it includes a file argument even with --stdin. Throws E_USAGE.
  */
 export const withSanitizerBuild = async (
   coverage: CoverageBuild,
@@ -46,8 +52,8 @@ export const withSanitizerBuild = async (
   const found = await locateBuild(program, words);
   if ('refusal' in found) return refuse(found.refusal);
   const own = anchoredWords(words.length > 0 ? words : withoutWrappers(coverageLine).slice(1));
-  // The constant changes the digest of jobs that predate `--makes`, which did not run kept inputs with this
-  // build. Their corpus is therefore measured again.
+  // The string 'kept inputs' versions the digest. Jobs from releases that did not run corpus inputs
+  // through the sanitizer build have a different digest, so their corpus is measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,

@@ -1,10 +1,12 @@
 /**
- * The options with which sanitizers end a program by a signal. AFL++ sets its own only where the
- * user has set none. Each variable here is our defaults, the user's text, and what we require:
- * the last value of an option counts.
+ * Builds the sanitizer options that make every detected error terminate the program with a signal.
+ * AFL++ sets such options only if the user has set none. Each variable consists of our defaults,
+ * the user's value, and our required options, in that order, because the last value of an option
+ * wins.
  *
- * Most options are shared. ASan reads ASAN_OPTIONS, LSAN_OPTIONS and UBSAN_OPTIONS in this order
- * into the same fields, and MSan and TSan read UBSAN_OPTIONS after their own.
+ * Most options are shared between variables. ASan reads ASAN_OPTIONS, LSAN_OPTIONS and
+ * UBSAN_OPTIONS in this order into the same fields, and MSan and TSan read UBSAN_OPTIONS after
+ * their own.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 
@@ -17,7 +19,7 @@ interface Options {
 
 const HALT = 'halt_on_error=1';
 const OWN: Readonly<Record<string, Options>> = {
-  // As in AFL++, a build with ASan looks for leaks only on request.
+  // As in AFL++, leak detection in an ASan build is off unless the user enables it.
   ASAN_OPTIONS: { defaults: ['detect_leaks=0', 'detect_odr_violation=0'], required: [HALT] },
   LSAN_OPTIONS: { defaults: ['print_suppressions=0'] },
   UBSAN_OPTIONS: { required: [HALT] },
@@ -29,9 +31,15 @@ const OWN: Readonly<Record<string, Options>> = {
 const handlers = (value: 0 | 1): string[] =>
   ['segv', 'sigbus', 'abort', 'sigfpe', 'sigill'].map((name) => `handle_${name}=${value}`);
 
-/** With an exit code of 0, LSan does not end the program. A log file would be one for each crash. */
+/**
+ * `exitcode` must not be 0, or LSan does not terminate the program. Reports go to stderr, because
+ * any other `log_path` would create a file for every crash.
+ */
 const FATAL = ['abort_on_error=1', 'exitcode=23', 'log_path=stderr'];
-/** LSan ignores a block whose stack has fewer than two frames. */
+/**
+ * Options for fast measurement. Two frames is the minimum, because LSan ignores an allocation with
+ * a shorter stack.
+ */
 const FAST = ['symbolize=0', 'malloc_context_size=2'];
 const STACKS = ['symbolize=1', 'malloc_context_size=30', 'fast_unwind_on_malloc=0'];
 const READABLE = [
@@ -48,20 +56,22 @@ const isNamedIn = (text: string, option: string): boolean =>
 
 const sharedOptions = (typed: string, purpose: Purpose): Required<Options> => {
   const defaults = ['allocator_may_return_null=1', ...(purpose === 'measure' ? handlers(0) : [])];
-  // Suppressions name functions. afl-fuzz only checks that the text contains "symbolize=0".
+  // Suppressions match function names, so they need symbolization. afl-fuzz only requires
+  // "symbolize=0" to appear somewhere, so a later option can override it.
   const measuring = isNamedIn(typed, 'suppressions=') ? [...FAST, ...STACKS] : FAST;
   const reporting = [...STACKS, ...READABLE, ...handlers(1)];
   return {
-    // A default in a later variable would replace the user's value in an earlier one.
+    // Omit a default that the user has set in any variable, because a default in a later variable
+    // would override the user's value in an earlier one.
     defaults: defaults.filter((option) => !isNamedIn(typed, option)),
     required: [...FATAL, ...(purpose === 'measure' ? measuring : reporting)],
   };
 };
 
 /**
- * Returns the variables to add to `environment`. With either purpose, an error that a sanitizer
- * finds ends the program with SIGABRT. With `report`, a fatal signal does so too, and a symbolised
- * report goes to standard error first.
+ * Returns the variables to add to `environment`. For both purposes, an error that a sanitizer
+ * detects ends the program with SIGABRT. For `report`, the sanitizer also intercepts fatal signals,
+ * and prints a symbolized report to stderr before it aborts.
  */
 export const sanitizerVariables = (
   environment: Environment,
@@ -79,7 +89,7 @@ export const sanitizerVariables = (
   );
 };
 
-/** Whether the user has asked a build with ASan to look for leaks. */
+/** Whether the user has enabled leak detection for an ASan build. */
 export const asksForLeaks = (environment: Environment): boolean => {
   const typed = ['ASAN', 'LSAN', 'UBSAN'].map((name) => environment[`${name}_OPTIONS`] ?? '');
   const last = typed
@@ -89,7 +99,10 @@ export const asksForLeaks = (environment: Environment): boolean => {
   return /=['"]?(?:1|yes|true)/.test(last ?? '');
 };
 
-/** A fixed list, because the values are stored where other people can read them. */
+/**
+ * The environment variables that are stored with a crash. This is an allowlist, because other users
+ * may be able to read the stored values.
+ */
 export const AFFECTS_CRASHES = new Set([
   ...Object.keys(OWN),
   'AFL_CRASH_EXITCODE',

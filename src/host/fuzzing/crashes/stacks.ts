@@ -1,28 +1,33 @@
-/** Reads the stacks of a report, and finds the frames of the user's code in them. */
+/**
+ * Parses the stack traces in a crash report, and selects the frames that belong to the user's code.
+ */
 import { basename } from 'node:path';
 import { FRAMES_MAX, type Frame } from '../../../base/records/exploration/bugs.ts';
 import { isFatalHelper, isLogging } from '../../../base/records/exploration/reporting-frames.ts';
 import { printable } from '../../../base/strings/words.ts';
 
 export interface StackFrame {
-  /** Empty if it is unknown. */
+  /** The function name, or '' if it is unknown. */
   readonly name: string;
   readonly file?: string;
   readonly line?: number;
-  /** The program or library, if there is no file. */
+  /** The executable or library, if the source file is unknown. */
   readonly module?: string;
   readonly offset?: string;
 }
 
 export type Stack = readonly StackFrame[];
 
-/** Where a message of the program says that a check has failed. */
+/** The location of a failed check, as printed by the program itself. */
 export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   /** The name of the function. */
   readonly name?: string;
-  /** The check is made there, and not by a caller. */
+  /**
+   * True if the assertion tests a real condition, as opposed to `assert(0)` in a helper whose
+   * caller made the check.
+   */
   readonly hasCondition?: boolean;
 }
 
@@ -38,7 +43,9 @@ const frameOf = (text: string): StackFrame => {
   return file === undefined ? { name: '' } : { name: inside, file, line: Number(line) };
 };
 
-/** The stacks in the form of the sanitizers, each with the line before it. */
+/**
+ * Parses all sanitizer-style stacks in `text`. Each stack's `title` is the line that precedes it.
+ */
 export const stacksIn = (text: string): { title: string; stack: Stack }[] => {
   const stacks: { title: string; stack: StackFrame[] }[] = [];
   let title = '';
@@ -57,7 +64,7 @@ export const rustStackIn = (text: string): Stack =>
     file === undefined ? { name } : { name, file, line: Number(line) },
   );
 
-/** Removes what stands in brackets of any kind. */
+/** Removes brackets of any kind, together with their content. */
 const outsideBrackets = (text: string): string => {
   let depth = 0;
   let kept = '';
@@ -70,12 +77,15 @@ const outsideBrackets = (text: string): string => {
 };
 
 const OPERATOR = /(?<=^|[ :])operator(?: ?(?:\(\)|\[\]|[-+*/%^&|~!=<>,]{1,3})| [\w:]+)/;
-/** As in `<app::Table as core::ops::Index<usize>>::index`. */
+/**
+ * Matches the prefix of a Rust trait method, as in `<app::Table as
+ * core::ops::Index<usize>>::index`.
+ */
 const RUST_IMPLEMENTATION = /^<(?:&(?:mut )?)?([\w:]+).*>::/;
 
 /**
- * The qualified name without result, parameters, template arguments, and the suffixes of copies
- * that the compiler has made. Tools spell all those differently.
+ * Reduces a function to its qualified name. Return types, parameters, template arguments and the
+ * suffixes of compiler-generated clones are removed, because tools format them differently.
  */
 export const plainName = (name: string): string => {
   const text = name.replace(RUST_IMPLEMENTATION, '$1::').replace(/::h[\da-f]{16}$/, '');
@@ -90,7 +100,7 @@ export const plainName = (name: string): string => {
   return [...parts, ...(operator === null ? [] : [operator[0]])].join('::');
 };
 
-/** Matches a text that matches any of the patterns. */
+/** Combines patterns into one that matches any of them. */
 export const anyOf = (...patterns: RegExp[]): RegExp =>
   new RegExp(patterns.map(({ source }) => source).join('|'));
 
@@ -110,9 +120,15 @@ const RUNTIME_NAME = anyOf(
   /^(?:std|fuzzer|__gnu_cxx|__cxxabiv1|__rustc|__sanitizer|__(?:a|hwa|l|m|t|ub)san)::/,
   /^(?:LLVMFuzzerRunDriver|ExecuteFilesOnyByOne|rust_begin_unwind|rust_panic)$/,
 );
-/** A program in C++ may have such namespaces too, so these count only without a file. */
+/**
+ * Rust's library namespaces. They are checked only for frames without a source file, because a C++
+ * program may use the same names.
+ */
 const RUST_LIBRARY = /^(?:core|alloc)::/;
-/** What a sanitizer or a static C library puts into the program, and the user's code calls. */
+/**
+ * Runtime entry points: functions that a sanitizer or a static C library links into the program,
+ * and that user code calls.
+ */
 const ENTRY_NAME = anyOf(
   /^(?:_*interceptor_|__(?:a|hwa|l|m|t|ub)san_(?!thread)|__sanitizer_|operator (?:new|delete))/,
   /^(?:(?:m|c|re|v|aligned_)alloc|reallocarray|(?:posix_)?memalign|c?free)$/,
@@ -131,7 +147,7 @@ const isRuntime = ({ name, file, module }: StackFrame): boolean => {
   if (file !== undefined) return RUNTIME_FILE.test(file);
   if (RUST_LIBRARY.test(name)) return true;
   if (module === undefined) return name === '';
-  // An offset in a library of the system differs between hosts.
+  // Skip unnamed frames in system libraries, because their offsets differ between hosts.
   if (name === '' && INSTALLED_MODULE.test(module)) return true;
   return isRuntimeModule(module) || RESERVED_NAME.test(name) || ENTRY_NAME.test(name);
 };
@@ -139,17 +155,19 @@ const isRuntime = ({ name, file, module }: StackFrame): boolean => {
 const isLost = ({ name, module }: StackFrame): boolean => name === '' && module === undefined;
 
 const usersFrames = (whole: Stack): Stack => {
-  // After an overwritten return address, the rest depends on the input.
+  // Truncate the stack at an unknown frame. It indicates an overwritten return address, beyond
+  // which the frames depend on the input.
   const lost = whole.findIndex((frame, at) => at > 0 && isLost(frame));
   const stack = whole
     .slice(0, lost < 0 ? undefined : lost)
     .map((frame) => ({ ...frame, name: plainName(frame.name) }));
-  // The runtime's own functions, which an entry calls in the same module, may have any name or none.
+  // Skip the top frames up to the last runtime entry point in the same module. They are runtime
+  // internals, which may have any name or none.
   const foreign = stack.findIndex(({ module }) => module !== stack[0]?.module);
   const entry = stack
     .slice(0, foreign < 0 ? undefined : foreign)
     .findLastIndex(({ name, module }) => module !== undefined && ENTRY_NAME.test(name));
-  // The C library calls main from a function of its own, and the program's _start calls that.
+  // An unnamed last frame that calls __libc_start_main is the program's _start.
   const isStart = (at: number): boolean =>
     at === stack.length - 1 &&
     stack[at]?.name === '' &&
@@ -171,7 +189,10 @@ const framesOf = (stack: Stack): Frame[] =>
     .map(storedFrame)
     .filter((frame) => !isLogging(frame));
 
-/** Each function counts once, so that the depth of a recursion makes no other bug. */
+/**
+ * Returns the innermost frames. Each function appears once, so that a different recursion depth
+ * does not count as a different bug.
+ */
 const innermost = (all: readonly Frame[]): Frame[] => {
   const frames = new Map<string, Frame>();
   for (const frame of all) if (!frames.has(frame.function)) frames.set(frame.function, frame);
@@ -180,13 +201,20 @@ const innermost = (all: readonly Frame[]): Frame[] => {
 
 export const topFrames = (stack: Stack): Frame[] => innermost(framesOf(stack));
 
-/** A message has the path that the compiler was given, or only the file's name. */
+/**
+ * Compares only base names, because a message may contain either the path given to the compiler or
+ * just the file name.
+ */
 export const isSameFile = (ofFrame: string | undefined, ofMessage: string): boolean =>
   ofFrame !== undefined && basename(ofFrame) === basename(ofMessage);
 
-/** The frames above the place only report the error. Inlining may have left the place without a frame. */
+/**
+ * Returns the frames from a failed check's location outwards, since those above it only report the
+ * error. If inlining has removed the location's frame, one is synthesized.
+ */
 const fromLocation = (frames: readonly Frame[], { file, line, name }: SourceLocation): Frame[] => {
-  // A name must tell `a/mod.rs` from `b/mod.rs`, but not depend much on the directory of the build.
+  // The file stands in for a missing function name. Two path components distinguish `a/mod.rs` from
+  // `b/mod.rs` while depending little on the build directory.
   const ofFile = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
   const own = storedFrame({ name: (name && plainName(name)) || ofFile, file, line });
   const match =
@@ -202,10 +230,11 @@ const withoutHelpers = (frames: readonly Frame[]): Frame[] => {
   return frames.slice(Math.max(0, first));
 };
 
-/** The frames of a check with which the program has ended itself. */
+/** Returns the frames that identify a failed check, such as an assertion or a panic. */
 export const checkFrames = (stack: Stack, location: SourceLocation | undefined): Frame[] => {
   const frames = framesOf(stack);
-  // A place in a runtime tells less than the line of its caller, but a Rust release build has nothing else.
+  // A location in a runtime library is normally ignored in favour of its caller. In a Rust release
+  // build, however, it is the only line information.
   const isOnlyLocation = location?.file.endsWith('.rs') === true && frames[0]?.line === undefined;
   if (location === undefined || (RUNTIME_FILE.test(location.file) && !isOnlyLocation))
     return innermost(withoutHelpers(frames));
@@ -213,12 +242,16 @@ export const checkFrames = (stack: Stack, location: SourceLocation | undefined):
   return innermost(location.hasCondition === true ? placed : withoutHelpers(placed));
 };
 
-/** A function that the cycle only calls can occur more than once too, but not this often. */
+/**
+ * A function must appear this many times to count as part of a recursion cycle. Functions merely
+ * called from the cycle can also repeat, but less often.
+ */
 const CYCLE_TURNS_MIN = 4;
 
 /**
- * The functions of the recursion by name, because the stack may run out in any of them. If they are too
- * many, those that every turn passes come first. Without a recursion, it is the function whose frame is too large.
+ * Returns the frames that identify a stack overflow: the functions of the recursion cycle, sorted
+ * by name, because the stack may run out in any of them. If there are too many, those in every
+ * iteration come first. Without recursion, returns the function whose frame is too large.
  */
 export const cycleFrames = (stack: Stack): Frame[] => {
   const calls = new Map<string, Frame[]>();
@@ -229,7 +262,7 @@ export const cycleFrames = (stack: Stack): Frame[] => {
     .flatMap((name) => calls.get(name)?.[CYCLE_TURNS_MIN - 1] ?? []);
   if (cycle.length === 0) return topFrames(stack).slice(0, 1);
   const turnsOf = (frame: Frame): number => calls.get(frame.function)?.length ?? 0;
-  // The stack ends within a turn.
+  // Subtract one, because the stack may end partway through an iteration.
   const turns = Math.max(...cycle.map(turnsOf)) - 1;
   const central = cycle.filter((frame) => turnsOf(frame) >= turns);
   return cycle.length <= FRAMES_MAX ? cycle : innermost([...central, ...cycle]);

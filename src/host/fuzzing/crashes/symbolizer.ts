@@ -1,6 +1,7 @@
 /**
- * Adds functions, files and lines to the stacks of a report. A sanitizer would start a symbolizer
- * for each crash, and finds only one with the usual name. Here each address is looked up once.
+ * Adds function names, files and lines to the stacks in a crash report, looking up each address
+ * only once. The sanitizers' own symbolization is not used, because it starts a symbolizer for
+ * every crash and finds one only under its standard name.
  */
 import { readdirSync } from 'node:fs';
 import { delimiter, normalize } from 'node:path';
@@ -11,12 +12,15 @@ import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { isRuntimeModule } from './stacks.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-/** The value of the sanitizers' option stack_trace_format that `symbolized` reads. */
+/** The sanitizers' stack_trace_format option, set to the format that `symbolize` parses. */
 export const RAW_FORMAT = '    #%n %p (%m+%o)';
 const RAW_FRAME = /^ +#(\d+) (0x[\da-f]+) +\((\/.*)\+(0x[\da-f]+)\)(?: \(BuildId: \w+\))?$/;
 const ANY_FRAME = /^( +#)(\d+)(?= 0x)/;
 
-/** For the debugging information of a very large program on a slow disk. */
+/**
+ * The symbolizer's timeout, which allows for reading the debug information of a very large program
+ * from a slow disk.
+ */
 const TOOL_MS = 120_000;
 const USUAL_DIRECTORIES = ['/usr/local/bin', '/usr/bin'];
 const LLVM = /llvm-symbolizer[^/]*$/;
@@ -24,11 +28,14 @@ const LLVM = /llvm-symbolizer[^/]*$/;
 interface Module {
   readonly version: string;
   readonly symbols: ElfSymbols | null;
-  /** The text after `in` at each offset, for each function that is inlined there and for the outer one. */
+  /**
+   * The cached symbol text for each offset: one entry per inlined function, and one for the
+   * function that contains them.
+   */
   readonly locations: Map<string, readonly string[]>;
 }
 
-/** The modules by their paths. All workspaces share them. */
+/** A process-wide cache of executables and libraries, by path. */
 const modules = new Map<string, Module>();
 
 export const moduleAt = async (path: string): Promise<Module | null> => {
@@ -47,7 +54,7 @@ const toolsIn = (directory: string): string[] =>
       .map((name) => `${directory}/${name}`),
   ) ?? [];
 
-/** The best first. */
+/** Lists the available symbolizers in order of preference. */
 export const findSymbolizers = (
   { PATH = '', ASAN_SYMBOLIZER_PATH = '' } = process.env,
   usual = USUAL_DIRECTORIES,
@@ -58,13 +65,17 @@ export const findSymbolizers = (
   return [...tools].filter((path) => path !== '' && locateHere(path).file !== null);
 };
 
-/** Both tools print each address, and then two lines for each function there. */
+/**
+ * Parses the output for one address. Both llvm-symbolizer and addr2line print the address, followed
+ * by two lines per function.
+ */
 const locationsIn = (answer: string, path: string, offset: string, symbol: string): string[] => {
   const lines = answer.trimEnd().split('\n').slice(1);
   const locations: string[] = [];
   for (let at = 0; at + 1 < lines.length; at += 2) {
     const [, file = '', line = ''] = /^(.*):(\d+|\?)/.exec(lines[at + 1] ?? '') ?? [];
-    // Without debugging information, the tools name an object file and the nearest function.
+    // Ignore results without debug information, where the tools print only an object file and the
+    // nearest function.
     if (lines[at] !== '??' && (file.includes('/') || Number(line) > 0))
       locations.push(`${lines[at]} ${normalize(file)}:${Number(line) || 0}`);
   }
@@ -82,7 +93,10 @@ export class Symbolizer {
     this.#tools = tools;
   }
 
-  /** One answer for each offset, or null if no tool works. */
+  /**
+   * Runs the first working symbolizer, and returns its output for each offset. Returns null if none
+   * works.
+   */
   async #ask(path: string, offsets: readonly string[]): Promise<string[] | null> {
     for (const tool of (this.#tools ??= findSymbolizers())) {
       const style = LLVM.test(tool) ? ['--output-style=GNU'] : [];
@@ -104,10 +118,10 @@ export class Symbolizer {
     const module = await moduleAt(path);
     if (module === null) return undefined;
     const offsets = [...all].filter((offset) => !module.locations.has(offset));
-    // Only some hosts have the debugging information of the C library, and it is slow to read.
+    // Skip runtime libraries: only some hosts have their debug information, and it is slow to read.
     const isAsked = offsets.length > 0 && !isRuntimeModule(path);
     const answers = isAsked ? await this.#ask(path, offsets) : null;
-    // A tool may have failed only this once, so the next report asks again.
+    // Do not cache the result after a tool failure, which may be transient.
     const isLasting = !isAsked || answers !== null || this.#tools?.length === 0;
     const locations = isLasting ? module.locations : new Map(module.locations);
     for (const [at, offset] of offsets.entries()) {

@@ -1,9 +1,10 @@
 /**
- * Runs one build on one input, in a directory of its own:
+ * Runs one build of the target on one input at a time, to diagnose a crash. It uses a private
+ * directory, which contains:
  *
- *   start.sh    starts the program, also under the debugger
- *   input/      a copy of the input
- *   logs/       the reports of sanitizers, apart from what the program prints
+ * - `start.sh`: starts the program, directly or under the debugger.
+ * - `input/`: a copy of the input.
+ * - `logs/`: sanitizer reports, separate from the program's own output.
  */
 import { closeSync, openSync, readdirSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
@@ -32,36 +33,48 @@ import { RAW_FORMAT } from './symbolizer.ts';
 import { readHead } from '../../fs/tail.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
 
-/** A sanitizer or a debugger slows the program down. Unlike in AFL++, its start counts as run time. */
+/**
+ * The time limit is multiplied by this factor, because a sanitizer or debugger slows the program
+ * down. `START_MS` is added because, unlike under AFL++, startup counts as run time.
+ */
 const SLOWDOWN = 10;
 const START_MS = 20_000;
-/** For a sanitizer that must look up names itself, to apply suppressions. */
+/** Extra time for a sanitizer that must symbolize stacks itself in order to apply suppressions. */
 const SYMBOLS_MS = 120_000;
-/** An error is at the start of a log, and at the end of standard error. */
+/**
+ * Only the start of a sanitizer log and the end of stderr are read, since that is where the error
+ * appears.
+ */
 const LOG_BYTES_MAX = 256 * 1024;
 const MESSAGES_BYTES_MAX = 64 * 1024;
 const LINE_CHARACTERS_MAX = 2_000;
 
 const SHELL_ERROR = /(?<=start\.sh: (?:line )?\d+: )[^]+/;
-/** This line ignores log_path, and would follow the program's last words. */
+/**
+ * Sanitizers print this line to stderr regardless of log_path. It is removed so that the program's
+ * own last message remains the last line.
+ */
 const SIGNAL_NOTICE = /^\w+Sanitizer:DEADLYSIGNAL\n/gm;
 const SANITIZER_FAILED = [
   /^==\d+==.*(?:Shadow memory range|ReserveShadowMemoryRange|runtime does not come first).*/m,
   /^==\d+==.*Sanitizer has encountered a fatal error.*/m,
   /^FATAL: \w+Sanitizer(?:: unexpected memory mapping| can not mmap the shadow).*/m,
 ];
-/** Where a frame names a library that was found by a relative path. */
+/** Matches the start of a relative library path in a stack frame. */
 const RELATIVE_MODULE = /(?<=^ +#\d+ 0x[\da-f]+ \()(?![/<(]|linux-)/gm;
 
 export interface Run {
-  /** The signal, or a text such as `exit-101`. Null if the program did not end in time. */
+  /** How the program ended: a signal name, or a string such as `exit-101`. Null if it timed out. */
   readonly ending: string | null;
   /** A sanitizer's report, without symbols. Empty if there is none. */
   readonly report: string;
   readonly messages: string;
-  /** Why the sanitizer cannot work on this host, or ''. */
+  /** The reason why the sanitizer cannot work on this host, or '' if it can. */
   readonly fault: string;
-  /** It was ended above the memory limit. A report then shows only where it was. */
+  /**
+   * True if the program was killed for exceeding the memory limit. Any report then shows only its
+   * stack at that moment.
+   */
   readonly exceededMemory: boolean;
 }
 
@@ -72,7 +85,10 @@ const shortLines = (bytes: Buffer): string =>
     .map((line) => line.slice(0, LINE_CHARACTERS_MAX))
     .join('\n');
 
-/** libFuzzer ignores log_path, and so does UBSan of gcc beside another sanitizer. */
+/**
+ * Extracts the report from stderr if the log has none. libFuzzer ignores log_path, as does gcc's
+ * UBSan when combined with another sanitizer.
+ */
 const takeReport = (log: string, messages: string): Pick<Run, 'report' | 'messages'> => {
   const start = [...messages.matchAll(new RegExp(HEADING, 'gm'))].at(-1)?.index;
   return start === undefined || HEADING.test(log)
@@ -91,7 +107,10 @@ export class Target {
   readonly #source: string;
   readonly #processes: Processes;
   readonly #limitMs: number;
-  /** A descriptor of the directory, if a sanitizer cannot be given its path. */
+  /**
+   * An open descriptor of the directory, used through /proc if its path cannot be quoted in
+   * sanitizer options.
+   */
   #descriptor: number | null = null;
   #pipe: CapturePipe | null = null;
   #debugger: Debugger | null = null;
@@ -113,7 +132,8 @@ export class Target {
     const limitMs = START_MS + SLOWDOWN * build.hangMs + (needsNames ? SYMBOLS_MS : 0);
     this.#limitMs = Math.min(TIMER_MS_MAX, limitMs);
     makePrivateDirectory(directory);
-    // The options of a sanitizer have two kinds of quotes, and no way to escape one.
+    // Sanitizer options allow single or double quotes but no escapes, so a path that contains both
+    // cannot be quoted.
     if (directory.includes('"') && directory.includes("'"))
       this.#descriptor = openSync(directory, 'r');
     const named =
@@ -132,10 +152,10 @@ export class Target {
     const input = shellWord(`${directory}/input/${this.invocation.inputName}`);
     const script = [
       'ulimit -c 0',
-      // This ends an endless loop even if the master has been killed.
+      // The CPU limit ends an infinite loop even if the master has been killed.
       `ulimit -t ${Math.ceil((2 * limitMs * availableParallelism()) / 1000)} 2>/dev/null`,
       `cd ${shellWord(targetDirectory(directory, this.#source))} || exit 127`,
-      // The crash may have been found without a variable that this process has.
+      // Clear inherited settings, which may not have been set when the crash was found.
       `unset ${[...AFFECTS_CRASHES].filter((name) => name !== 'LD_LIBRARY_PATH').join(' ')}`,
       `export ${assignments(variables).join(' ')}`,
       `exec </dev/null >/dev/null ${commandLine(this.invocation, input)}`,
@@ -143,7 +163,10 @@ export class Target {
     writeFileSync(`${directory}/start.sh`, bytesOfText(`${script.join('\n')}\n`));
   }
 
-  /** The program may have changed its input, or written files beside it. */
+  /**
+   * Resets the directory, because the previous run may have modified its input or written files
+   * next to it.
+   */
   async #prepare(inputPath: string): Promise<void> {
     for (const folder of [`${this.#directory}/input`, `${this.#directory}/logs`]) {
       await removeGradually(folder);
@@ -162,7 +185,8 @@ export class Target {
     let tail = Buffer.alloc(0);
     pipe.onData = (chunk) => {
       tail = Buffer.concat([tail, chunk]);
-      // A panic may print the whole input in one line, which must not displace the place before it.
+      // Truncate long lines first. A panic may print the whole input on one line, which must not
+      // push the preceding location out of the buffer.
       if (tail.length > MESSAGES_BYTES_MAX)
         tail = Buffer.from(shortLines(tail)).subarray(-MESSAGES_BYTES_MAX);
       return null;
@@ -205,8 +229,9 @@ export class Target {
   }
 
   /**
-   * Returns null if gdb does not work, or sees neither this signal nor an exit. Without a signal, it
-   * returns where the program exceeds the memory limit.
+   * Runs the program under gdb and returns its stack at `signal`, or, if that is omitted, at the
+   * point where it exceeds the memory limit. Returns null if gdb fails, or if the program neither
+   * receives the signal nor exits.
    */
   async backtrace(
     inputPath: string,

@@ -1,7 +1,8 @@
 /**
- * Runs `afl-tmin` on the coverage build. It accepts any crash, or in exact mode any crash with the
- * same edges. If the input does not crash that build, it keeps the edges. So its result is only a
- * proposal, which may show another bug or none.
+ * Runs `afl-tmin` on the coverage build. The tool accepts any smaller input that crashes, or in
+ * exact mode any that crashes with the same edges. If the original does not crash that build, it
+ * preserves the edges instead. The result is therefore only a proposal, which may trigger a
+ * different bug or none.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -19,7 +20,10 @@ export const TMIN = 'afl-tmin';
 /** afl-tmin refuses a lower limit. */
 const HANG_MS_MIN = 10;
 const SAW_CRASH = 'Program exits with a signal';
-/** The program, and afl-tmin without -f, write to the working directory. */
+/**
+ * Changes directory first, because the target may write to its working directory, as does afl-tmin
+ * without -f.
+ */
 const START = 'ulimit -c 0; unset AFL_TMIN_EXACT; cd "$0" && exec env "$@"';
 
 export interface TminOptions {
@@ -27,13 +31,13 @@ export interface TminOptions {
   /** An absolute path on this host. */
   readonly directory: string;
   readonly isExact: boolean;
-  /** afl-tmin then ends with what it has. */
+  /** When this aborts, afl-tmin exits with its best result so far. */
   readonly stop: AbortSignal;
 }
 
 export interface Proposal {
   readonly bytes: Uint8Array;
-  /** The first input crashed the coverage build. */
+  /** True if the original input crashed the coverage build. */
   readonly sawCrash: boolean;
   readonly isFinished: boolean;
 }
@@ -44,7 +48,7 @@ const wordsOf = ({ build, directory, isExact }: TminOptions, harness: Harness): 
   const user = Object.fromEntries(stored) as NodeJS.ProcessEnv;
   const options = Object.entries(sanitizerVariables(user, 'measure'));
   const file = readsFile ? ['-f', `${directory}/current/${inputName}`] : [];
-  // With one input for each process, no crash depends on an earlier input.
+  // `-1` makes the driver run one input per process, so that no crash depends on an earlier input.
   const target =
     bareDriverArgv(build, harness) === null
       ? [...file, '--', program, ...words]
@@ -78,7 +82,8 @@ export const runTmin = async (
   let messages = '';
   child.process.stdout?.setEncoding('utf8').on('data', (text: string) => (messages += text));
   void child.exited.then(() => processes.killAll());
-  // On TERM it writes its result and frees its shared memory, which KILL would leave behind.
+  // Use TERM, on which afl-tmin writes its result and frees its shared memory. KILL would leak the
+  // memory.
   const end = (): void => {
     child.signal('SIGTERM');
     child.setDeadline(KILL_WAIT_MS, KILL_WAIT_MS);

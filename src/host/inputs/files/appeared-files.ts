@@ -1,6 +1,7 @@
 /**
- * Finds the files that have appeared in the input directories since a run has listed them. A program
- * that writes beside its input makes such files, and the next run would take them as items.
+ * Finds files that appeared in the input directories after a run listed them, so that the user can
+ * be warned. A command that writes next to its input creates such files, and the next run would
+ * treat them as new items.
  */
 import { basename, dirname, extname } from 'node:path';
 import type { AppearedFiles } from '../../../base/ports/inputs.ts';
@@ -15,7 +16,10 @@ const hashOf = ({ name }: Named): number => {
   return hash >>> 0;
 };
 
-/** The value of `--makes` that gives the file for this input, if the file is named after the input. */
+/**
+ * Suggests the `--makes` template that would produce `file` from `input`. Returns null if the file
+ * is not named after the input.
+ */
 const declarationOf = (file: string, input: string): string | null => {
   if (dirname(file) !== dirname(input)) return null;
   const leaf = basename(file);
@@ -33,20 +37,23 @@ const declarationOf = (file: string, input: string): string | null => {
 };
 
 export class FirstListing {
-  /** The names themselves would take much memory for the whole of a large job. */
+  /**
+   * Only hashes are stored, because holding all names throughout a large job would take too much
+   * memory.
+   */
   private readonly hashes: Uint32Array;
 
   constructor(inputs: readonly Named[]) {
     this.hashes = Uint32Array.from(inputs, hashOf);
   }
 
-  /** Null if the later listing has no further file. */
+  /** Compares a later listing with the first. Returns null if it has no new file. */
   appearedIn(later: readonly Named[]): AppearedFiles | null {
     const known = new Set(this.hashes);
     const appeared = later.filter((input) => !known.has(hashOf(input)));
     const [first] = appeared;
     if (first === undefined) return null;
-    // Of the inputs `a` and `a_2`, the latter explains more of the name `a_2_out`.
+    // Prefer the shortest template: `a_2_out` more likely comes from the input `a_2` than from `a`.
     const [declaration = null] = later
       .filter((input) => known.has(hashOf(input)))
       .flatMap(({ name }) => declarationOf(first.name, name) ?? [])

@@ -1,11 +1,12 @@
 /**
  * Finds the new files in a growing directory tree, without listing every directory in each poll.
  *
- * A directory is listed again when its status changes, a few more times after that because
+ * A directory is listed again when its stat result changes, a few more times after that because
  * timestamps are coarse, and periodically in any case because a network file system reports changes
- * late. A new file is reported once two polls at least `settleMs` apart have seen the same size and
- * time, so that a half-written file is seldom taken. A file that changes later is reported again
- * (rechecks.ts). A subdirectory that cannot be listed is reported once, as 'closed'.
+ * late. A new file is reported once it has settled: two polls at least `settleMs` apart have seen
+ * the same size and times (its fingerprint). This makes it unlikely that a half-written file is
+ * used. A file that changes later is reported again (rechecks.ts). A subdirectory that cannot be
+ * listed is reported once, as 'closed'.
  *
  * In an AFL++ instance (a directory with `fuzzer_stats` or `fuzzer_setup`), only `queue` is
  * scanned. Its names carry ascending numbers (`id:000123,…`), so one number replaces the set of
@@ -41,7 +42,7 @@ const AFL_MARKS: readonly string[] = ['fuzzer_stats', 'fuzzer_setup'];
 /** A file whose fingerprint has not changed for `settleMs`. */
 export interface SettledEntry extends WalkEntry {
   readonly fingerprint: string;
-  /** It was reported before, with another fingerprint. */
+  /** True if the file was reported before, with a different fingerprint. */
   readonly isRewritten?: true;
 }
 
@@ -83,7 +84,8 @@ const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>
   });
 
 /**
- * A text that changes when the file does. An error yields its errno, and the later read reports it.
+ * Returns a string that changes whenever the file does. On an error it returns the errno, and the
+ * later read reports the problem.
  */
 const fingerprintOf = async (path: string | Buffer): Promise<string> => {
   try {
@@ -98,7 +100,7 @@ const fingerprintOf = async (path: string | Buffer): Promise<string> => {
   }
 };
 
-/** The status change time in a fingerprint, if the file could be looked at. */
+/** Extracts the ctime from a fingerprint. Undefined if the stat failed. */
 export const changedNsOf = ({ fingerprint }: SettledEntry): string | undefined =>
   fingerprint.split(' ')[1];
 
@@ -115,7 +117,7 @@ export class InputCursor {
   private reported = new Rechecks<SettledEntry>();
   /** The directories that were skipped because they belong to other jobs. */
   readonly jobDirectories = new Set<string>();
-  /** The first name that was skipped as that of a temporary file, unless it is hidden. */
+  /** The first non-hidden file that was skipped because its name looks temporary. */
   unfinished: string | null = null;
   /** Counts listings, so that tests can check that an unchanged tree causes none. */
   listings = 0;
@@ -134,7 +136,10 @@ export class InputCursor {
     return [...this.known.values()].reduce((sum, { names }) => sum + names, 0);
   }
 
-  /** The files of this share that have settled since the last poll. A changed share starts over. */
+  /**
+   * Returns the files in this master's share of the inputs that have settled since the last poll.
+   * If the share has changed, the scan starts over.
+   */
   async poll(share: Share): Promise<SettledEntry[]> {
     const named = `${share.rank}/${share.size}`;
     if (named !== this.share) {
@@ -216,7 +221,8 @@ export class InputCursor {
     if (status === null || !(status.isDirectory() || at.name === '')) return null;
     const identity = identityKey(status);
     let known = this.known.get(at.name);
-    // The directory was replaced. A restarted AFL++ instance counts from zero again.
+    // Reset the state if the directory is new or was replaced. A restarted AFL++ instance numbers
+    // its queue from zero again.
     if (known === undefined || known.identity !== identity) {
       known = { ...fresh(), identity };
       this.known.set(at.name, known);
@@ -229,7 +235,8 @@ export class InputCursor {
     known.stamp = stamp;
     const isDue =
       known.unchangedPolls < LISTINGS_AFTER_CHANGE ||
-      // Hints bring polls forward, so the number of polls alone may cover too little time.
+      // Also check the elapsed time, because change notifications can trigger several polls in
+      // quick succession.
       nowMs - known.changedAtMs < LISTINGS_AFTER_CHANGE * this.settleMs ||
       known.polls % LISTING_EVERY === 0;
     if (isDue) await this.list(at, known, share);
@@ -321,7 +328,8 @@ const numberOf = (leaf: string): number => {
 };
 
 /**
- * Replaces seen AFL++ names by their highest number, as far as no lower number is still unsettled.
+ * Saves memory by replacing seen AFL++ names with their highest number, up to the first entry that
+ * has not settled.
  */
 const compact = (known: DirectoryState): void => {
   let lowest = Infinity;

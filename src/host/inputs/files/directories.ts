@@ -1,5 +1,5 @@
 /**
- * Lists input directories once, and counts what is skipped.
+ * Lists input directories for a single scan, and counts the entries that are skipped.
  *
  * A subdirectory that cannot be listed is reported and does not stop the scan. A file that
  * disappears during the scan is not an input, but a file that is still listed is never skipped
@@ -26,7 +26,10 @@ export interface ListedInput {
   readonly path: string | Buffer;
   readonly kind: WalkEntry['kind'];
   readonly errno?: string;
-  /** See FoundInput.origin. */
+  /**
+   * Identifies the file independently of mount points and of how its path was typed (see
+   * origins.ts).
+   */
   readonly origin: string;
 }
 
@@ -57,7 +60,8 @@ export const outsideOwnDirectories = (
   const own = new Set([directory, output].map(identityOf));
   const outputIdentity = identityOf(output);
   own.delete(null);
-  // Match these by name: a stat before they exist would make the client cache them as absent.
+  // Match the result subdirectories by name: a stat before they exist would make the client cache
+  // them as missing.
   const isPart = (path: string): boolean =>
     OUTPUT_PARTS.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
   return (path) => !own.has(identityOf(path)) && !isPart(path);
@@ -125,8 +129,8 @@ export const listInputs = async (
 };
 
 /**
- * Returns the inputs that a fresh listing still shows; the others have been removed. A failed open
- * is no proof of that, because a client may cache a name as absent.
+ * Returns the inputs that still appear in a new listing; the others have been removed. A failed
+ * open does not prove removal, because the client may have cached the name as missing.
  */
 export const stillListed = async (inputs: readonly ListedInput[]): Promise<ListedInput[]> => {
   const listings = new Map<string, Promise<ReadonlySet<string>>>();

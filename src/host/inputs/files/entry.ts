@@ -1,4 +1,4 @@
-/** Builds the scan entries for found and refused inputs. */
+/** Builds the `ScanEntry` values that a scan yields for accepted and rejected inputs. */
 import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
 import { isQueueEntry } from './cursor.ts';
 import { placed, type Numbering } from './order.ts';

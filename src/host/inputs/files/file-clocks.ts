@@ -1,28 +1,31 @@
 /**
- * Decides whether a file's time proves anything about its content. A second write within one tick of
- * the file system's clock leaves the time unchanged ("racily clean" in git), so a reading counts only
- * if it began after that tick.
+ * Decides whether an unchanged timestamp can be trusted to mean unchanged content. A second write
+ * within one tick of the file system's clock leaves the timestamp the same ("racily clean" in Git),
+ * so it can be trusted only if the file was read after that tick ended.
  *
- * A file server has its own clock. Each time seen on a device shows how far that clock has come at
- * least, and the monotonic clock of this host measures the rest.
+ * A file server has its own clock, which is estimated here. Each timestamp seen on a device is a
+ * lower bound for that clock, and this host's monotonic clock measures the time elapsed since.
  */
 import { cachedStatus, touchedNs, type FileStatus } from '../../fs/file-stamp.ts';
 
-/** Exceeds the tick of Linux (at most 10 ms) and of Windows servers (16 ms). */
+/** The assumed tick, which exceeds that of Linux (at most 10 ms) and of Windows servers (16 ms). */
 const FINE_TICK_MS = 25;
-/** For times in whole seconds. FAT counts in steps of two. */
+/** The assumed tick if a timestamp has no fractional part. FAT has a resolution of two seconds. */
 const COARSE_TICK_MS = 2_000 + FINE_TICK_MS;
-/** How far the clock of a server is assumed to lag at most, if no file has shown it. */
+/** The maximum assumed lag of a server's clock behind this host's, unless it has been measured. */
 const LAG_MS_MAX = 5 * 60_000;
 
 const millisecondsOf = (ns: bigint): number => Number(ns / 1_000_000n);
 
 export class FileClocks {
-  /** For each device, a lower bound of its clock minus the monotonic clock. */
+  /** For each device, a lower bound on the offset of its clock from this host's monotonic clock. */
   private readonly offsetsMs = new Map<bigint, number>();
   private readonly measuredDevice: bigint | undefined;
 
-  /** `justWritten` is a path that this process has just changed, and so shows its device's clock. */
+  /**
+   * `justWritten` is a path that this process has just changed, so its ctime gives the current time
+   * on that device.
+   */
   constructor(justWritten?: string) {
     const status = justWritten === undefined ? null : cachedStatus(justWritten);
     if (status === null) return;
@@ -30,7 +33,10 @@ export class FileClocks {
     this.measuredDevice = status.dev;
   }
 
-  /** How long to wait until every further write changes the file's time; 0 if that is so now. */
+  /**
+   * How long to wait until any further write is certain to change the file's timestamp. Returns 0
+   * if no wait is needed.
+   */
   waitMs(status: Pick<FileStatus, 'device' | 'changedNs'>): number {
     const { device, changedNs } = status;
     const seenMs = this.note(status);
@@ -40,12 +46,12 @@ export class FileClocks {
     return Math.max(0, Math.min(tickMs, millisecondsOf(changedNs) + tickMs - nowMs));
   }
 
-  /** Returns the time that the device's clock has reached at least. */
+  /** Records a timestamp, and returns a lower bound on the device's current time. */
   private note({ device, changedNs }: Pick<FileStatus, 'device' | 'changedNs'>): number {
     const elapsedMs = performance.now();
     const earlierMs = this.offsetsMs.get(device) ?? -Infinity;
     const changedMs = millisecondsOf(changedNs);
-    // A time in the future may have been set by a program, and then says nothing about the clock.
+    // Ignore a timestamp in the future, which a program may have set explicitly.
     if (changedMs > Date.now()) return earlierMs + elapsedMs;
     const offsetMs = Math.max(earlierMs, changedMs - elapsedMs);
     this.offsetsMs.set(device, offsetMs);

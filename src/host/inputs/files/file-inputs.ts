@@ -1,17 +1,19 @@
 /**
  * Inputs that are files: finds them in directories and lists, and opens them for an attempt.
  *
- * The files of a directory stay in place and are found again by their origin (origins.ts). Each
- * attempt checks that the content is still the one that was imported. A symbolic link is followed
- * if it leads to a regular file and refused otherwise, because a linked directory could lead
- * anywhere or form a cycle. Hidden names and the directories of jobs are skipped.
+ * The files of a directory stay in place and are found again by their origin, a path that is
+ * independent of mount points (origins.ts). Each attempt checks that the content has not changed
+ * since it was imported. A symbolic link is followed if it leads to a regular file and rejected
+ * otherwise, because a linked directory could lead anywhere or form a cycle. Hidden names and the
+ * directories of jobs are skipped.
  *
  * The files of a watched directory are copied into the job's input store, because a fuzzer rewrites
- * its entries. For all other files, reader.ts decides whether to copy.
+ * its entries. For all other files, reader.ts decides whether to copy. identifier.ts decides
+ * whether a file must be hashed.
  *
- * identifier.ts decides whether a file must be read for its id. A refused input is yielded with its
- * reason and does not stop the scan. Files that appear or disappear during a scan do not change the
- * share of any other file.
+ * A rejected input is yielded with its reason and does not stop the scan. Each master scans its own
+ * share of the files. Files that appear or disappear during a scan do not move any other file to a
+ * different share.
  */
 import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
@@ -73,7 +75,7 @@ const NAMES_PER_READ = 32;
 const DIRECTORIES_SHOWN = 3;
 
 interface Listed extends DirectoryListing {
-  /** The entries that `--makes` does not declare. */
+  /** The entries that remain after removing outputs declared by `--makes`. */
   readonly inputs: readonly ListedInput[];
   readonly selection: InputSelection;
 }
@@ -90,7 +92,10 @@ const isList = (source: InputSource): source is ListSource =>
 export class Inputs {
   readonly roots: InputRoots;
   readonly opened = new OpenedFiles();
-  /** The values with which each file runs, which its declared paths may have. */
+  /**
+   * The value combinations (`:::`) with which each file runs. They are needed to expand its
+   * `--makes` paths.
+   */
   rows: readonly Parameters[] = [];
   private readonly options: InputsOptions;
   private readonly store: InputStore;
@@ -98,8 +103,8 @@ export class Inputs {
   private readonly directories: readonly DirectorySource[];
   private readonly lists: ListedInputs;
   /**
-   * The share of the last unfiltered scan. It decides which master reports a refusal and reads the
-   * lists.
+   * This master's share in the last unfiltered scan. It determines which rejections this master
+   * reports, and whether it reads the lists.
    */
   private share = { rank: 0, size: 1 };
   private readonly refused = new Set<string>();
@@ -166,7 +171,8 @@ export class Inputs {
     const paths = this.pathsOf(name);
     // An earlier run may have named the file in a list, relative to the working directory.
     const found = await this.openAmong(item, name, paths, resolve(name));
-    // Format 1 did not record whether the input was copied into the store.
+    // Jobs in storage format 1 did not record whether an input was copied into the store, so check
+    // there too.
     const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
     return isStored ? this.store.open(id, name) : found;
   }
@@ -186,15 +192,16 @@ export class Inputs {
     // Only one master reads a list, so the others have not recorded where its files are on their
     // hosts.
     const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
-    // Listed files are copied for the hosts that may not see them, so a missing one is a failure.
+    // A missing file may exist only on other hosts (`isOfOthers`), but not if it came from a list:
+    // listed files that other hosts may not see are copied, so a missing one is a failure.
     return 'path' in listed
       ? listed
       : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
   }
 
   /**
-   * Looks for the item's content at `paths` and `elsewhere`. Only at `paths` does a different
-   * content mean that the input has changed.
+   * Searches `paths` and then `elsewhere` for a file with the item's content. Different content
+   * counts as a changed input only at one of `paths`.
    */
   private async openAmong(
     item: OpenedItem,
@@ -204,7 +211,7 @@ export class Inputs {
   ): Promise<OpenedContent> {
     const { id, origin } = item;
     const { identifier } = this.reader;
-    // A directory has no size, and comparing that first saves two digests for each file.
+    // A directory item has size 0. Checking that first avoids computing two digests for every file.
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
@@ -221,7 +228,7 @@ export class Inputs {
           sha256: item.unhashed === true ? null : id,
           signal: identifier.signal,
         });
-      // The master is stopping and may have cut the read short, which is no fault of the input.
+      // The master is stopping and may have aborted the read, so do not blame the input.
       if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
         return { unseen: `input ${shortened(name)}` };
       if (!paths.includes(path)) continue;
@@ -234,8 +241,8 @@ export class Inputs {
   }
 
   /**
-   * Every master may rescan all shares, but each refusal is reported once, by the master that owns
-   * the name.
+   * Every master may rescan all inputs, but each rejection is reported only once, by the master
+   * whose share contains the name.
    */
   private shouldReport(refusal: Extract<ScanEntry, { kind: 'refused' }>): boolean {
     const { rank, size } = this.share;
@@ -289,7 +296,8 @@ export class Inputs {
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         refuseUsage(selection.whyNone);
-      // A job that has run expects its own output among the inputs, and the copies that it has kept.
+      // On a resumed job, skipped `--makes` outputs and `.yours` backups are expected, so they are
+      // normally reported only for a new job.
       const isNewJob = !share.known?.count;
       const isUnexpected =
         isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;
@@ -395,7 +403,7 @@ export class Inputs {
     }
   }
 
-  /** The paths at which the input with this name may be on this host. */
+  /** Returns the most likely path of the named input on this host. */
   likelyPathOf(name: string, origin: string | undefined): string {
     const paths = this.pathsOf(name);
     return paths.find((path) => this.roots.originOf(path) === origin) ?? paths[0] ?? name;
@@ -436,12 +444,12 @@ const remarksOnJobs = (directories: readonly string[]): string[] => {
 };
 
 /**
- * The name decides the share and the origin decides the item, so two listings are equal only if
- * both agree.
+ * The string that represents an input when masters compare their listings. Both the name and the
+ * origin must agree for the listings to be equal.
  */
 const listedAs = ({ name, origin }: ListedInput): string => `${name}\0${origin}`;
 
-/** Applies the scan's filter. An input that will be refused bypasses it. */
+/** Applies the scan's `only` filter. Invalid inputs always pass, so that they are reported. */
 const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boolean =>
   only === undefined ||
   kind === 'closed' ||

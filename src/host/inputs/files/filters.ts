@@ -3,7 +3,8 @@
  *
  * A pattern without a slash matches the last component of a name, at any depth. A pattern with a
  * slash matches the path below the input directory. A trailing slash means a directory with
- * everything in it. An excluded directory is not entered. `NAME.yours` is never selected.
+ * everything in it. An excluded directory is not entered. `NAME.yours`, flockstep's backup of a
+ * user's file that a command replaced, is never selected.
  */
 import type picomatch from 'picomatch';
 import { baseName } from '../../../base/strings/paths.ts';
@@ -39,7 +40,7 @@ export class InputSelection {
   /** The numbers of files that were tested and that were accepted. */
   private tested = 0;
   private accepted = 0;
-  /** The first `NAME.yours` that was left out. */
+  /** The first `NAME.yours` backup that was skipped. */
   firstYours: string | undefined;
 
   private constructor(include: readonly Pattern[], exclude: readonly Pattern[]) {

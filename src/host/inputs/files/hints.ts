@@ -1,10 +1,11 @@
 /**
- * Brings the next poll of a watched input directory forward when a file watcher reports a change.
- * This is only a hint, and the polls of cursor.ts decide: a watcher may fail or miss events, and it
- * never sees another client's writes on a network file system.
+ * Triggers an early poll of a watched input directory when a file watcher reports a change. The
+ * event is only a hint, and the polls in cursor.ts remain authoritative: a watcher may fail or miss
+ * events, and it never sees another client's writes on a network file system.
  *
- * On every event the watcher reads the whole directory with the status of each name. Above
- * NAMES_MAX names that costs more than it gains over one poll a second, so the watcher is closed.
+ * On every event the watcher lists the whole directory and stats each entry. With more than
+ * NAMES_MAX entries that is not worth the gain over polling once a second, so the watcher is
+ * closed.
  */
 import { lstatSync } from 'node:fs';
 import type { FSWatcher } from 'chokidar';
@@ -17,7 +18,7 @@ const DEPTH_MAX = 16;
 /** Events within this time count as one hint. */
 const DEBOUNCE_MS = 250;
 
-/** False also if lstat fails, as for a removed directory or some paths in /proc. */
+/** Also returns false if lstat fails, as it does for a removed directory or some paths in /proc. */
 const isDirectory = (path: string): boolean =>
   unlessFailing(() => lstatSync(path).isDirectory()) ?? false;
 
@@ -60,7 +61,7 @@ export class InputHints {
     return this.#watcher !== null && !this.#isClosed;
   }
 
-  /** `names` is the number of names that the last poll found. */
+  /** Closes the watcher if the last poll found too many entries (`names`). */
   async note(names: number): Promise<void> {
     if (names > NAMES_MAX) await this.close();
   }
@@ -72,7 +73,9 @@ export class InputHints {
     await watcher?.close().catch(ignoreFailure);
   }
 
-  /** Waits for `ms`, for an abort, or for a hint and the debounce time after it. */
+  /**
+   * Waits for `ms`. Returns early on an abort, or once the debounce time has passed after a hint.
+   */
   async wait(ms: number, signal?: AbortSignal): Promise<void> {
     const endsAt = performance.now() + ms;
     if (!this.#isPending) await withinRealTime(ms, this.#hinted.wait(signal));

@@ -1,12 +1,14 @@
 /**
- * Finds out which content a file has, and reads the file only if the job does not know that already.
+ * Determines the content digest of an input file, and avoids reading the file if the job already
+ * knows the digest.
  *
- * An item records the size, time and inode number that its file had before it was read. While they are
- * unchanged, the file has the item's content. A time that a later write could leave unchanged is not
- * recorded (file-clocks.ts), so such a file is read again.
+ * An item records the size, timestamp and inode number that its file had before it was read. While
+ * these are unchanged, the content is assumed to be unchanged too. A timestamp that a later write
+ * might leave unchanged is not recorded (file-clocks.ts), so such a file is read again next time.
  *
- * A very large file is identified by size and modification time alone. A file that the job has ever
- * hashed is hashed again, because its finished item would otherwise run again under another key.
+ * A very large file is not hashed, but identified by size and modification time alone. The
+ * exception is a file that the job has hashed before: it is hashed again, because its finished item
+ * would otherwise get a new key and rerun.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
@@ -25,9 +27,11 @@ import { ReadingProgress } from './reading-progress.ts';
 export interface IdentifierOptions {
   /** Larger files are refused. */
   readonly bytesMax: number;
-  /** The command uses the digest of its input. */
+  /**
+   * True if the command uses the digest of its input, so that even very large files must be hashed.
+   */
   readonly needsDigest?: boolean | undefined;
-  /** Sizes and times prove nothing (--rehash). */
+  /** If true, sizes and timestamps are not trusted (--rehash). */
   readonly rehash?: boolean | undefined;
   /** Default: HASHED_BYTES_MAX. */
   readonly hashedBytesMax?: number | undefined;
@@ -35,7 +39,7 @@ export interface IdentifierOptions {
   readonly readFilesMax?: number;
   /** See FileClocks. */
   readonly justWritten?: string | undefined;
-  /** Receives a line now and then while large files are read. */
+  /** Receives occasional progress messages while large files are read. */
   readonly progress?: ((text: string) => void) | undefined;
 }
 
@@ -46,7 +50,7 @@ export interface InputFile {
   readonly onStatus?: ContentOptions['onStatus'];
 }
 
-/** How a file gets into the job's input store. */
+/** Operations for copying a file into the job's input store. */
 export interface Copying {
   readonly exists: (id: string) => Promise<boolean>;
   /** `isNew` means that the store is unlikely to have the content. */
@@ -59,23 +63,38 @@ type Identified = IdentifiedContent | ContentRefusal;
 
 type Stamp = Required<Pick<IdentifiedContent, 'modifiedNs' | 'inode'>>;
 
-/** Renaming a directory replaces its files without changing their times. */
+/**
+ * The inode is included because renaming a directory can replace the files at a path without
+ * changing their timestamps.
+ */
 const stampOf = ({ changedNs, inode }: FileStatus): Stamp => ({
   modifiedNs: String(changedNs),
   inode: String(inode),
 });
 
-/** A file of one block is always read, which costs no more than recording and comparing its time. */
+/**
+ * A file up to this size is always read, which costs no more than recording and comparing its
+ * timestamp.
+ */
 export const BLOCK_BYTES = 4096;
-/** Files of this size are read one at a time, unless a read stalls, so that the first is known early. */
+/**
+ * Files of at least this size are read one at a time, unless a read stalls, so that the first item
+ * can start early.
+ */
 export const SLOW_READ_BYTES = 1024 * 1024;
-/** For a file of this size it pays to avoid that two masters read it. */
+/**
+ * For files of at least this size, extra work is worthwhile to prevent two masters from reading the
+ * same file.
+ */
 export const LONG_READ_BYTES = 16 * 1024 * 1024;
-/** A modest speed, to compare waiting for a reliable time with reading the file a second time. */
+/**
+ * A conservative read speed, used to decide between waiting for a reliable timestamp and reading
+ * the file again later.
+ */
 const READ_BYTES_PER_MS = 40_000;
 
 export class ContentIdentifier {
-  /** Aborted when the master starts no more commands. */
+  /** Aborted when the master stops starting commands. */
   signal: AbortSignal | undefined;
   private readonly options: IdentifierOptions;
   private readonly entered: { readonly job: EnteredJob };
@@ -91,7 +110,7 @@ export class ContentIdentifier {
     this.progress = new ReadingProgress(options.progress ?? (() => undefined));
   }
 
-  /** The content of a file that a scan has found. */
+  /** Identifies the content of a file that a scan has found. */
   async identify(file: InputFile, copying?: Copying): Promise<Identified> {
     if (this.scannedFiles++ >= (this.options.readFilesMax ?? Infinity)) return this.unread(file);
     const status = await this.statusOrContent(file, copying);
@@ -113,10 +132,10 @@ export class ContentIdentifier {
     });
   }
 
-  /** Grows while any large file is read. */
+  /** The total bytes read from large files, which is used to detect stalls. */
   readonly bytesRead = (): number => this.progress.totalBytes;
 
-  /** The content that the file of an item has now. */
+  /** Identifies the current content of an item's file. */
   async verify(file: InputFile, item: OpenedItem, isScanned: boolean): Promise<Identified> {
     const status = await this.statusOrContent(file);
     if (status.kind !== 'status') return status;
@@ -124,7 +143,7 @@ export class ContentIdentifier {
       return this.mayStayUnread(file, status)
         ? this.unhashed(file, status)
         : this.read(file, status);
-    // With --rehash, only a time that a scan of this run has recorded counts.
+    // With --rehash, a timestamp is trusted only if this run's scan recorded it.
     const isUnchanged =
       (isScanned || this.options.rehash !== true) &&
       item.bytes === status.bytes &&
@@ -174,7 +193,7 @@ export class ContentIdentifier {
     return this.entered.job.files?.versionsOf(this.identityOf(file), now) ?? [];
   }
 
-  /** Null if the file must be read. */
+  /** Tries to identify the content from metadata alone. Returns null if the file must be read. */
   private async withoutReading(
     file: InputFile,
     status: FileStatus,
@@ -204,8 +223,8 @@ export class ContentIdentifier {
   }
 
   /**
-   * A copy, such as one by tar, may keep only the whole seconds of a file's time. If the file has such a
-   * time, this returns the unhashed version of the same size and second.
+   * Copying a file, for example with tar, may truncate its timestamp to whole seconds. If the file
+   * has such a timestamp, returns the known unhashed version with the same size and second.
    */
   private originalOf(file: InputFile, { bytes, modifiedNs }: FileStatus): KnownVersion | null {
     if (cutToSeconds(modifiedNs) !== modifiedNs) return null;
@@ -221,7 +240,8 @@ export class ContentIdentifier {
 
   private async unhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
     await this.reliableTime(status);
-    // The exact time is part of the item's key. The stamp gets whole seconds, for `originalOf`.
+    // The exact time is part of the item's key. The recorded `modifiedNs` is truncated to seconds,
+    // so that `originalOf` can match a copy.
     const modifiedNs = String(cutToSeconds(status.modifiedNs));
     const sha256 = unhashedContent(this.identityOf(file), status);
     return { kind: 'content', sha256, bytes: status.bytes, unhashed: true, modifiedNs };
@@ -242,7 +262,11 @@ export class ContentIdentifier {
     return found.kind === 'content' && found.bytes === status.bytes ? { ...found, ...time } : found;
   }
 
-  /** Call this before the file is read. Waits for the clock's tick if that is cheaper than a read. */
+  /**
+   * Returns the timestamp and inode to record, or {} if the timestamp is too recent to trust. Waits
+   * for the file system's clock to tick if that is quicker than a second read. Call this before
+   * reading the file.
+   */
   private async reliableTime(status: FileStatus): Promise<Partial<Stamp>> {
     const waitMs = this.clocks.waitMs(status);
     if (waitMs > status.bytes / READ_BYTES_PER_MS) return {};
@@ -252,8 +276,9 @@ export class ContentIdentifier {
 }
 
 /**
- * The version whose size and time the file still has. Two versions can share these if --rehash has found
- * a changed content. Then the one of the later run counts, and neither if both are of the same run.
+ * Returns the known version that matches the file's current size and timestamp. Two versions can
+ * match if --rehash found changed content. The version from the later run then wins; if both are
+ * from the same run, the result is null.
  */
 export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
   const [latest = null, other] = versions

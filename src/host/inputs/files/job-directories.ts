@@ -1,8 +1,8 @@
 /**
- * Recognises the coordination and output directories of jobs, whose files must not become inputs.
+ * Recognizes the coordination and output directories of jobs, whose files must not become inputs.
  *
- * Such a directory is never recognised by its own name, only by what flockstep puts in it: the
- * marker, the stage directory, a coordination directory or the link to one, or a published result.
+ * Such a directory is recognized by its content, never by its name: the marker file, the staging
+ * directory, a coordination directory or the link to one, or a stored result.
  */
 import { readdirSync } from 'node:fs';
 import { layout } from '../../../base/records/layout.ts';

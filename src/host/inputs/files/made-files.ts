@@ -1,9 +1,10 @@
 /**
- * Keeps what `--makes` declares from becoming an input, if it lies below an input directory.
+ * Prevents outputs declared with `--makes` from becoming inputs when they are inside an input
+ * directory. Paths are compared as origins, which are independent of mount points (origins.ts).
  *
- * A file is left out if it fits a declaration for any input, so that the output of an input that is
- * gone stays out too. A declaration such as `{.}` fits every file, and leaves out only the paths of
- * the inputs that are there.
+ * A file is excluded if it matches a `--makes` template for any possible input, so that the output
+ * of a deleted input stays excluded too. A template such as `{.}` would match every file, so it
+ * excludes only its expansions for the inputs that exist.
  */
 import {
   declaredPathsOf,
@@ -43,7 +44,7 @@ export interface MadeFilesOptions {
   readonly directories: readonly DirectorySource[];
   readonly roots: InputRoots;
   readonly isWatched: boolean;
-  /** The values with which each file runs. */
+  /** The value combinations (`:::`) with which each file runs. */
   readonly rows: readonly Parameters[];
 }
 
@@ -53,7 +54,7 @@ export class MadeFiles {
   private readonly pattern: RegExp | null;
   private readonly fittingAll = new Set<string>();
 
-  /** The roots must be ready. Throws E_USAGE. */
+  /** `options.roots.ready()` must have resolved. Throws E_USAGE. */
   constructor(declared: Declarations, options: MadeFilesOptions) {
     const { directories, roots, isWatched } = options;
     this.options = options;
@@ -78,12 +79,12 @@ export class MadeFiles {
     this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);
   }
 
-  /** Whether the file fits a declaration for any input. */
+  /** Whether the file matches a template for any possible input. */
   has({ origin }: ListedInput): boolean {
     return this.pattern?.test(origin) === true;
   }
 
-  /** `listed` are the files of all input directories. */
+  /** Returns `listed`, the files of all input directories, without the declared outputs. */
   async leaveOut(listed: readonly ListedInput[]): Promise<ListedInput[]> {
     const others = listed.filter((input) => !this.has(input));
     if (this.fittingAll.size === 0) return others;
@@ -91,7 +92,10 @@ export class MadeFiles {
     return others.filter(({ origin }) => !isMade(origin));
   }
 
-  /** Whether a file that was left out is declared for none of the `inputs`, and so may be meant as one. */
+  /**
+   * True if an excluded file is not the output of any of `inputs`, in which case the user may have
+   * meant it as an input.
+   */
   async hasOrphan(
     listed: readonly ListedInput[],
     inputs: readonly ListedInput[],
@@ -102,7 +106,10 @@ export class MadeFiles {
     return fitting.some(({ origin }) => !isMade(origin));
   }
 
-  /** Returns the test for an origin at or below a path that a wanted template gives one of the inputs. */
+  /**
+   * Expands the templates that `isWanted` selects for all `inputs`. Returns a predicate that tests
+   * whether an origin is at or below one of the resulting paths.
+   */
   private async madeFor(
     inputs: readonly ListedInput[],
     isWanted: (template: string) => boolean,
@@ -118,10 +125,14 @@ export class MadeFiles {
     return isMade;
   }
 
-  /** Yields each template with the origin that its path would have as an input. */
+  /**
+   * Expands the templates for one input, and yields each template with the origin of the resulting
+   * path.
+   */
   private *originsFor({ name, path }: { name: string; path: string }): Generator<[string, string]> {
     const { roots, rows, isWatched } = this.options;
-    // Under --watch, {} is a copy that the job keeps.
+    // Under --watch, {} refers to the job's stored copy, so paths derived from it are not in the
+    // input directory.
     const input = isWatched ? { stored: true, path: '/dev/null' } : { path };
     const file = { name: FILE, value: name, origin: name };
     for (const row of rows.length === 0 ? [null] : rows) {

@@ -1,13 +1,14 @@
 /**
- * Matches the directories on a command line to the input roots that the job has recorded. A
- * directory is the first of these that applies:
+ * Matches the directories on a command line to the job's input roots, the directories recorded by
+ * earlier runs. Each root has an origin, a stable name that prefixes the identity of its files
+ * (origins.ts). A directory is matched by the first rule that applies:
  *
- *   1. the root at the same path relative to the output directory: the whole job was moved, copied
- *      or mounted elsewhere
- *   2. the root at the same absolute path, or the same directory under another mount point
- *   3. a root that has disappeared, if it has the same last component or the previous run named it:
- *      the root was moved or copied
- *   4. a new root
+ * 1. The root at the same path relative to the output directory: the whole job was moved, copied or
+ *    mounted elsewhere.
+ * 2. The root at the same absolute path, or the same directory under another mount point.
+ * 3. A root that has disappeared, if it has the same last component or the previous run used it:
+ *    the root was moved or copied.
+ * 4. Otherwise, the directory becomes a new root.
  */
 import type { BigIntStats } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
@@ -21,7 +22,7 @@ export type Root = Sources['roots'][number];
 export type NamedDirectory = Pick<Root, 'kind' | 'path'>;
 
 export interface Match {
-  /** The same array as the known roots if there is nothing new to record. */
+  /** The updated roots. This is the very array that was passed in if nothing changed. */
   readonly roots: Root[];
   readonly origins: Origins;
   /** The input directories that were matched to roots which have disappeared. */
@@ -32,7 +33,10 @@ interface MatchContext {
   /** The output directory, without symbolic links. */
   readonly output: string;
   readonly selection: number;
-  /** Rule 3 does not apply: a root that this host does not see may exist on those of the masters. */
+  /**
+   * True for `flockstep add`. Rule 3 is then skipped, because a root that is missing on this host
+   * may exist on the masters' hosts.
+   */
   readonly isAddition?: boolean;
 }
 
@@ -45,8 +49,9 @@ const isSameDirectory = (one: BigIntStats | null, other: BigIntStats | null): bo
   one !== null && other !== null && keyAcrossMounts(one) === keyAcrossMounts(other);
 
 /**
- * Input directories come outermost first, so that an inner one derives its origin from an outer
- * one. The bases of lists come innermost first, so that each gets a short origin of its own.
+ * Sorts input directories outermost first, so that an inner one derives its origin from an outer
+ * one. Bases, the directories that a list's paths are relative to, follow innermost first, so that
+ * each gets a short origin of its own.
  */
 const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
   const depth = ({ path }: NamedDirectory): number => (path === '/' ? 0 : path.split('/').length);
@@ -137,7 +142,10 @@ class Matching {
     this.origins.place({ origin: root.origin, path, isOwn });
   }
 
-  /** The first master that names a root in a selection records its path. */
+  /**
+   * True if the root's path has not been recorded in the current selection. The first master to use
+   * the root records it.
+   */
   private isUnrecorded(root: Root): boolean {
     return root.selection < this.context.selection;
   }
@@ -207,8 +215,8 @@ class Matching {
 }
 
 /**
- * Uses the directory's own name if it is free, because results show origins to distinguish equal
- * names.
+ * Chooses an unused origin for a new root. It prefers the directory's own name, because results
+ * display origins to distinguish files with equal names.
  */
 const freeOrigin = (name: string, roots: readonly Root[]): string => {
   const taken = new Set(roots.map(({ origin }) => origin.split('/')[0]));

@@ -1,9 +1,9 @@
 /**
- * `--input` with `:::`: makes an item of each file with each combination of values.
+ * Combines `--input` with `:::`, creating one item for each file and each combination of values.
  *
- * Such an item has a name and an origin of its own, so that a later content of the file supersedes
- * only the result with the same values. Its first value names the file. Root scans for all masters,
- * as it does for other values.
+ * Each item has its own name and origin (the stable identity of an input), so that a new version of
+ * the file supersedes only the result with the same values. An item's first value is the file's
+ * name. Root scans on behalf of all masters, as it does for other values.
  */
 import { hash } from 'node:crypto';
 import { NAME_CHARACTERS_MAX, type ItemNames } from '../../../base/template/item-names.ts';
@@ -32,11 +32,17 @@ type Identity = Required<Pick<FoundInput, 'origin' | 'parameters'>> & { readonly
 const joined = (text: string, row: FoundInput): string =>
   shortened(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
 
-/** The digest tells "a b" with "c" from "a" with "b c", and equal values of other columns. */
+/**
+ * The digest makes the origin unambiguous. It distinguishes file "a b" with value "c" from file "a"
+ * with value "b c", and equal values in different columns.
+ */
 const originOf = (file: string, row: FoundInput): string =>
   `${joined(file, row)}~${hash('sha256', JSON.stringify([file, row.id, row.name])).slice(0, 12)}`;
 
-/** Files that run once per content share their keys. */
+/**
+ * Computes the item's key. If files are deduplicated by content, the key omits the file's name, so
+ * that identical files share it.
+ */
 const keyOf = (file: FoundInput, { origin, parameters }: Identity, job: EnteredJob): string => {
   const values = valuesOf(parameters).map(({ name, value }) => JSON.stringify([name, value]));
   const isByContent = job.isNamed === false || file.oncePerContent === true;
@@ -44,7 +50,10 @@ const keyOf = (file: FoundInput, { origin, parameters }: Identity, job: EnteredJ
   return hash('sha256', `flockstep-file-values-v1\0${JSON.stringify([file.id, identity])}`);
 };
 
-/** Opens the file of any item. A master that continues a selection has no values of its own. */
+/**
+ * Opens an item's file, whether or not the item also has values. It relies only on the item,
+ * because a master that continues an existing selection is not given the values.
+ */
 export const openFile = async (inputs: Inputs, item: OpenedItem): Promise<OpenedContent> => {
   const { name, origin = '', parameters = [] } = item;
   const file = inputFileOf(parameters);
@@ -61,7 +70,10 @@ export class MultipliedFiles {
   private readonly names: ItemNames | null;
   private rows: readonly FoundInput[] = [];
   private isRoot = false;
-  /** By the origin of a file whose items are all done: their keys, until the scan has yielded them. */
+  /**
+   * For each file whose items are all done, the item keys, indexed by the file's origin. An entry
+   * is removed once the scan has yielded those items.
+   */
   private readonly finished = new Map<string, readonly string[]>();
 
   constructor(inputs: Inputs, values: Values) {
@@ -70,7 +82,10 @@ export class MultipliedFiles {
     this.names = values.itemNames();
   }
 
-  /** Returns the job for the scan of the files, which asks for versions by file and not by item. */
+  /**
+   * Wraps `job` for the file scan, which looks up known versions per file, whereas the ledger
+   * stores them per item.
+   */
   enter(job: EnteredJob): EnteredJob {
     const versionsOf = (origin: string, now: SizeAndTime): KnownVersion[] =>
       this.versionsOf(job, origin, now);
@@ -85,7 +100,8 @@ export class MultipliedFiles {
   async *scan(share: ScanShare, catalog: SourceCatalog): AsyncIterable<ScanEntry> {
     const { only, known: _, ...common } = share;
     if (only === undefined) this.isRoot = share.rank === 0;
-    // Only root has a pipe. Any master of a watched job may become root during its scan.
+    // Values from a pipe are available only to root. In a watched job, every master that can load
+    // the values does so, because it may become root during the scan.
     const hasValues = this.isRoot || this.values.sources() !== null;
     await this.values.list(share);
     if (hasValues && (share.rank === 0 || this.inputs.isWatched))
@@ -124,7 +140,7 @@ export class MultipliedFiles {
     const { origin = name } = file;
     const keys = file.isFinished === true ? this.finished.get(origin) : undefined;
     this.finished.delete(origin);
-    // Watched files have no positions.
+    // Watched files are not numbered, so `before` is not finite for them.
     const before = (numberIn(file.parameters) - 1) * this.rows.length;
     for (const [at, row] of this.rows.entries()) {
       await yieldIfDue();
@@ -139,7 +155,7 @@ export class MultipliedFiles {
     }
   }
 
-  /** Throws E_USAGE if `--name` gives two items one name. */
+  /** Throws E_USAGE if `--name` gives two items the same name. */
   private identityOf(name: string, file: string, row: FoundInput): Identity {
     const origin = originOf(file, row);
     const parameters = [{ name: FILE, value: name, origin: file }, ...valuesOf(row.parameters)];
@@ -148,9 +164,10 @@ export class MultipliedFiles {
   }
 
   /**
-   * A file need not be read if all its items are done with its present size and time, or if an open
-   * one has its digest. A very large file is always identified anew, because the keys of its items do not
-   * show whether it was hashed.
+   * Returns the known versions of a file. It need not be read if all its items are done and match
+   * its current size and timestamp, or if a matching unfinished item provides its digest. A very
+   * large file is always identified afresh, because its items' keys do not show whether it was
+   * hashed.
    */
   private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
     if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];

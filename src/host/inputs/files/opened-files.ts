@@ -1,9 +1,10 @@
 /**
- * Remembers the status that an input had when its content was checked for an attempt, so that a
- * later change is noticed. Commands link, chmod and remove their inputs, so none of that counts.
+ * Detects changes to an input file during an attempt, by remembering its stat result from when its
+ * content was verified. Commands may hard-link, chmod or remove their inputs, and none of these
+ * counts as a change.
  *
- * A stat suffices also on NFS, because the client cannot have read newer data without learning
- * the newer attributes.
+ * A stat is sufficient even on NFS, because the client cannot have read newer data without also
+ * receiving newer attributes.
  */
 import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../../fs/content.ts';
@@ -11,7 +12,10 @@ import { cachedStatusAsync, changeBetween, isUnchanged } from '../../fs/file-sta
 import type { OpenedContent } from '../../../base/ports/inputs.ts';
 import { SLOW_READ_BYTES } from './identifier.ts';
 
-/** An item that takes less than this is not worth another request to the file system. */
+/**
+ * A file that was verified this recently is not checked again, which saves a request for quick
+ * items.
+ */
 const UNCHECKED_MS = 250;
 
 interface Checked {
@@ -19,7 +23,7 @@ interface Checked {
   readonly status: BigIntStats;
   /** Null for a very large file, which is identified by its size and time alone. */
   readonly sha256: string | null;
-  /** Ends a long read, and the status then decides alone. */
+  /** Aborts a long rehash, in which case the decision is based on the stat result alone. */
   readonly signal: AbortSignal | undefined;
   readonly atMs: number;
 }
@@ -33,7 +37,7 @@ export class OpenedFiles {
     reading: Pick<Checked, 'sha256' | 'signal'>,
   ): OpenedContent {
     const opened = { path };
-    // Reading a large file takes long, and it may change meanwhile.
+    // A large file is always rechecked, because it may have changed while it was being read.
     const atMs = (status?.size ?? 0) < SLOW_READ_BYTES ? performance.now() : -Infinity;
     if (status !== undefined) this.checked.set(opened, { path, status, ...reading, atMs });
     return opened;
@@ -47,7 +51,8 @@ export class OpenedFiles {
     if (now === null) return false;
     const { path, status, sha256, signal } = checked;
     const change = changeBetween(status, now);
-    // Many commands link their input, which must not cost another read of it.
+    // A changed link count explains a new ctime, so skip the rehash: many commands hard-link their
+    // input.
     if (change !== 'touched' || sha256 === null || now.nlink !== status.nlink)
       return change === 'written';
     const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, signal });

@@ -17,7 +17,7 @@ export interface Numbering {
 }
 
 export class InputOrder {
-  /** A filtered scan skips inputs, so it cannot count positions. */
+  /** True if the scan skips some inputs, and therefore cannot count list positions. */
   private readonly isFiltered: boolean;
   private readonly known: NonNullable<ScanShare['known']>;
   private listed = 0;
@@ -28,14 +28,14 @@ export class InputOrder {
     this.known = known;
   }
 
-  /** Whether one of the inputs so far is new to the job. */
+  /** Whether any input numbered so far is new to the job. */
   get hasNew(): boolean {
     return this.known.count === 0 || this.later > 0;
   }
 
   /**
-   * Call this for every input in the order of names or lines, including those of other shares,
-   * unless its position in the list is known.
+   * Numbers the next input. Unless `listed` gives its position in the list, call this for every
+   * input in list order, including those that other masters import.
    */
   next(name: string, origin?: string, listed = this.listed + 1): Numbering {
     const { count, has } = this.known;

@@ -1,7 +1,9 @@
 /**
- * The origin of a file identifies it, however its path is spelled and wherever its directory is
- * mounted. It consists of the origin of the innermost input root above the file, and the file's
- * path below that root. All paths here are absolute, and their directories have no symbolic links.
+ * Maps between file paths and origins. An origin identifies an input file regardless of how its
+ * path is typed and where its directory is mounted. It consists of the origin of the innermost
+ * input root (an input directory recorded in the job) that contains the file, followed by the
+ * file's path below that root. All paths here are absolute, and their directories have no symbolic
+ * links.
  *
  * A root inside another root derives its origin from the outer one, so adding a root changes no
  * file's origin. If the inner root has moved away, files at its old path get a `.` segment in their
@@ -13,7 +15,9 @@ export interface PlacedRoot {
   readonly origin: string;
   /** The path on this host. */
   readonly path: string;
-  /** This master names the root, and the path is the recorded one. */
+  /**
+   * True if the root is among this master's own inputs, and `path` is the path recorded in the job.
+   */
   readonly isOwn: boolean;
 }
 
@@ -28,11 +32,14 @@ const keyOf = (path: string): string => (path === '/' ? '' : path);
 /** Finds an empty, `.` or `..` segment. */
 const IRREGULAR = /(?:^|\/)\.{0,2}(?:\/|$)/;
 
-/** Equals `posix.join` for a normalised directory, but normalises only a name that needs it. */
+/**
+ * Equivalent to `posix.join` for a normalized directory, but faster, because it normalizes only
+ * when necessary.
+ */
 export const joinPath = (directory: string, name: string): string =>
   IRREGULAR.test(name) ? posix.join(directory, name) : `${keyOf(directory)}/${name}`;
 
-/** Equals `posix.resolve`, but normalises only a path that needs it. */
+/** Equivalent to `posix.resolve`, but faster, because it normalizes only when necessary. */
 export const resolvePath = (path: string): string =>
   path.startsWith('/') && !IRREGULAR.test(path.slice(1)) ? path : posix.resolve(path);
 
@@ -43,13 +50,13 @@ export class Origins {
   private readonly byPath = new Map<string, PlacedRoot>();
   private readonly byOrigin = new Map<string, PlacedRoot>();
 
-  /** If two roots have the same path, the later one provides the origins. */
+  /** Registers a root. If two roots have the same path, `originOf` uses the one registered last. */
   place(root: PlacedRoot): void {
     this.byPath.set(keyOf(root.path), root);
     this.byOrigin.set(root.origin, root);
   }
 
-  /** Null when the path is below no root. */
+  /** Returns null if the path is not under any root. */
   originOf(path: string): string | null {
     for (const prefix of prefixesOf(keyOf(path))) {
       const root = this.byPath.get(prefix);

@@ -1,14 +1,20 @@
 /**
- * Reads several inputs at a time, and passes them on in their order. Tiered storage may take minutes to
- * recall a file, so the later inputs pass a read that has stalled.
+ * Reads several inputs concurrently, and yields the results in input order. Later inputs may
+ * overtake a stalled read, because tiered storage can take minutes to recall a file.
  */
 import { randomInt } from 'node:crypto';
 
-/** This is less than a master's threads for inputs, so that stalled reads leave some for other items. */
+/**
+ * The maximum number of concurrent reads. It is below the number of threads available for inputs,
+ * so that stalled reads leave some free.
+ */
 const READS_MAX = 24;
 const STALL_MS = 2_000;
 
-/** False when `task` has settled, and true if `bytesRead` stands still for a while before that. */
+/**
+ * Resolves to true if `bytesRead` stops increasing for `STALL_MS` before `task` settles, and
+ * otherwise to false.
+ */
 export const stalls = (task: Promise<unknown>, bytesRead: () => number): Promise<boolean> =>
   new Promise((resolve) => {
     let last = bytesRead();
@@ -53,8 +59,8 @@ class OpenReads<Entry> {
   }
 
   /**
-   * Takes the oldest read that has not stalled, and returns its entry or throws its error. If that read
-   * still runs, this waits until any read ends or all stall, and returns null.
+   * Takes the oldest read that has not stalled, and returns its entry or throws its error. If that
+   * read is still running, waits until any read finishes or all stall, and returns null.
    */
   async take(): Promise<Entry | null> {
     const at = this.all.findIndex(({ hasEnded, isStalled }) => hasEnded || !isStalled);
@@ -70,15 +76,21 @@ class OpenReads<Entry> {
 }
 
 export interface Reading<File, Entry> {
-  /** Null if the file gives no entry. */
+  /** Reads one file. Resolves to null to skip it. */
   readonly read: (file: File) => Promise<Entry | null>;
-  /** Grows while a read that takes long makes progress. */
+  /** A counter that increases while a long read makes progress. */
   readonly bytesRead?: () => number;
-  /** Such files come last and in random order, so that masters rarely read one at the same time. */
+  /**
+   * Whether a file takes long to read. Such files are read last and in random order, so that two
+   * masters rarely read the same one at the same time.
+   */
   readonly isLong?: (file: File) => Promise<boolean>;
 }
 
-/** Yields the entries of the files. No read outlasts the iteration, because it may store a copy. */
+/**
+ * Yields the entries of the files. Waits for all reads before it finishes, even on an early exit,
+ * because a read may be writing a copy into the job.
+ */
 export async function* overlapping<File, Entry>(
   files: AsyncIterable<File> | Iterable<File>,
   { read, bytesRead = () => 0, isLong }: Reading<File, Entry>,

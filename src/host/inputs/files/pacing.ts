@@ -1,12 +1,21 @@
-/** Passes inputs on as soon as they are known, so that commands run while a scan still reads. */
+/**
+ * Periodically flushes the inputs found so far to the ledger, so that commands can start while a
+ * slow scan is still reading files.
+ */
 import type { ScanEntry } from '../../../base/ports/inputs.ts';
 import { LONG_READ_BYTES } from './identifier.ts';
 
-/** How long a found input waits for others to share its transaction. It doubles with each flush. */
+/**
+ * How long an input waits so that others can share its ledger transaction. The delay doubles after
+ * each flush.
+ */
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 1_000;
 
-/** Yields the same entries, and calls `flush` between two of them when the scan is slow. */
+/**
+ * Passes `entries` through unchanged, calling `flush` when the delay expires or after a large file
+ * has been read.
+ */
 export async function* withFlushes(
   entries: AsyncIterable<ScanEntry>,
   flush: () => Promise<void>,

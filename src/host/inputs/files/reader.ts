@@ -1,8 +1,8 @@
 /**
  * Reads one input, and decides whether to copy it into the job's input store.
  *
- * A listed file stays in place, and commands get its own path, if the other masters can be expected
- * to see it: either all run on this host, or it is on the file system of the coordination
+ * A file named in a list stays in place, and commands get its own path, if the other masters can be
+ * expected to see it: either all run on this host, or it is on the file system of the coordination
  * directory. Other listed files are copied, and the copy keeps the input's file name. Watched
  * files, and files whose names had to be escaped, are always copied.
  */
@@ -35,9 +35,9 @@ export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */
   readonly directory: string;
   readonly output: string;
-  /** All masters of the job run on this host. */
+  /** True if all masters of the job run on this host. */
   readonly isLocal: boolean;
-  /** The files of input directories are copied under the same rule as listed files. */
+  /** If true, files in input directories are copied under the same rule as listed files. */
   readonly copiesUnshared?: boolean;
   /** Receives one-line notices about the inputs for the user. */
   readonly remark: (text: string) => void;
@@ -50,10 +50,13 @@ const COPIED =
 interface Reading {
   /** The input's position among all inputs, if it has one. */
   readonly numbering?: Numbering;
-  /** A list names the input, so it may be anywhere and may be a directory. */
+  /**
+   * True if the input comes from a list, so it may be on any file system and may be a directory.
+   */
   readonly isListed?: boolean;
   /**
-   * Another program may still write the file, so its current content is stored under its digest.
+   * True under --watch. Another program may still write to the file, so its current content is
+   * copied and stored under its digest.
    */
   readonly isWatched?: boolean;
 }
@@ -62,7 +65,8 @@ export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
   (await cachedStatusAsync(path))?.isDirectory() === true;
 
 /**
- * Whether an item is a listed directory, identified by its origin or, in format 2, by its name.
+ * Whether an item is a directory named in a list. The id of such an item is derived from its
+ * `origin`, or from its name in storage format 2.
  */
 export const isDirectoryItem = (
   item: Pick<OpenedItem, 'id' | 'name' | 'origin' | 'parameters'>,
@@ -121,9 +125,10 @@ export class InputReader {
   }
 
   /**
-   * Waits for the end of a server's outage before an input is refused as unreadable. The wait is made
-   * in vain only once, because a damaged disk may give the same error for thousands of inputs.
-   * `read` returns the outcomes for one or more inputs.
+   * Retries `read` during a server outage, instead of rejecting the input as unreadable. Once a
+   * wait has been unsuccessful there are no more retries, because a damaged disk may give the same
+   * error for thousands of inputs. If `read` covers several inputs, `partsOf` extracts their
+   * individual outcomes.
    */
   async outlastOutage<T extends object>(
     read: () => Promise<T>,
@@ -147,7 +152,7 @@ export class InputReader {
     };
   }
 
-  /** Whether a file takes long to read, and any master could read it in place and accept it. */
+  /** True for a large file that every master could read in place without rejecting it. */
   async isLongRead(path: string | Buffer, isListed = false): Promise<boolean> {
     try {
       const size = (await statAsync(path))?.size ?? 0n;
@@ -162,8 +167,8 @@ export class InputReader {
   }
 
   /**
-   * Whether the directory belongs to this job or another. A shell pattern may list it, but it is no
-   * input, and gets a notice instead.
+   * Returns true, with a notice, if the directory belongs to this job or another. A shell glob may
+   * match such a directory, but it must not become an input.
    */
   async leavesOut(name: string, path: string): Promise<boolean> {
     const { directory, output, remark } = this.options;

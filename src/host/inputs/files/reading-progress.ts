@@ -1,4 +1,4 @@
-/** Tells the user how far the reading of large inputs has come, at growing intervals. */
+/** Reports progress while large inputs are hashed, at increasing intervals. */
 import { shortened } from './entry.ts';
 
 const INTERVAL_MS_MIN = 3_000;
@@ -8,7 +8,7 @@ export class ReadingProgress {
   private readonly print: (text: string) => void;
   private readonly now: () => number;
   totalBytes = 0;
-  /** The time spent reading since the last line. */
+  /** The time spent reading since the last progress message. */
   private silentMs = 0;
   private intervalMs = INTERVAL_MS_MIN;
 

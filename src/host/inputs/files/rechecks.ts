@@ -1,13 +1,14 @@
 /**
- * Chooses the watched files that a poll looks at again. Writing to a file does not change its
- * directory, and looking at all files in each poll would burden the file server. So each poll takes
- * the newest files, whose writer may only have paused, and some of the others in turn.
+ * Chooses which watched files to recheck for changes in each poll. Writing to a file does not
+ * change its directory, and checking every file in every poll would overload the file server. Each
+ * poll therefore checks the newest files, whose writers may merely have paused, and a rotating
+ * subset of the others.
  */
 const NEWEST = 64;
 const OTHERS_PER_POLL = 64;
 
 export class Rechecks<T extends { readonly name: string }> {
-  /** Both are in the order of insertion. */
+  /** Both maps are in insertion order. */
   private readonly newest = new Map<string, T>();
   private readonly others = new Map<string, T>();
   private turn = this.others.values();

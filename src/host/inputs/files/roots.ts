@@ -1,6 +1,7 @@
 /**
- * The input roots of one master. Records its directories in the job, and maps between paths and
- * origins.
+ * Manages one master's input roots: the input directories, and the directories that listed paths
+ * are relative to. It records them in the job, and maps between paths on this host and origins, the
+ * mount-independent identities of files (origins.ts).
  */
 import { invariant } from '../../../base/errors/assert.ts';
 import type { EnteredJob } from '../../../base/ports/inputs.ts';
@@ -19,7 +20,10 @@ export interface RootsOptions {
   /** The input directories as the user spelled them. */
   readonly directories: readonly string[];
   readonly remark: (text: string) => void;
-  /** The directories come in addition to those of the run, so none replaces one that is gone. */
+  /**
+   * True if the directories are added to an existing run's inputs, in which case none is treated as
+   * the new location of a missing root.
+   */
   readonly isAddition?: boolean;
 }
 
@@ -55,8 +59,8 @@ export class InputRoots {
   }
 
   /**
-   * The origin of a file that a walk found below an input directory, and thus not through a linked
-   * directory.
+   * Returns the origin of a file found by walking an input directory. `name` needs no link
+   * resolution, because a walk does not follow links to directories.
    */
   originBelow(directory: string, name: string): string {
     const origin = this.match?.origins.originOf(joinPath(this.real(directory), name)) ?? null;
@@ -64,7 +68,10 @@ export class InputRoots {
     return origin;
   }
 
-  /** Null if the path is below no root. A symbolic link to a file has its own origin. */
+  /**
+   * Returns null if the path is not under any root. A symbolic link to a file has its own origin,
+   * distinct from its target's.
+   */
   originOf(path: string | Buffer): string | null {
     const absolute = resolvePath(textOf(path));
     const start = absolute.lastIndexOf('/') + 1;
@@ -73,8 +80,8 @@ export class InputRoots {
   }
 
   /**
-   * 'gone' means that the root is not on this host, and 'unknown' that its record is not visible
-   * here yet.
+   * Finds the path of an origin on this host. Returns 'gone' if its root does not exist here, and
+   * 'unknown' if the root's record is not visible here yet.
    */
   async locate(origin: string): Promise<PlacedRoot | 'gone' | 'unknown'> {
     const isRecorded = (): boolean =>
@@ -85,7 +92,7 @@ export class InputRoots {
     return this.match?.origins.locate(origin) ?? (isRecorded() ? 'gone' : 'unknown');
   }
 
-  /** Updates run one at a time, so that the last one sees all named directories. */
+  /** Updates are serialized, so that the last one includes every directory registered so far. */
   private update(): Promise<void> {
     const next = this.updates.run(() => this.record());
     this.latest = next;

@@ -27,13 +27,18 @@ export type InputSource =
   | { readonly kind: 'pipe'; readonly path: string }
   | { readonly kind: 'none' };
 
-/** The only device that is accepted, as an empty list. Any other device may never end. */
+/**
+ * The only device that is accepted, as an empty list. Reading any other device might never finish.
+ */
 const NO_LIST = '/dev/null';
 
 const refuse = (typed: string, why: string): never =>
   refuseUsage(`--input ${shortened(typed)}: ${why}; pass a directory, a list file, or -`);
 
-/** Checks the beginning of the file, so that a wrong file is refused before the masters meet. */
+/**
+ * Checks that the start of the file looks like a list, so that a wrong file is rejected before the
+ * job starts.
+ */
 const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): void => {
   let head = copy?.read().subarray(0, LINE_BYTES_MAX + 1);
   try {
@@ -65,7 +70,7 @@ const prefixOf = (typed: string): string => {
   return path === './' ? '' : path;
 };
 
-/** What precedes the path below its directory in the name of an input. */
+/** Returns the prefixes that input names have when there are several `--input` arguments. */
 export const inputPrefixesOf = (typed: readonly string[]): string[] =>
   new Set(typed.map((path) => resolve(path))).size === 1
     ? []
@@ -111,11 +116,12 @@ export const inputSources = (
 };
 
 /**
- * Implements InputPort.sources. All clients of a file system see the same inode and time, under any
- * path.
+ * Returns a string that is equal on masters with the same input sources, or null if they cannot be
+ * compared (`InputPort.sources`). It uses inodes and ctimes, which are the same on all clients
+ * whatever the mount point.
  */
 export const sourcesOf = (paths: readonly string[], options: object): string | null => {
-  // The scan reports a path that cannot be read.
+  // Errors are ignored here, because the scan reports unreadable paths.
   const found = unlessFailing(() => paths.map((path) => statSync(path, { bigint: true })));
   if (found?.every((status) => status.isFile() || status.isDirectory()) !== true) return null;
   return JSON.stringify([options, found.map(keyAcrossMounts)]);

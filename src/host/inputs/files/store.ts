@@ -1,7 +1,7 @@
 /**
- * The job's copies of inputs, below the state root, where every master can read them. It holds
- * listed files that may exist on only one host, and watched files that other programs may still
- * write.
+ * The job's copies of inputs, stored in the coordination directory, where every master can read
+ * them. These are files from an input list that may exist on only one host, and watched files that
+ * other programs may still write to.
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -17,7 +17,7 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { refreshNamesAsync } from '../../fs/read.ts';
 import { DurableContents } from '../durable-contents.ts';
 
-/** A content that another host has just stored is usually visible after this time. */
+/** A file that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;
 const LEAF_BYTES_MAX = 255;
 const ANY_SIZE = { maxBytes: Number.MAX_SAFE_INTEGER };
@@ -64,7 +64,7 @@ export class InputStore {
     );
   }
 
-  /** Whether this content is stored. `open` checks that it is intact. */
+  /** Whether a copy exists. Its content is verified later, by `open`. */
   async exists(id: string, name: string | null): Promise<boolean> {
     const path = `${this.root}/${this.pathOf(id, name)}`;
     return (await callsFor(path).stat(path).catch(onFailure(null))) !== null;
@@ -77,8 +77,8 @@ export class InputStore {
   }
 
   /**
-   * Opens the unnamed copy, as watched directories and format 1 store it, or else the named
-   * copy.
+   * Opens a stored copy. A copy without a name, as stored for watched directories and by storage
+   * format 1, is tried first.
    */
   async open(id: string, name: string | null): Promise<OpenedContent> {
     if (name !== null && (await this.has(id, null)))
@@ -98,8 +98,8 @@ export class InputStore {
 }
 
 /**
- * The last component of a name. Escaping can make it too long for a file name, and then its end is
- * used.
+ * Returns the last component of a name. If escaping has made it too long for a file name, only its
+ * end is used.
  */
 const leafOf = (name: string): string => {
   const leaf = basename(name);
@@ -107,8 +107,8 @@ const leafOf = (name: string): string => {
 };
 
 /**
- * Opens a content that a master of the job has stored. Waits only briefly for an absent file,
- * because the caller retries later. A file that stays unreadable is an error.
+ * Opens and verifies a file that a master of the job has stored. Waits only briefly for a missing
+ * file, because the caller retries later. A file that stays unreadable is an error.
  */
 export const openStored = async (path: string, id: string): Promise<OpenedContent> => {
   let found = await hashKnownFile(path, ANY_SIZE, FIRST_WAIT_MS);
@@ -119,8 +119,8 @@ export const openStored = async (path: string, id: string): Promise<OpenedConten
 };
 
 /**
- * A stored content can be restored from a copy, so its damage stops the master instead of failing
- * the item.
+ * A damaged copy stops the master instead of failing the item, because the user can restore it from
+ * a backup.
  */
 const damagedContent = (path: string, found: ContentFacts | ContentRefusal): FlockstepError =>
   found.kind === 'unreadable'

@@ -13,8 +13,8 @@ import { InputHints } from './hints.ts';
 
 const WATCH_POLL_MS = 1_000;
 /**
- * A new file must stay unchanged for this long. It is less than one poll, because timers may fire
- * early.
+ * A new file must stay unchanged for this long. This is slightly less than the polling interval,
+ * because timers may fire early.
  */
 const SETTLE_MS = 900;
 
@@ -59,12 +59,12 @@ export class WatchedDirectories {
     );
   }
 
-  /** A name that was skipped as that of a temporary file. */
+  /** An example of a file that was skipped because its name looks temporary, or null. */
   get unfinished(): string | null {
     return this.cursors.find(({ cursor }) => cursor.unfinished !== null)?.cursor.unfinished ?? null;
   }
 
-  /** The files that have settled since the last poll. */
+  /** Returns the new or changed files that have become stable since the last poll. */
   async poll(share: ScanShare): Promise<NewInput[]> {
     const found: NewInput[] = [];
     for (const { source, cursor } of this.cursors) {
@@ -79,7 +79,7 @@ export class WatchedDirectories {
     return found;
   }
 
-  /** Waits until the next poll is due, or a hint brings it forward. */
+  /** Waits until the next poll is due, or until the file watcher reports a change. */
   async wait(signal?: AbortSignal): Promise<void> {
     await this.hints.note(this.cursors.reduce((sum, { cursor }) => sum + cursor.names, 0));
     await this.hints.wait(WATCH_POLL_MS, signal);

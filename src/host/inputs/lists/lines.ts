@@ -11,11 +11,11 @@ import { shortened } from '../files/entry.ts';
 import { markedEncoding, toUtf8 } from '../encoding.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
-/** Sixteen times the longest path that any file system allows. */
+/** Sixteen times the maximum path length on Linux. */
 export const LINE_BYTES_MAX = 64 * 1024;
 const [NUL, LF, CR] = [0, 10, 13];
 const ENDS: readonly number[] = [NUL, LF, CR];
-/** Bytes below BLANK are control characters, of which text contains only TEXT_CONTROLS. */
+/** Bytes below BLANK are control characters. Only those in TEXT_CONTROLS are expected in text. */
 const [BLANK, DELETE] = [32, 127];
 const TEXT_CONTROLS: ReadonlySet<number> = new Set([...ENDS, 9, 12, 27]);
 
@@ -35,7 +35,10 @@ const isBinary = (head: Buffer): boolean =>
   (head.includes('\0\0') ||
     head.some((byte) => byte === DELETE || (byte < BLANK && !TEXT_CONTROLS.has(byte))));
 
-/** Why these bytes cannot begin a list, or '' if they can. `isNull` is the --null flag. */
+/**
+ * Checks that `head` could be the start of a list. Returns '' if so, and otherwise the reason.
+ * `isNull` is the --null flag.
+ */
 export const whyNoList = (head: Buffer, isNull = false): string => {
   if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
   const hasEnd = ENDS.some((end) => head.includes(end));
@@ -48,7 +51,7 @@ const noList = (what: string, why: string): FlockstepError =>
     `${shortened(what)}: this is not a list of paths: ${why}; pass a directory, a file that lists paths, or -`,
   );
 
-/** Reads and decodes the whole stream, and checks the limits on the way. */
+/** Reads and decodes the whole stream, enforcing the size limits as data arrives. */
 export const readListText = async (
   stream: Readable,
   what: string,
@@ -100,9 +103,9 @@ const decoded = (text: Buffer, isNull: boolean): Buffer => {
 
 export interface Line {
   readonly bytes: Buffer;
-  /** Counted from 1. */
+  /** The line number, starting at 1. */
   readonly number: number;
-  /** The line ended with CR LF. In rare cases the CR is part of the name. */
+  /** True if the line ended with CR LF. In rare cases the CR is part of the file name. */
   readonly hasReturn: boolean;
 }
 

@@ -1,9 +1,10 @@
 /**
- * Inputs that are named in lists. Root reads the lists for all, but leaves each large file of a list
- * file to the master whose share holds its name. Root's second scan adds what that master has missed.
+ * Inputs that are named in lists of paths. Root reads the lists on behalf of all masters. If the
+ * lists are regular files, the hashing of large inputs is divided: each is left to the master to
+ * which its name hashes. Root's second scan adds any that those masters missed.
  *
  * Each file is yielded once, under the first of its names. A line that names no file does not stop
- * the scan. It is refused with its line number, the paths that were tried and the likely cause.
+ * the scan. It is rejected with its line number, the paths that were tried and the likely cause.
  */
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
@@ -37,16 +38,16 @@ const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
 
 export interface ListScan {
   readonly share: ScanShare;
-  /** The origins of the files found so far. */
+  /** The files found so far, by their origin (mount-independent identity). */
   readonly seen: Set<string>;
   readonly order: InputOrder;
-  /** The masters divide the large files among them. */
+  /** True if the large files are divided among the masters. */
   readonly isDivided?: boolean;
 }
 
 interface Entry {
   readonly line: Line;
-  /** The name as the line spells it. */
+  /** The name as written in the list. */
   readonly name: string;
   readonly numbering: Numbering;
 }
@@ -54,7 +55,10 @@ interface Entry {
 type Bases = ReturnType<typeof basesOf>;
 type SourceScan = ListScan & { readonly source: ListSource; readonly bases: Bases };
 
-/** A line that is not a path may exceed the limits of the file system. */
+/**
+ * Whether `path` is within the file system's length limits, which a line of arbitrary text may
+ * exceed.
+ */
 const isPossible = (path: string): boolean =>
   path.length <= PATH_BYTES_MAX && path.split('/').every(({ length }) => length <= LEAF_BYTES_MAX);
 
@@ -85,7 +89,8 @@ export class ListedInputs {
 
   async *scan(scan: ListScan): AsyncIterable<ScanEntry> {
     const { share } = scan;
-    // A master that cannot read a pipe would not know the positions of the inputs after it.
+    // Divide the work only if no list is a pipe. Other masters cannot read a pipe, so they would
+    // not know the positions of the inputs after it.
     const isDivided = scan.isDivided === true && this.sources.every(({ kind }) => kind === 'list');
     if (share.rank > 0 && !(isDivided && (await this.hasLongRead(share)))) return;
     for (const source of this.sources) {
@@ -136,7 +141,8 @@ export class ListedInputs {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
     if (isOwn || !(await this.isLongRead(line, bases))) return true;
-    // Root's listing now differs from the others', so its second scan checks every line [P-155].
+    // Add the skipped name to root's listing digest. It then differs from the other masters', which
+    // forces root's second scan to check every line [P-155].
     share.listed?.(name);
     return false;
   }
@@ -149,9 +155,11 @@ export class ListedInputs {
     return false;
   }
 
-  /** Whether this master can read the lists, and its share of them has a large file. */
+  /**
+   * Whether this master can read the lists, and is responsible for at least one large file in them.
+   */
   private async hasLongRead(share: ScanShare): Promise<boolean> {
-    // Root reports what is wrong with a list, which may exist on its host alone.
+    // Ignore errors: the list may exist only on root's host, and root reports any problem with it.
     const lists = await Promise.all(
       this.sources.map(
         async (source) => [source, await readList(source, this.isNull, share.signal)] as const,
@@ -187,7 +195,8 @@ export class ListedInputs {
       if (found === null) continue;
       if (await this.isOfJob(found, path)) return null;
       if (wasFirst) return found;
-      // Another line may have named the same file with its exact spelling.
+      // The file was found under an alternative spelling, so another line may already have named it
+      // exactly.
       const isDuplicate =
         seen.has(origin) || (name !== written && share.only?.(name, origin) === false);
       seen.add(origin);

@@ -2,8 +2,8 @@
  * Opens a list of paths (a file, a pipe or standard input), and resolves its lines to files.
  *
  * Waiting for the writer of a pipe blocks nothing else, and ends when `signal` is aborted. A line
- * means the first candidate that exists: relative to the list file before the working directory,
- * and as written before trimmed.
+ * resolves to the first candidate path that exists. Paths relative to the list file are tried
+ * before those relative to the working directory, and the exact text before the trimmed text.
  */
 import { closeSync, constants, createReadStream, existsSync, fstatSync, openSync } from 'node:fs';
 import { isUtf8 } from 'node:buffer';
@@ -45,7 +45,7 @@ const openList = (source: ListSource): Readable => {
   return source.kind === 'stdin' ? source.stream : createReadStream(source.path);
 };
 
-/** Returns an empty text if `signal` is aborted. */
+/** Reads the whole list. Returns an empty buffer if `signal` is aborted. */
 export const readList = (
   source: ListSource,
   isNull: boolean,
@@ -60,7 +60,10 @@ export const readList = (
   });
 };
 
-/** A directory that relative lines start from, and the prefix for the names of such inputs. */
+/**
+ * A directory against which relative lines are resolved, and the prefix for the names of those
+ * inputs.
+ */
 interface Base {
   readonly path: string;
   readonly prefix: string;
@@ -76,9 +79,9 @@ export const basesOf = (source: ListSource): Base[] => {
 
 /** A file that a line may name. Both strings are Latin-1, with one character per byte. */
 export interface Candidate {
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
-  /** The name as listed, after the prefix of its list. */
+  /** The name as listed, preceded by the base's prefix. */
   readonly listed: string;
 }
 
@@ -115,9 +118,9 @@ export function* candidatesOf(line: Line, bases: readonly Base[]): Generator<Can
 const LINES_TRIED = 16;
 
 /**
- * The bases that the first relative lines use. An unused base must not become a root, because it
- * could be mistaken for a root that has moved. '/' is always included, for lines that lead
- * elsewhere.
+ * Returns the bases against which the first few relative lines resolve. The job records these as
+ * input directories, and an unused base could later be mistaken for a directory that has moved. '/'
+ * is always included, for paths outside the other bases.
  */
 export const basesUsed = (lines: Iterable<Line>, bases: readonly Base[]): string[] => {
   const used = new Set(['/']);

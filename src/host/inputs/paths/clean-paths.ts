@@ -1,4 +1,7 @@
-/** Says which paths `--clean` must neither delete nor move, because the job or its commands need them. */
+/**
+ * Determines which paths `--clean` must neither delete nor move, because the job or its commands
+ * need them.
+ */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
@@ -12,23 +15,26 @@ import { cachedLstat, realOf } from './trees.ts';
 
 export interface Kept {
   readonly path: string;
-  /** Such as "an input". */
+  /** A description for error messages, such as "an input". */
   readonly what: string;
-  /** No declared path may lie below it either. */
+  /** If true, everything below the path is protected too. */
   readonly isWhole?: boolean;
 }
 
-/** What `--clean` must leave for every item. */
+/** The paths that are protected from `--clean` for all items. */
 export interface Protected {
   readonly paths: readonly Kept[];
-  /** The values of `--input`, and the patterns that choose among the files of its directories. */
+  /** The `--input` arguments, with the `--include` and `--exclude` patterns. */
   readonly inputs?: Patterns & { readonly roots: readonly string[] };
-  /** Describes a result of an earlier step at or below an absolute path, or with `looksAbove` also above it. */
+  /**
+   * Returns a description of an upstream job's result at or below an absolute path, or null if
+   * there is none. With `looksAbove`, a result that contains the path counts too.
+   */
   readonly earlierResultAt?:
     ((path: string, looksAbove: boolean) => Promise<string | null>) | undefined;
 }
 
-/** What the line has for one item. */
+/** One item's `--makes` paths (`paths`), and the paths that appear in its command (`named`). */
 interface ItemPaths {
   readonly paths: readonly DeclaredPath[];
   readonly named: readonly NamedPath[];
@@ -36,7 +42,10 @@ interface ItemPaths {
 
 const MOVE_ADVICE = 'declare only what the command writes, or move that away if it is old output';
 
-/** Where the name itself is, whether or not it is a link. Null if there is no such name. */
+/**
+ * Resolves the symbolic links in a path, except in its last component. Returns null if the path
+ * does not exist.
+ */
 const placeOf = async (path: string): Promise<string | null> => {
   if ((await cachedLstat(path).catch(onFailure(null))) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
@@ -45,13 +54,13 @@ const placeOf = async (path: string): Promise<string | null> => {
 };
 
 interface Location {
-  /** Where the path leads. */
+  /** The fully resolved path. */
   readonly target: string | null;
-  /** Where the path itself is, and each directory or link on the way to it. */
+  /** The result of `placeOf` for the path and for each of its ancestors. */
   readonly way: readonly (string | null)[];
 }
 
-/** All items ask for the paths of the line. */
+/** A cache, because every item checks the same protected paths. */
 const locations = new WeakMap<Kept, Location>();
 
 /** Null if the path is absent. */
@@ -65,9 +74,10 @@ const locationOf = async (kept: Kept): Promise<Location | null> => {
 };
 
 /**
- * In a path that the job has created, only what the item reads with `<` is an input. Otherwise a word that
- * equals a declared path is the command's output, and a word below it may be an input, unless the script
- * writes it.
+ * Returns the paths in an item's command that must be protected as possible inputs. If the job
+ * created the old output, these are only the paths that the item certainly reads, such as those
+ * after `<`. Otherwise, an argument that equals a declared path is taken to be output, while other
+ * arguments may be inputs unless the script writes to them.
  */
 const keptOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): Kept[] =>
   named
@@ -92,8 +102,9 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
   pathsUpFrom(`/${name}`).every((path, at) => selection.admits(path.slice(1), at > 0));
 
 /**
- * A file at or below the path that would be an input without `--makes`. Every file of the job's own output
- * may be one, so in a path that the job may have created, only what `--include` selects inside it counts.
+ * Finds a file in the old output that would be an input if `--makes` had not excluded it. Any of
+ * the job's own output files could match that description, so if the job may have created the path,
+ * only files inside it that `--include` selects count.
  */
 const leftOutInput = async (
   old: OldOutput,
@@ -115,7 +126,10 @@ const leftOutInput = async (
   return null;
 };
 
-/** Null if the path may be deleted or moved. It changes nothing. */
+/**
+ * Returns the reason why `--clean` must not delete or move the path, or null if it may. Does not
+ * modify anything.
+ */
 export const whyNotCleaned = async (
   old: OldOutput & DeclaredPath,
   item: ItemPaths,

@@ -1,4 +1,7 @@
-/** Applies `--makes` and `--clean` of one command line to its items. */
+/**
+ * Applies a run's `--makes` and `--clean` options to each item: checks its declared output paths,
+ * and backs up or removes their old content before the command starts.
+ */
 import { resolve } from 'node:path';
 import { storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -38,7 +41,10 @@ export type Plan = Refusal | { readonly actions: readonly PlannedAction[] };
 
 interface Examined {
   readonly paths: readonly DeclaredPath[];
-  /** One for each of the item's own paths, unless it lies below another. */
+  /**
+   * The existing content of each path that the item must create, except for paths nested in
+   * another.
+   */
   readonly outputs: readonly OldOutput[];
   readonly notice?: string | undefined;
 }
@@ -57,7 +63,7 @@ export class DeclaredOutputs {
   private readonly values = new PathValues();
   private readonly wordsOf: FileWords;
   private readonly expand: ReturnType<typeof commandExpander>;
-  /** What `--clean` must leave for every item. Null without that option. */
+  /** The paths that are protected from `--clean` for all items. Null without that option. */
   private readonly kept: Protected | null;
 
   constructor(line: CommandSource, kept: Protected | null) {
@@ -73,7 +79,7 @@ export class DeclaredOutputs {
     return this.kept !== null;
   }
 
-  /** Says what `prepare` would do. It changes nothing. */
+  /** Returns what `prepare` would do, without modifying anything. */
   async plan(item: CommandValues, records: OutputRecords, conflictOf?: ConflictOf): Promise<Plan> {
     const examined = await this.examine(item, records, conflictOf);
     if ('refusal' in examined) return examined;
@@ -101,7 +107,8 @@ export class DeclaredOutputs {
     };
     const giveUp = async (why?: string): Promise<Refusal | null> => {
       await recordEnd();
-      // The failure may be due to the next holder of a lost lease.
+      // Report the failure only if the attempt is still wanted. If the lease was lost, the new
+      // holder may have caused it.
       return why !== undefined && (await control.isWanted()) ? refused(why) : null;
     };
     for (const old of outputs) {
@@ -123,7 +130,10 @@ export class DeclaredOutputs {
     return { ...watched, recordEnd, ...(notice !== undefined && { notice }) };
   }
 
-  /** Looks at all paths of the item, so that a refusal comes before any of them is changed. */
+  /**
+   * Inspects all the item's paths first, so that the item is rejected before any of them is
+   * modified.
+   */
   private async examine(
     item: CommandValues,
     records: OutputRecords,

@@ -1,4 +1,7 @@
-/** Implements DependenciesPort on real files. */
+/**
+ * Tracks the programs and files that a command depends on, so that later runs can detect outdated
+ * results (implements DependenciesPort on real files).
+ */
 import { dirname, resolve } from 'node:path';
 import type { NamesFile } from '../../../base/template/expansion.ts';
 import type { FileWords, NamedPath } from '../../../base/template/file-words.ts';
@@ -17,13 +20,16 @@ import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { outputChanges } from './output-changes.ts';
 import { faultOfMade } from './made-paths.ts';
 
-/** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
+/**
+ * The maximum number of recorded paths (`paths` in schemas/shared.json), and the maximum total
+ * length of their names in one ledger transaction.
+ */
 const PATHS_MAX = 1024;
 const CHARACTERS_MAX = 128 * 1024;
 
 /**
- * If a record cannot hold all paths, its last entry marks the directory of the first path that is left
- * out. Every later run then says that it does not compare that directory.
+ * Truncates the paths to fit into a record. The last entry then marks the directory of the first
+ * omitted path as unlisted, so that later runs report that directory as not compared.
  */
 const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   let characters = 0;
@@ -34,13 +40,17 @@ const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   const kept = fitting.slice(0, -1);
   const cut = paths[kept.length]?.name ?? '';
   return [
-    // A directory without the entries of its files would count as changed.
+    // Also drop the directories that contain the cut: without entries for all their files, they
+    // would appear to have changed.
     ...kept.filter(({ name }) => !cut.startsWith(`${name}/`)),
     { name: dirname(cut), directory: { unlisted: true } },
   ];
 };
 
-/** Like a path on the command line, an edited path is exempt if it contains the working directory. */
+/**
+ * Returns the `edited` outputs that the command does not already name. As on the command line, a
+ * path that contains the working directory is not compared.
+ */
 const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): NamedPath[] =>
   edited
     .filter((path) => !isAtOrBelow(resolve('.'), resolve(path)))
@@ -48,7 +58,10 @@ const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): N
     .map((name) => ({ name, isLikePath: true, outputs: [] }));
 
 interface Watched {
-  /** Texts that are compared like programs although they have no file, such as the --setup command. */
+  /**
+   * Strings that are compared like programs although they are not files, such as the --setup
+   * command.
+   */
   readonly constants?: readonly Program[];
   readonly fileWords?: (namesFile: NamesFile) => FileWords;
 }
@@ -70,7 +83,8 @@ export const realDependencies = (
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
     if (named === null) return null;
-    // A program in PATH may have the name of a path here, as `test` has, so its file counts.
+    // Programs are tracked separately. Exclude them by resolved path rather than by name, because a
+    // program in PATH, such as `test`, may share its name with a local file.
     const programs = watch().versions.map(({ path }) => tidy(textOfBytes(path)));
     const files = await recorder.begin(
       named.filter(({ name, exemption }) => exemption === undefined && !programs.includes(name)),
@@ -79,7 +93,8 @@ export const realDependencies = (
     return {
       end: () => files.end(),
       paths: async (hasFailed) => {
-        // Steps that modify the same path in place would otherwise keep outdating each other.
+        // Omit paths that changed during the command. Otherwise, steps that modify the same path in
+        // place would keep making each other outdated.
         const read = (await unnamed.paths(hasFailed))
           .filter(({ during }) => during === undefined)
           .map((path) => ({ ...path, place: EDITED_OUTPUT }));

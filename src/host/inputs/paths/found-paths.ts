@@ -1,4 +1,7 @@
-/** Looks at the paths that a line names. runner/changes/rules/path-rule.ts gives each its class. */
+/**
+ * Inspects the paths that appear in a command and determines what kind of file each is.
+ * runner/changes/rules/path-rule.ts then classifies them for change detection.
+ */
 import { basename, dirname, join } from 'node:path';
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -11,11 +14,17 @@ import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { scopeOf, stateAt, type PathState } from './path-states.ts';
 
-/** Without a slash or a dot, a word with a variable or a wildcard is more likely a number or a pattern. */
+/**
+ * Matches words that look like paths. A word with a variable or a wildcard, but without a slash or
+ * an extension, is more likely a number or a pattern.
+ */
 const SEEMS_PATH = /^(?!.*[\s^])(?:.*\/|.*\.[a-z])/is;
 const WILDCARD = /[*?]|\[.+\]/;
 
-/** For a name with a wildcard or a computed part: the directory in which its files lie. */
+/**
+ * Returns the directory that precedes the first wildcard or shell expansion in `name`, or `name`
+ * itself if it has none.
+ */
 export const fixedPartOf = (name: string): string => {
   const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
   return open < 0 ? name : dirname(`${Array.from(name).slice(0, open).join('')}x`);
@@ -32,7 +41,7 @@ const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
 type Finding = Pick<FoundPath, 'kind' | 'similar'>;
 
 class PathFinder {
-  /** All that the line names for the items, including the programs. */
+  /** All paths that the items' commands name, including the programs. */
   private readonly named: ReadonlySet<string>;
   private readonly listings = new Map<string, Promise<string[]>>();
 
@@ -51,12 +60,18 @@ class PathFinder {
     return { kind: kindOfState(state), similar: excepted.filter((each) => !this.named.has(each)) };
   }
 
-  /** Programs find an index, or a module, by the beginning of its name. */
+  /**
+   * Handles a path that does not exist. It may be a wildcard, or the common prefix by which a
+   * program finds an index or a module, so sibling files with that prefix are returned as
+   * `similar`.
+   */
   private async lookBeside({ name, isLikePath }: NamedPath): Promise<Finding> {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
-      // The script `s/[0-9]/x/` of sed matches no file, because there is no directory `s`.
+      // Require the fixed part to exist, so that a sed script such as `s/[0-9]/x/` is not mistaken
+      // for a wildcard.
       const fixed = fixedPartOf(name);
-      // The shell makes the names of several directories of `{a,b}`.
+      // A fixed part such as `{a,b}` cannot be checked, because the shell expands it to several
+      // directories.
       const mayMatch =
         fixed.includes('{') || (await cachedStatusAsync(bytesOfText(fixed))) !== null;
       return { kind: mayMatch ? 'wildcard' : null };
@@ -93,7 +108,8 @@ export const findPaths = async (
   const found = new Map<string, FoundPath>(local.map((name) => [name, { name, kind: 'program' }]));
   for (const path of [...searched, ...paths.values()]) {
     const isInPath = programs.some(([word, file]) => word === path.name && file !== '');
-    // The name of a program in PATH is a path only if there is such a file here.
+    // The name of a program in PATH counts as a path only if the working directory has such a file
+    // too.
     if (isInPath && (await cachedStatusAsync(bytesOfText(path.name))) === null) continue;
     const { name, place } = path;
     if (!found.has(name))

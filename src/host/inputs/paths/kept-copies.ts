@@ -1,9 +1,11 @@
 /**
- * Drops each saved file that equals the file now in its place or an earlier copy, and keeps the others.
+ * Finalizes the backups of the user's files after a command has run (saved-files.ts creates them).
+ * A backup is discarded if it equals the file now in its place or an earlier backup, and is
+ * otherwise made permanent.
  *
- * A file is kept as `NAME.yours`, and the files of a directory in its hidden sibling `.NAME.yours/`. No
- * existing name is replaced, and only its owner can access a copy. Node cannot read ACLs, without which
- * the mode of the original does not show who else may read it.
+ * A file is preserved as `NAME.yours`, and the files of a directory in its hidden sibling
+ * `.NAME.yours/`. Existing files are never replaced. Only the owner can access a copy, because Node
+ * cannot read ACLs, and the original's mode alone does not show who else may read it.
  */
 import type { BigIntStats } from 'node:fs';
 import { access, chmod, constants, lchown, mkdir } from 'node:fs/promises';
@@ -17,25 +19,33 @@ import { isChmodRejected } from '../../fs/input-calls.ts';
 import { beside, cachedLstat, contentOf, freshLstat, pathIn, type Tree } from './trees.ts';
 
 export interface Settled {
-  /** The names of the files that equal the one now in their place. */
+  /** The names of the backed-up files that are identical to the file now in their place. */
   readonly intact: Set<string>;
-  /** The copies of the files that were replaced. */
+  /** The paths of the permanent backups. */
   readonly kept: string[];
 }
 
-/** A copy that root makes belongs to the owner of its original. */
+/**
+ * Gives a copy the group of its original, and also its owner if this process runs as the root user.
+ */
 export const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promise<void> => {
   const owner = process.geteuid?.() === 0 ? Number(uid) : -1;
   await lchown(path, owner, Number(gid)).catch(ignoreFailure);
 };
 
-/** Leaves only the owner's part of `mode`. On a share that rejects chmod, the server decides who has access. */
+/**
+ * Restricts a file to the owner's bits of `mode`. If the file system rejects chmod, access is left
+ * to the server.
+ */
 export const makePrivate = (path: Buffer, mode: number): Promise<void> =>
   chmod(path, (mode & 0o700) | 0o400).catch((error: unknown) => {
     if (!isChmodRejected(error)) throw error;
   });
 
-/** Creates the directory for the copies from `original`, or restricts the one that exists. */
+/**
+ * Creates a private directory for the backups from the directory `original`, or makes an existing
+ * one private.
+ */
 export const mirrorDirectory = async (path: string, original: BigIntStats): Promise<void> => {
   if ((await cachedLstat(path)) === null) await mkdir(bytesOfText(path), 0o700);
   else await makePrivate(bytesOfText(path), 0o700);
@@ -62,7 +72,10 @@ const directoryNameOf = async (path: string, name: string): Promise<string> => {
   return copyNameOf(path, name, fits);
 };
 
-/** The first name for the copy of `name`, in the tree of `path`, that is free or holds what `fits`. */
+/**
+ * Returns the backup path for the file `name` under `path`: the first candidate that is unused, or
+ * whose existing file `fits` accepts.
+ */
 export const copyNameOf = async (
   path: string,
   name: string,
@@ -72,7 +85,10 @@ export const copyNameOf = async (
   return firstName(`${await directoryNameOf(path, dirname(name))}/${basename(name)}`, 0, fits);
 };
 
-/** Adds to `settled` as it goes. Only needless files remain in the saved tree afterwards. */
+/**
+ * Moves the backups that are still needed out of `saved`, which can then be deleted. Updates
+ * `settled` incrementally, so that it is accurate even after an error.
+ */
 export const keepChanged = async (path: string, saved: Tree, settled: Settled): Promise<void> => {
   const mirrored = new Set<string>();
   const mirror = async (name: string): Promise<void> => {

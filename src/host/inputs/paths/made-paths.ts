@@ -1,8 +1,10 @@
 /**
- * Checks that a command makes the paths that `--makes` declares, and compares them later.
+ * Checks that a command creates the paths declared with `--makes`, records their state, and later
+ * detects whether they have changed.
  *
- * A path may be left from an earlier attempt, which may have been killed halfway. Only `--clean` removes
- * it, so the path counts as made only if its status differs from that before the command.
+ * A path may be left over from an earlier attempt that was killed halfway. Only `--clean` removes
+ * it, so an existing path counts as created only if its stat result differs from the one taken
+ * before the command.
  */
 import type { BigIntStats } from 'node:fs';
 import { relative, resolve } from 'node:path';
@@ -45,7 +47,10 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { cachedLstat } from './trees.ts';
 
 interface Look extends PathState {
-  /** The status of the name itself (lstat), because `ln -sf` leaves the target of a link as it was. */
+  /**
+   * The lstat result of the path, which is needed because `ln -sf` replaces a link without changing
+   * its target.
+   */
   readonly link: BigIntStats;
 }
 
@@ -82,13 +87,16 @@ const recordOf = async (
   return { ...entry, file: head === undefined ? file : { ...file, head } };
 };
 
-/** Null if the path is absent. */
+/** Records the current state of a declared path. Returns null if it does not exist. */
 export const presentMade = async (declared: DeclaredPath): Promise<MadePath | null> => {
   const now = await lookAt(declared.path);
   return now && recordOf(declared, now);
 };
 
-/** Resolves to what is at the path before the command. */
+/**
+ * Takes a snapshot of the path before the command. If the path does not exist, creates its parent
+ * and returns null.
+ */
 const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
   const before = kind === 'own' ? await lookAt(path) : null;
   if (before === null) {
@@ -97,20 +105,27 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
     return null;
   }
   if (before.status.isFile()) await headOf(path, before.status);
-  // Another write within the same tick of the file system's clock would not show.
+  // Wait for the file system's clock to tick, or the command's write might leave the timestamps
+  // unchanged.
   const waitsMs = [...statusesOf(before).values()].map((each) => clocks.waitMs(fileStatusOf(each)));
   const waitMs = waitsMs.reduce((longest, each) => Math.max(longest, each), 0);
   if (waitMs > 0) await sleep(Math.ceil(waitMs));
   return before;
 };
 
-/** flockstep makes the directory of `--workdir`, so that is no output of the command. */
+/**
+ * True if the path contains only the empty `--workdir` directory, which flockstep creates itself
+ * and which therefore is not output.
+ */
 const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undefined): boolean =>
   workdir !== undefined &&
   isAtOrBelow(resolve(workdir), resolve(path)) &&
   [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
 
-/** Null if nothing suggests that the path still has a part of what was there before the command. */
+/**
+ * Returns a warning if the path appears to retain some of its content from before the command, and
+ * otherwise null.
+ */
 const leftoverIn = async (
   path: string,
   before: Look,
@@ -119,7 +134,8 @@ const leftoverIn = async (
 ): Promise<string | null> => {
   const { name } = preparation;
   const isForeign = preparation.isForeign(path);
-  // The job's own old output is at the path of every item, but the user's file concerns only this one.
+  // Suggest `--only` for a user's file, which affects just this item. The job's own old output is
+  // likely to affect every item.
   const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
   const cleanAdvice = mayClean
     ? `repeat the command with --clean ${rerun}`
@@ -129,7 +145,8 @@ const leftoverIn = async (
     return now !== undefined && changeBetween(status, now) === 'none' && !isCopy(below);
   });
   const [first] = kept.map(([below]) => below).toSorted();
-  // `--clean` would take a hand-written input away from the command.
+  // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
+  // needs.
   const advice = isForeign
     ? 'if that is your own, declare only the files that the command writes; ' +
       `if you edited it while the command ran, also pass ${rerun} once`
@@ -139,7 +156,8 @@ const leftoverIn = async (
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
-  // The command has restored a file that the user had shortened.
+  // The file has the same size as after the last attempt, so the command restored a truncated file
+  // rather than appending to it.
   if (preparation.lastBytes(path) === Number(now.size)) return null;
   const isContinued =
     (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
@@ -148,12 +166,12 @@ const leftoverIn = async (
     : null;
 };
 
-/** What a command's declared paths need beyond their names. */
+/** Information about the item that is needed to check its declared paths. */
 export interface Preparation {
   readonly workdir?: string | undefined;
   /** The absolute paths that the item reads. */
   readonly read: readonly string[];
-  /** Whether the path has files that this job has not made. */
+  /** Whether the path contains files that this job did not write. */
   readonly isForeign: (path: string) => boolean;
   /** The size of the file that the last attempt left at the path. */
   readonly lastBytes: (path: string) => number | undefined;
@@ -196,7 +214,10 @@ const findMade = async (
   return { made, ...(notice !== undefined && { notice }) };
 };
 
-/** Makes the parents of the paths, and notes what is at them before the command. */
+/**
+ * Creates the parent directories of the paths, and takes snapshots before the command. The returned
+ * `findMade` checks the paths afterwards.
+ */
 export const watchDeclared = async (
   paths: readonly DeclaredPath[],
   preparation: Preparation,
@@ -215,7 +236,10 @@ export const watchDeclared = async (
   };
 };
 
-/** The clocks of a host and of a file server may differ, so a write must be later by both. */
+/**
+ * Whether the path was modified after both `since.ms` and the modification time of `since.path`.
+ * Both are checked because the host's and the file server's clocks may differ.
+ */
 const isWrittenSince = async (
   path: string,
   status: BigIntStats,
@@ -239,7 +263,7 @@ export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, 
   const found =
     (file ?? directory ?? since) ? null : await renewedStatAsync(bytes).catch(onFailure(null));
   const status = found ?? (await freshStatusAsync(bytes));
-  // A path that cannot be examined, as by another user, does not count as missing.
+  // A path that cannot be examined, for example for lack of permission, does not count as missing.
   if (status === null) return cachedLstat(path).then(() => 'missing' as const, onFailure(null));
   if (since !== undefined) return (await isWrittenSince(path, status, since)) ? 'changed' : null;
   if (file !== undefined)

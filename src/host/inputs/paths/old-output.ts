@@ -1,4 +1,7 @@
-/** Examines what is at a declared path before an attempt, and chooses the files to save. It changes none. */
+/**
+ * Examines the existing content of a `--makes` path before an attempt, and chooses which files to
+ * back up. It does not modify them.
+ */
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { DryRun } from '../../../base/records/generated/dry-run.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -10,20 +13,32 @@ import { pathIn, readTree, realOf, type Tree } from './trees.ts';
 
 export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
 
-/** Bounds the copies from one directory, which could otherwise exceed a quota at every attempt. */
+/**
+ * The maximum size of the backups from one directory, which could otherwise exceed a quota on every
+ * attempt.
+ */
 export const COPIED_BYTES_MAX = 1024 ** 3;
-/** A link to a larger file usually stages an input, so only the link is saved. */
+/**
+ * The maximum size of a link target that is backed up. A link to a larger file usually points to an
+ * input, so only the link itself is saved.
+ */
 const LINKED_BYTES_MAX = 1024 ** 2;
 
 export interface OldOutput {
   readonly path: string;
-  /** If the command may write through a link at the path, this is what lies behind the link. */
+  /**
+   * The files at the path. If the path is a symbolic link that the command may write through, these
+   * are the files at its target.
+   */
   readonly tree: Tree;
   readonly own: FileList;
   readonly origin: NonNullable<DeclaredOutput['origin']>;
-  /** Undefined if the path has no record, and null if that is damaged. */
+  /**
+   * The job's record of the files that it wrote here. Undefined if there is none, and null if it is
+   * damaged.
+   */
   readonly record: DeclaredOutput | null | undefined;
-  /** The job has neither attempted nor adopted the path. */
+  /** True if no attempt has used the path, and `--touch` has not adopted it. */
   readonly isNew: boolean;
 }
 
@@ -38,7 +53,10 @@ const originOf = (
   return hasOlder ? 'unknown' : 'created';
 };
 
-/** A command may write through a link of the user's, so the file behind it stands in for it. */
+/**
+ * Replaces the user's symbolic links with the small files that they point to, because a command may
+ * overwrite those through the link.
+ */
 const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
   const files = new Map(tree.files);
   for (const [name, status] of tree.files) {
@@ -49,7 +67,10 @@ const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
   return { ...tree, files };
 };
 
-/** `wasAttempted` says that the ledger has an attempt of the path, which may have left no record. */
+/**
+ * `wasAttempted` is true if the ledger shows an attempt that declared the path, even if that
+ * attempt left no record.
+ */
 export const examineOutput = async (
   found: Tree,
   records: OutputRecords,
@@ -79,11 +100,14 @@ const OLDER_REASON = 'it is older than the job; --touch adopts it as a result';
 
 interface Choice {
   readonly toSave: readonly string[];
-  /** The user's files that get no copy, because they are too large or cannot be listed. */
+  /** The user's files that are not backed up, because they are too large or cannot be listed. */
   readonly skipped: readonly string[];
 }
 
-/** `jobStartMs` is asked only for a new path, which a command may overwrite if it is older than the job. */
+/**
+ * Chooses the files to back up. Without `--clean`, a path that predates the job and is being used
+ * for the first time gets no backup. `jobStartMs` is called only to check for that case.
+ */
 export const chooseFiles = async (
   old: OldOutput,
   cleans: boolean,
@@ -109,7 +133,9 @@ export const chooseFiles = async (
   return choice;
 };
 
-/** What an attempt would do before its command. */
+/**
+ * Lists what an attempt would do to the old output before starting its command, for `--dry-run`.
+ */
 export const planFor = async (
   old: OldOutput,
   cleans: boolean,
@@ -125,7 +151,7 @@ export const planFor = async (
     const keptAs = escapeRawBytes(await copyNameOf(path, name));
     actions.push({ path: shown(name), action: cleans ? 'move' : 'copy', keptAs, reason });
   }
-  // A first run would otherwise replace the output of another tool without a word.
+  // Report this case, because a first run would otherwise silently replace another tool's output.
   if (!cleans && old.isNew && tree.files.size > 0 && toSave.length + skipped.length === 0)
     actions.push({ path: shown('.'), action: 'overwrite', reason: OLDER_REASON });
   for (const name of skipped)

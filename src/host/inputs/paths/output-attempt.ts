@@ -1,11 +1,13 @@
 /**
- * Handles what is at a declared path before and after a command. No other code of a run removes or replaces
- * a path of the user's. ownership.ts decides whose each file is.
+ * Handles the content of a `--makes` path before and after a command. No other code in a run
+ * removes or replaces the user's files. ownership.ts decides whether each file belongs to the job
+ * or to the user.
  *
- *                            the job's files   the user's files
- *   before, with --clean     deleted           moved aside
- *   before, without it       left in place     copied aside
- *   after                    listed            dropped if the content exists twice, or else kept
+ * - Before the command, with --clean: the job's files are deleted, and the user's are moved aside.
+ * - Before the command, without --clean: the job's files stay in place, and the user's are copied
+ *   aside.
+ * - After the command: the job's files are recorded. A backup is discarded if an identical copy
+ *   exists, and is otherwise preserved.
  */
 import { dirname } from 'node:path';
 import type { AttemptControl } from '../../../base/ports/inputs.ts';
@@ -31,19 +33,26 @@ interface Clearing extends AttemptControl {
   readonly cleans: boolean;
 }
 
-/** One attempt at one declared path. Call its functions in this order. */
+/** The handling of one declared path during one attempt. Call its functions in the order listed. */
 export interface OutputAttempt {
-  /** False if the command is not going to start. Throws the errors of the file system. */
+  /**
+   * Backs up or removes the old content. Resolves to false if the command must not start. Throws
+   * file system errors.
+   */
   readonly clear: () => Promise<boolean>;
-  /** Call this when the directory that holds the path exists. */
+  /** Records the start time. Call this once the path's parent directory exists. */
   readonly start: () => Promise<void>;
-  /** Call this when the command has ended in any way, or is not going to start. */
+  /**
+   * Finalizes the backups and the record. Call this however the command ended, and also if it never
+   * started.
+   */
   readonly end: () => Promise<void>;
 }
 
 /**
- * A master may be suspended between any two calls, and wake when another has finished the item. So the path
- * is renamed in one step, and its files are only judged and deleted under the new name.
+ * Implements `--clean`. A master may be suspended between any two calls, and resume after another
+ * master has finished the item. The path is therefore first renamed atomically, and its files are
+ * examined and deleted only under the new name.
  */
 const clean = async (
   { path, tree, own, record }: OldOutput,
@@ -58,7 +67,8 @@ const clean = async (
   }
   for (const each of (await savedTreesOf(path)) ?? []) {
     const saved = await openSavedTree(each);
-    // A kill may have interrupted the deletion of an earlier tree.
+    // Also process trees left by earlier attempts, whose deletion may have been interrupted by a
+    // kill.
     const listed = each === root ? own : await ownFilesIn(saved, record ?? null, Infinity);
     await forEachConcurrently(saved.files.entries(), FILES_AT_ONCE, async ([name, status]) => {
       const isSame = each !== root || isUnwritten(tree.files.get(name), status);
@@ -68,7 +78,10 @@ const clean = async (
   return true;
 };
 
-/** Changes only the record. Null if the command is not going to start. */
+/**
+ * Starts an attempt by writing the path's record, without touching the path itself. Returns null if
+ * the command must not start.
+ */
 export const beginAttempt = async (
   old: OldOutput,
   clearing: Clearing,
@@ -85,7 +98,8 @@ export const beginAttempt = async (
   return {
     clear: async () => {
       if (toSave.length > 0) await records.saved.add(path);
-      // Version 0.3.0 held the edits of a directory under this name.
+      // Recover a backup left by release 0.3.0, which stored a directory's edited files under this
+      // name.
       const edits = beside(path, `.flockstep-edits-${records.keyOf(path)}`);
       if (old.record?.found !== undefined && (await freshLstat(edits)) !== null)
         await moveAside(path, edits);
@@ -101,11 +115,12 @@ export const beginAttempt = async (
         const intact = await settleSaved(path, warn);
         if (toSave.length > 0) await records.saved.remove(path);
         const after = await readTree(path, cachedLstat);
-        // If the command has written through a link, the list is of the files behind it.
+        // If the command wrote through a symbolic link, record the files at its target.
         const real = !cleans && after.files.get('.')?.isSymbolicLink() && (await realOf(path));
         const behind = real ? await listAfterAttempt(start, await readTree(real, cachedLstat)) : [];
         const listed = behind.length > 0 ? behind : await listAfterAttempt(start, after);
-        // A command that was given the user's file may only have touched it, and so cannot recreate it.
+        // Without --clean, a user's file whose content is unchanged does not become the job's: the
+        // command may merely have touched it, and could not recreate it.
         return { item, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
       }),
   };

@@ -1,8 +1,10 @@
 /**
- * Finds the undeclared output that has changed between the last attempt of a job and the present run.
+ * Detects output that is not declared with `--makes` and that was modified between a job's last
+ * attempt and the current run.
  *
- * No attempt records the state of such output. A master logs the end of each command, so the newest log
- * of the earlier runs has the time of the last attempt, by the clock of the file system.
+ * The state of such output is not recorded, so its timestamps are compared with the time of the
+ * last attempt. Masters log the end of each command, so the modification time of the newest log
+ * from earlier runs gives that time, by the file system's own clock.
  */
 import type { BigIntStats } from 'node:fs';
 import { dirname } from 'node:path';
@@ -39,7 +41,8 @@ const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
     .toSorted((a, b) => b.modifiedMs - a.modifiedMs);
   if (last === undefined) return () => false;
   const isBetween = (ms: number): boolean => last.modifiedMs < ms && ms < untilMs;
-  // Only the status change time shows `mv` and `cp -p`, but a copy of the project renews it for all files.
+  // Only the ctime reveals `mv` and `cp -p`. Copying the project resets every ctime, however, so
+  // ctimes are ignored if the log itself has been copied.
   const isCopied = last.changedMs !== last.modifiedMs;
   return (status) => {
     if (status === null) return false;

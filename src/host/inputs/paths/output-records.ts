@@ -1,9 +1,10 @@
 /**
- * Stores the list of the job's files for each path of `--makes`. The ledger cannot hold it, because it has
- * no paths of an attempt that failed or was killed.
+ * Stores, for each `--makes` path, the list of files that the job wrote there. The ledger cannot
+ * hold this, because it records no paths for an attempt that failed or was killed.
  *
- * Not guaranteed: that the record of an attempt is written, or survives a crash. A missing, damaged or older
- * record lists no file wrongly, so it costs a needless copy and no data.
+ * Records are best-effort, and may not be written or may not survive a crash. That is safe: a
+ * missing, damaged or outdated record never claims a user's file for the job, so it causes at most
+ * an unnecessary backup.
  */
 import { randomBytes } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
@@ -31,7 +32,10 @@ type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files'>;
 
 /** The record of one attempt. */
 interface OpenRecord {
-  /** A time before the command, by the clock of the directory's file system. Null if it is unknown. */
+  /**
+   * Returns a time shortly before the command starts, by the clock of the directory's file system.
+   * Null if it is unknown.
+   */
   readonly timeIn: (directory: string) => Promise<number | null>;
   /** Replaces the contents, unless another attempt has taken the path over. */
   readonly end: (describe: () => Promise<Contents>) => Promise<void>;
@@ -56,7 +60,10 @@ const writeRecord = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
     return overwrite(path, bytes);
   });
 
-/** The present time by the clock of the file system that holds the directory. Null if it is not writable. */
+/**
+ * Reads the clock of the directory's file system by creating a temporary file. Returns null if the
+ * directory is not writable.
+ */
 const timeIn = async (directory: string): Promise<number | null> => {
   const probe = bytesOfText(`${directory}/.flockstep-clock${temporaryName()}`);
   const status = await overwrite(probe, new Uint8Array()).catch(onFailure(null));
@@ -70,7 +77,7 @@ export class OutputRecords {
   private readonly epoch: string;
   private readonly writer = randomBytes(16).toString('hex');
   private attempts = 0;
-  /** The ends that are being recorded, by path. */
+  /** The `end` calls that are still in progress, by path. */
   private readonly ending = new Map<string, Promise<void>>();
 
   /** `directory` is the coordination directory. */
@@ -80,7 +87,7 @@ export class OutputRecords {
     this.saved = new SavedPaths(`${directory}/${layout.savedPaths(epoch)}`);
   }
 
-  /** Identifies the path within this job, also after the project has moved. */
+  /** Returns a key for the path within this job, which stays the same if the project is moved. */
   keyOf(path: string): string {
     return outputKey(this.epoch, resolve(path), process.cwd());
   }
@@ -96,8 +103,8 @@ export class OutputRecords {
   }
 
   /**
-   * When the job began, or null if it has not. With `near`, a directory on another file system, the time is
-   * converted to the clock of that file system.
+   * Returns the time at which the job was created, or null if it does not exist yet. If `near` is a
+   * directory on another file system, the time is converted to that file system's clock.
    */
   async startOfJobMs(near?: string): Promise<number | null> {
     const file = `${this.directory}/${layout.job(this.epoch)}`;
@@ -113,7 +120,7 @@ export class OutputRecords {
     return nearMs === null || ownMs === null ? modifiedMs : modifiedMs + nearMs - ownMs;
   }
 
-  /** Await this before the path is changed. */
+  /** Writes the record at the start of an attempt. Await this before modifying the path. */
   async begin(path: string, contents: Contents): Promise<OpenRecord> {
     await this.ending.get(path);
     const file = this.fileOf(path);

@@ -1,9 +1,9 @@
 /**
- * Decides which files at a declared path belong to the job.
+ * Decides which files at a `--makes` path belong to the job.
  *
- * A file is the job's only if the path's record lists it and it still matches that entry: it has the listed
- * content, or it is the same inode and nothing has touched it. Every other file is the user's. A timestamp
- * can keep a file off the list, but never puts one on it that an attempt has not changed.
+ * A file belongs to the job only if the path's record lists it and it still matches that entry: it
+ * has the recorded content, or the same inode and ctime. Every other file is the user's. Timestamps
+ * can only exclude a file from the record: a file is never added unless an attempt changed it.
  */
 import type { BigIntStats } from 'node:fs';
 import type {
@@ -15,12 +15,18 @@ import { fileDiffers, fitsDigests } from './path-states.ts';
 import { contentOf, pathIn, type Tree } from './trees.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
-/** The job's files at one path, by their names in its tree. */
+/** The job's files under one declared path, by relative name. */
 export type FileList = ReadonlyMap<string, ListedFile>;
 
-/** A small file can be rewritten within one tick of a coarse clock, so its inode proves nothing. */
+/**
+ * Files up to this size are always compared by content. A small file can be rewritten within one
+ * tick of a coarse clock, so an unchanged ctime proves nothing.
+ */
 const ALWAYS_READ_BYTES = 64 * 1024;
-/** Bounds what is read after an attempt. The remaining files are listed by their inodes alone. */
+/**
+ * The maximum number of bytes to hash after an attempt. The remaining files are recorded without a
+ * digest.
+ */
 const HASHED_BYTES_MAX = 64 * 1024 * 1024;
 export const FILES_AT_ONCE = 16;
 
@@ -38,7 +44,10 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
   return content === (await contentOf(path, status));
 };
 
-/** A record of version 1 has one digest for the whole path, so it lists all of its files or none. */
+/**
+ * Converts a version 1 record, which has a single digest for the whole path, so that either all its
+ * files match or none does.
+ */
 const listOfVersion1 = async (
   { found, left }: DeclaredOutput,
   { root, files, directories }: Tree,
@@ -50,7 +59,8 @@ const listOfVersion1 = async (
     left.file === undefined
       ? fitsDigests([...directories, ...files], left.tree)
       : file?.isFile() === true && !(await fileDiffers(root, left.file, file));
-  // That version did not always notice a file that its command had moved in.
+  // Exclude files older than the job, because a version 1 record may include a file that the
+  // command merely moved in.
   return [...(isSame ? files : [])]
     .filter(([, status]) => timesOf(status).modifiedMs >= jobStartMs)
     .map(([name, status]) => entryOf(name, status));
@@ -79,23 +89,29 @@ export const isDeletable = (own: FileList, name: string): boolean =>
 export const isUnwritten = (before: BigIntStats | undefined, now: BigIntStats): boolean =>
   before !== undefined && changeBetween(before, now) !== 'written';
 
-/** What was at a path when its command started. */
+/** The state of a path when its command started. */
 interface Start {
   readonly before: Tree;
   readonly own: FileList;
-  /** The names of the files that were saved. */
+  /** The names of the files that were backed up. */
   readonly saved: ReadonlySet<string>;
-  /** By the clock of the path's own file system. */
+  /** The start time, by the clock of the path's own file system. */
   readonly startMs: number;
 }
 
-/** `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. */
+/**
+ * Whether a file was written after `startMs`. This excludes files brought in by `mv`, `cp -p` or
+ * `tar x`, whose modification time is before the start or in the future.
+ */
 const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
   const { modifiedMs, changedMs } = timesOf(status);
   return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
 };
 
-/** The job's files after an attempt: those that it wrote, and those that were the job's and still are. */
+/**
+ * Lists the job's files after an attempt: those that the attempt wrote, and those that already
+ * belonged to the job and are unmodified.
+ */
 export const listAfterAttempt = async (start: Start, tree: Tree): Promise<ListedFile[]> => {
   const list: ListedFile[] = [];
   const earlierFiles = new Map<string, ListedFile>();

@@ -1,4 +1,7 @@
-/** Makes sure that no two items of a run declare one path, because each would overwrite the other's. */
+/**
+ * Ensures that no two items in a run declare the same `--makes` path, where they would overwrite
+ * each other's output.
+ */
 import { dirname, resolve } from 'node:path';
 import { declaredOfItems } from '../../../base/template/declared-paths.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
@@ -20,7 +23,10 @@ export class PathOwners {
   /** For each directory above a declared path, the first item that writes below it. */
   private readonly above = new Map<string, Owner>();
 
-  /** Only with `--clean`: the paths that an item may read, and the first item that reads at or below each. */
+  /**
+   * Used only with `--clean`. `inputsOf` returns the paths that an item may read, and `readers`
+   * maps a path to the first item that reads at or below it.
+   */
   private readonly inputsOf: ((input: FoundInput) => string[]) | undefined;
   private readonly readers = new Map<string, Owner>();
 
@@ -34,14 +40,17 @@ export class PathOwners {
     this.isWatched = isWatched;
   }
 
-  /** Root scans for all masters, so that it sees every item. Throws E_USAGE, except in a watched job. */
+  /**
+   * Runs the whole scan on root, so that one master sees every item. A conflict throws E_USAGE,
+   * except in a watched job, where only the item is rejected.
+   */
   async *scan(
     share: ScanShare,
     scan: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry> {
     const whole: ScanShare = {
       ...share,
-      // A watching scan reads its rank anew in each pass.
+      // This is a getter because the rank can change during a watch, which rereads it in each pass.
       get rank() {
         return share.rank === 0 ? 0 : 1;
       },
@@ -55,7 +64,7 @@ export class PathOwners {
     }
   }
 
-  /** Returns null, or why the item must not run. */
+  /** Registers an item's paths. Returns a description of the conflict, or null if there is none. */
   private take(input: FoundInput): string | null {
     const name = input.name ?? input.id;
     const item = { identity: input.origin ?? name, name };
@@ -70,7 +79,8 @@ export class PathOwners {
     }
     const templates = new Set<string>();
     for (const { template, path, kind, refusal } of this.expand(input)) {
-      // A template with {#} cannot be expanded here: an item that the job knows keeps its old number.
+      // Templates with {#} are skipped, because an item that is already in the job keeps its old
+      // number, which is not known here.
       if (kind !== 'own' || refusal !== undefined || template.includes('{#}')) continue;
       if (templates.has(template)) continue;
       templates.add(template);
@@ -85,7 +95,10 @@ export class PathOwners {
     return null;
   }
 
-  /** Returns another item that has the path, or one above or below it. */
+  /**
+   * Claims `path` for `item`. If another item has claimed it, or an ancestor or descendant of it,
+   * returns that item instead.
+   */
   private claim(path: string, item: Owner): Owner | undefined {
     const directories = pathsUpFrom(dirname(path));
     const other = [

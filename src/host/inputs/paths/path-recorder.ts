@@ -1,10 +1,10 @@
 /**
- * Records the paths that a command names, from a look before its start and one after its end.
- * runner/changes/rules/path-rule.ts says what the entries mean.
+ * Records the state of the paths that appear in a command, from one snapshot taken before it starts
+ * and another after it ends. runner/changes/rules/path-rule.ts interprets the resulting entries.
  *
- * If several commands name one path, they share one look at it until the next `expire`. A command's
- * first look may then be older than its start, and its second later than its end. So a command may be
- * taken for the writer of a file that it has only read, but never the other way round.
+ * Commands that name the same path share one snapshot of it until the next `expire`. A command's
+ * two snapshots may therefore span more time than the command itself. As a result, a command that
+ * only read a file may be mistaken for its writer, but a writer is never mistaken for a reader.
  */
 import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
@@ -44,40 +44,54 @@ import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 
 const CREATED_REMEMBERED = 65_536;
-/** Up to this many files in an item's own directory get entries, and more share one digest. */
+/**
+ * In a per-item directory with at most this many files, each file gets its own entry. A larger
+ * directory gets a single digest.
+ */
 const OWN_FILES_MAX = 64;
-/** The entries that one directory may add. */
+/** The maximum number of changed files in one directory that get entries. */
 const MEMBERS_MAX = 512;
-/** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
+/**
+ * The working directory is listed after this many failed lookups, plus one for each KiB of the
+ * directory's size.
+ */
 const LOOKUPS_PER_LISTING = 16;
 
 type Look = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
 
-/** These tell a later run which of the names that fit the patterns are output. */
+/**
+ * Returns entries for the item's outputs in a shared directory. They let a later run distinguish
+ * real outputs from other files that match the output patterns.
+ */
 const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
   (except === undefined ? [] : outputs)
     .filter((below) => !below.includes(EXPANDED))
     .map((below) => ({ name: `${name}/${below}`, during: 'created' }));
 
 /**
- * Finds out whether a word names anything, relative to the working directory.
+ * Tests whether a word is an existing path, relative to the working directory.
  *
- * Most values and words name no file, and a stat for each would be a request to the server. So
- * while the working directory stays unchanged, one listing of it rules those out.
+ * Most values and words are not paths, and a stat for each would be a request to the server. While
+ * the working directory is unchanged, one cached listing of it rules them out instead.
  */
 export class FileFinder {
   private readonly clocks = new FileClocks();
   private stamp = '';
   private readonly checks = new Batcher(() => this.checkDirectory());
-  /** The check of the directory that follows the last `expire`. */
+  /**
+   * The check for changes to the working directory, which runs at most once after each `expire`.
+   */
   private checked: Promise<void> | null = null;
   /** The names in the working directory, in Latin-1, which keeps every byte. */
   private names: ReadonlySet<string> | null = null;
-  /** The lookups of absent names since the directory last changed. */
+  /** The number of failed lookups since the directory last changed. */
   private misses = 0;
 
-  /** Call this when commands have ended, which may have made files. */
+  /**
+   * Marks the cached listing for revalidation. Call this after commands have ended, since they may
+   * have created files.
+   */
   expire(): void {
     this.checked = null;
   }
@@ -104,14 +118,15 @@ export class FileFinder {
     this.stamp = stamp;
     if (status === null || this.names !== null) return;
     if (this.misses < LOOKUPS_PER_LISTING + Number(status.size) / 1024) return;
-    // A file that is made in the same tick of the file system's clock would not change the directory's
-    // stamp, so a listing that is made now could become stale unnoticed.
+    // Do not cache a listing of a directory that has only just changed. A file created in the same
+    // tick of the file system's clock would not change its timestamp, so the listing could become
+    // stale unnoticed.
     if (this.clocks.waitMs({ device: status.dev, changedNs: touchedNs(status) }) > 0) return;
     try {
       this.names = new Set(await readdir('.', 'latin1'));
     } catch (error) {
       ignoreFailure(error);
-      // The directory may be searched but not listed.
+      // The directory may be searchable but not readable, so keep using stat.
       this.misses = 0;
     }
   }
@@ -120,21 +135,21 @@ export class FileFinder {
 export class PathRecorder {
   private readonly finder = new FileFinder();
   private readonly clocks = new FileClocks();
-  /** The last look at each recent path. */
+  /** The latest snapshot of each recently used path. */
   private readonly looks = new BoundedMap<Look>(NAMES_REMEMBERED);
-  /** The paths that were looked at since the last `expire`. */
+  /** The paths whose snapshot was taken after the last `expire`. */
   private readonly present = new Set<string>();
   private readonly digests = new WeakMap<Listing, ReturnType<typeof digestsOf>>();
   /** The paths that failed attempts have created. Their retries must record them as output too. */
   private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
 
-  /** Call this at each look at the programs. */
+  /** Marks all snapshots as stale. Call this whenever the programs are checked for changes. */
   expire(): void {
     this.finder.expire();
     this.present.clear();
   }
 
-  /** Await this before the command starts. */
+  /** Takes the initial snapshots. Await this before the command starts. */
   async begin(paths: readonly NamedPath[]): Promise<FilesOfCommand> {
     const watches = await Promise.all(paths.map((path) => this.watch(path)));
     return {
@@ -174,7 +189,8 @@ export class PathRecorder {
           if (exists) return [{ ...entry, during: 'created' }];
           return path.isLikePath || hasFailed ? [{ name }] : [];
         }
-        // A path that is gone keeps its earlier state, because it may come back with another content.
+        // If the path has been deleted, record its earlier state, so that a change is detected if
+        // it reappears with different content.
         const after = (await (atEnd ?? this.look(path))) ?? before;
         if (before.status.isFile())
           return [await this.fileEntry(entry, before.status, after.status)];
@@ -195,7 +211,8 @@ export class PathRecorder {
   private look(path: NamedPath): Look {
     const { name } = path;
     const last = this.looks.get(name);
-    // The looks at one path run in turn, so a slow file occupies one thread, however many commands wait.
+    // Snapshots of one path are taken sequentially, so a slow file occupies only one thread,
+    // however many commands wait for it.
     const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
     const look = next ?? this.lookFirst(path);
     this.present.add(name);
@@ -208,9 +225,13 @@ export class PathRecorder {
     return stateAt(path.name, freshStatusAsync, scopeOf(path));
   }
 
-  /** A cached status suffices, because a command that has opened the file has refreshed the cache. */
+  /**
+   * Refreshes a snapshot. A cached stat is sufficient, because any command that opened the file has
+   * refreshed the cache.
+   */
   private async lookAgain(path: NamedPath, last: PathState | null): Look {
-    // A listing for each command would cost time in proportion to the square of their number.
+    // Do not list a large directory again. It may grow with every command, which would make the
+    // total time quadratic.
     if (last?.listing === null || (last?.excepted?.length ?? 0) > DIRECTORY_NAMES_MAX) return last;
     if (last === null && !(await this.exists(path))) return null;
     const now = await stateAt(path.name, cachedStatusAsync, scopeOf(path));
@@ -230,7 +251,8 @@ export class PathRecorder {
     if (after === undefined) return { ...entry, during };
     const change = changeBetween(before, after);
     const head = change === 'written' ? undefined : await headOf(name, before);
-    // A link, a new mode and a recall from tape all leave a file 'touched'.
+    // If only the ctime changed ('touched'), compare the start of the content, because a hard link,
+    // a chmod or a recall from tape also changes the ctime.
     if (change === 'written' || (change === 'touched' && head !== (await headOf(name, after))))
       return { ...entry, during, file: stampOf(after) };
     const isSettled = this.clocks.waitMs(fileStatusOf(before)) === 0;
@@ -247,10 +269,13 @@ export class PathRecorder {
     return digests;
   }
 
-  /** The entry of a directory that all items name, and in which each writes its output. */
+  /**
+   * Builds the entry for a directory that every item's command names, and into which each writes
+   * its output.
+   */
   private entryBesideOutputs(name: string, before: PathState, after: PathState): ComparedPath {
     const old = before.listing ? this.digestsOf(before.listing) : {};
-    // A directory that has been empty is output.
+    // A directory that was empty before the command is treated as output.
     if (old.digest === undefined && before.excepted?.length === 0)
       return { name, during: 'created' };
     const except = before.except?.map((texts) => [...texts]) ?? [];
@@ -260,7 +285,10 @@ export class PathRecorder {
       : { name, during: 'changed', directory: { except } };
   }
 
-  /** The files in `named` get entries even if they are unchanged. */
+  /**
+   * Builds the entries for a directory and its changed files. The files in `named` get entries even
+   * if they are unchanged.
+   */
   private async directoryEntries(
     entry: ComparedPath,
     [before, after]: readonly [PathState, PathState],

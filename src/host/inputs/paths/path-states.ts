@@ -1,9 +1,10 @@
 /**
- * Looks at the files and directories that commands name, and compares them with their records.
+ * Reads the current state of the files and directories that appear in commands, and compares it
+ * with the state recorded in results.
  *
- * Like an input file, a file is read again only if its status differs. Only its beginning is read:
- * after a copy of the project every status differs, and a command such as `results` cannot store the new
- * ones, so it reads the files each time.
+ * As with input files, a file is read again only if its stat result differs. Even then only its
+ * beginning is read, because this may happen often: after the project is copied every stat result
+ * differs, and a read-only command such as `results` cannot store the new ones.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -34,53 +35,65 @@ import { traverse } from '../../fs/traverse.ts';
 const HEAD_BYTES = 64 * 1024;
 /** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */
 export const NAMES_REMEMBERED = 512;
-/** Anybody may put files into a directory with this bit, such as /tmp. */
+/** The sticky bit, which marks a public directory such as /tmp. */
 const STICKY = 0o1000n;
 const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
 
-/** Whether a directory with this name in it belongs to a job. */
+/** Whether an entry with this name marks its parent as a job's directory. */
 export const marksJob = (name: string): boolean => OF_JOB.test(name) || name === layout.marker;
 
-/** Programs and file systems change these while a directory is only read. */
+/**
+ * Entries that are ignored, because tools and file systems change them even when a directory is
+ * only being read.
+ */
 export const IGNORED =
   /^(?:__pycache__|\.(?:git|snapshots?|DS_Store|.+\.swp|(?:nfs|fuse_hidden)[0-9a-f]+))$/;
 
 /**
- * JupyterLab copies a file to this folder when the user opens it. A listing has these copies all the
- * same, because the digests that were stored before 0.2.0 cover them.
+ * Whether the path is in the directory to which JupyterLab copies a file when the user opens it.
+ * Listings still include these copies, because digests stored before release 0.2.0 cover them.
  */
 export const isCheckpoint = (path: string): boolean =>
   /(?:^|\/)\.ipynb_checkpoints(?:\/|$)/.test(path);
 
-/** A copy that JupyterLab or flockstep has made inside a directory is no change of that directory. */
+/**
+ * Whether the path is a backup made by JupyterLab or flockstep. Backups do not count as changes to
+ * their directory.
+ */
 export const isCopy = (path: string): boolean => isCheckpoint(path) || isYours(path);
 
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
-/** The files and directories below a directory, by their paths in it. */
+/** The files and subdirectories under a directory, by relative path. */
 export type Listing = ReadonlyMap<string, BigIntStats>;
 
 export interface PathState {
   readonly status: BigIntStats;
-  /** Only for a directory. Null if it has too many names. */
+  /** Present only for a directory. Null if it has too many entries. */
   readonly listing?: Listing | null;
-  /** With a scope that has patterns: those patterns, and the names that fit them. */
+  /**
+   * The output patterns that were excluded from the listing, if any. `excepted` has the names that
+   * matched them.
+   */
   readonly except?: readonly OutputPattern[];
   readonly excepted?: readonly string[];
-  /** The directory belongs to a job, so its listing is empty. */
+  /** True if the directory belongs to a job, in which case its listing is left empty. */
   readonly isOfJob?: boolean;
 }
 
-/** What a listing covers. */
+/** Selects the entries that a listing includes. */
 export interface Scope {
   readonly enters?: (below: string) => boolean;
-  /** What fits is neither looked at nor counted. */
+  /** Entries that match these patterns are neither examined nor counted. */
   readonly except?: readonly OutputPattern[] | undefined;
-  /** The directory is one item's output, so it is listed whatever its size and mode. */
+  /** True for one item's output directory, which is listed regardless of its size and mode. */
   readonly isWhole?: boolean;
 }
 
-/** The scope of a directory that a command names, in which it writes `outputs`. */
+/**
+ * The scope for listing a directory that a command names. It does not descend into the command's
+ * `outputs`.
+ */
 export const scopeOf = (
   path: Pick<Scope, 'except'> & { readonly outputs: readonly string[] },
 ): Scope => ({ enters: (below) => !path.outputs.includes(below), except: path.except });
@@ -95,7 +108,8 @@ const listBelow = async (
   const isExcepted = matcherOf(except);
   const excepted: string[] = [];
   let isOfJob = false;
-  // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
+  // A directory that cannot be listed counts as empty, because the user's commands cannot list it
+  // either.
   const read = (folder: string): Promise<string[]> =>
     listEntryNames(`${root}/${folder}`).catch(onFailure([]));
   const visit = async (folder: string, all: readonly string[]): Promise<string[] | null> => {
@@ -112,7 +126,8 @@ const listBelow = async (
     for (const [below, status] of await examineEach(paths, statusBelow)) {
       if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
       if (status?.isDirectory() !== true || !enters(below)) continue;
-      // Only the limit ends a circle of links, so a listing that is past it enters each directory once.
+      // The size limit normally ends a symbolic link loop. A listing that may exceed the limit must
+      // therefore enter each directory only once from then on.
       if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
         folders.push(`${below}/`);
       entered.add(identityKey(status));
@@ -124,7 +139,9 @@ const listBelow = async (
   return { listing, ...(except && { except, excepted }) };
 };
 
-/** Null if the path is absent. A pipe or a device has a status alone. */
+/**
+ * Reads the state of a path, or returns null if it does not exist. Only directories get a listing.
+ */
 export const stateAt = async (
   path: string,
   statusOf: StatusOf,
@@ -146,7 +163,10 @@ export const readHead = async (path: Buffer, bytes: number): Promise<string | un
 
 const heads = new WeakMap<BigIntStats, Promise<string | undefined>>();
 
-/** Undefined if the file cannot be read. The read may start a recall, so it is made once for a status. */
+/**
+ * Returns the digest of the file's beginning, or undefined if it cannot be read. The result is
+ * cached per `status` object, because a read may trigger a recall from tape.
+ */
 export const headOf = (path: string, status: BigIntStats): Promise<string | undefined> => {
   const head = heads.get(status) ?? readHead(bytesOfText(path), Number(status.size));
   heads.set(status, head);
@@ -182,7 +202,10 @@ const SECOND_NS = 1_000_000_000n;
 type Files = readonly [string, BigIntStats][];
 type Digests = NonNullable<ComparedPath['directory']>;
 
-/** A copy keeps times to the microsecond, or only to the second. */
+/**
+ * Computes two digests, because copying a project may preserve timestamps to the microsecond or
+ * only to the second.
+ */
 export const digestsOfAll = (files: Files): Digests =>
   files.length === 0
     ? {}
@@ -200,7 +223,10 @@ export const withoutCopies = (files: Files): Files => files.filter(([name]) => !
 
 export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCopies(files));
 
-/** The digests of release 0.2.0 cover `NAME.yours`, and older ones the checkpoints too. */
+/**
+ * Whether the files match the stored digests. Also accepts digests from release 0.2.0, which
+ * include `NAME.yours` backups, and from older releases, which include JupyterLab checkpoints too.
+ */
 export const hasDigests = (files: Files, digests: Digests): boolean => {
   const own = withoutCopies(files);
   if (fitsDigests(own, digests)) return true;
@@ -211,8 +237,8 @@ export const hasDigests = (files: Files, digests: Digests): boolean => {
 };
 
 /**
- * The files of an item's directory that were recorded with it, relative to that directory. A file below
- * it that a word of the command names has an entry of its own, and is not among them.
+ * Returns the files that were recorded as members of a per-item directory, relative to that
+ * directory. A file that the command names directly is recorded separately, and is not included.
  */
 const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
   all
@@ -220,10 +246,13 @@ const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]):
     .filter((each) => each.name.startsWith(`${name}/`))
     .map((each) => each.name.slice(name.length + 1));
 
-/** Compares recorded paths with the files that are there now. Use each for one reading of a job. */
+/**
+ * Compares recorded paths with the current files. An instance caches what it finds, so create a new
+ * one each time a job is read.
+ */
 export class PathComparison {
   private readonly pathOf: (name: string) => string;
-  /** Many items name the same reference. */
+  /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
   private readonly digests = new WeakMap<Listing, Map<string, boolean>>();
   private readonly gone = new WeakSet<ComparedPath>();
@@ -255,8 +284,8 @@ export class PathComparison {
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.inDirectory(path, state.listing, paths, listed));
       else if (now === undefined) {
-        // A named path that is gone causes no rerun, which could only fail. A file that is gone from the
-        // item's directory does count as a change.
+        // Deleting a path that the command names causes no rerun, since the rerun could only fail.
+        // Deleting a file inside a per-item directory does count as a change.
         if (during !== undefined || (file ?? directory) === undefined) continue;
         if (isListed) found.push(path);
         else if (isOfEarlierRelease !== true) this.gone.add(path);
@@ -286,7 +315,10 @@ export class PathComparison {
     );
   }
 
-  /** Adds the files that have entries of their own to `listed`. */
+  /**
+   * Compares a directory with its record, and returns the differences. Files that have their own
+   * entries are added to `listed`, to be compared separately.
+   */
   private inDirectory(
     path: ComparedPath,
     listing: Listing | null,

@@ -1,4 +1,7 @@
-/** Collects what a run would do to the declared paths of all its items, for a dry run. */
+/**
+ * Collects, for a dry run, the backups and deletions that a real run would perform on the items'
+ * `--makes` paths.
+ */
 import type { ConflictOf, ListedItem } from '../../../base/ports/inputs.ts';
 import type { CommandValues } from '../../../base/template/expansion.ts';
 import type { RealCorpus } from '../corpus.ts';
@@ -6,7 +9,7 @@ import type { PlannedAction } from './old-output.ts';
 
 export class PlannedActions {
   readonly actions: PlannedAction[] = [];
-  /** The refused items among those whose commands the dry run does not show. */
+  /** Items that would be rejected, other than those whose commands the dry run prints. */
   readonly refused: { readonly name: string; readonly refusal: string }[] = [];
   private readonly corpus: RealCorpus;
 
@@ -14,7 +17,10 @@ export class PlannedActions {
     this.corpus = corpus;
   }
 
-  /** Takes an item whose command is shown. Resolves to why it would not run. */
+  /**
+   * Plans an item whose command is printed. Resolves to the reason why it would be rejected, or
+   * null.
+   */
   async addShown(values: CommandValues, conflictOf?: ConflictOf): Promise<string | null> {
     const plan = await this.corpus.planDeclared(values, conflictOf);
     if ('refusal' in plan) return plan.refusal;
@@ -22,7 +28,7 @@ export class PlannedActions {
     return null;
   }
 
-  /** Takes any other item, without opening its input. */
+  /** Plans an item whose command is not printed, without opening its input. */
   async addOther(item: ListedItem, conflictOf?: ConflictOf): Promise<void> {
     const refusal = await this.addShown({ ...this.corpus.valuesOf(item), out: null }, conflictOf);
     if (refusal !== null) this.refused.push({ name: item.name ?? item.id, refusal });

@@ -1,13 +1,14 @@
 /**
- * Follows the files of a command's programs while a master runs, and hashes one again only when its
- * status has changed.
+ * Tracks the files of a command's programs while a master runs, and rehashes a file only when its
+ * stat result changes.
  *
- * A mere stat suffices also on NFS: a command that opens a program makes the client revalidate its
- * attributes, so a later stat on this host shows a version at least as new as the command has seen.
- * Times are only compared for equality, so no clock matters.
+ * A stat is sufficient even on NFS: opening a program makes the client revalidate its attributes,
+ * so a later stat on this host shows a version at least as new as the one that the command ran.
+ * Times are only compared for equality, so clock skew is irrelevant.
  *
- * Guarantee: a command counts as having run a version only if the file had the same status before
- * its start and after its end. An edit that was taken back in between has changed that status.
+ * Guarantee: a command is recorded as having run a version only if the file's stat result was the
+ * same before it started and after it ended. Even an edit that was reverted in between changes that
+ * result.
  */
 import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../../fs/content.ts';
@@ -20,17 +21,20 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
-/** One period in which the file of a program did not change. */
+/** A version of a program: its state during a period in which its file did not change. */
 export interface ProgramVersion {
   readonly name: string;
   readonly path: Buffer;
   /** Null while the file is absent. */
   status: BigIntStats | null;
-  /** Null if this host cannot read the file, and so cannot tell. */
+  /** The file's digest, or null if this host cannot read it. */
   readonly sha256: Promise<string | null>;
 }
 
-/** An outage of the file system is no change, and a later look shows whether there was one. */
+/**
+ * Stats a program. During a file system outage it returns `last`, and a later poll detects any
+ * change.
+ */
 const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
   statAsync(path).catch((error: unknown) => {
     ignoreFailure(error);
@@ -53,9 +57,9 @@ const versionAt = (name: string, path: Buffer, status: BigIntStats | null): Prog
 });
 
 export class ProgramWatch {
-  /** As of the last look. A change replaces the array. */
+  /** The versions as of the last poll. The array is replaced, never modified. */
   versions: readonly ProgramVersion[] = [];
-  /** The last look that was asked for. */
+  /** Resolves when the most recently requested poll has finished. */
   looked: Promise<void>;
   private readonly files: Promise<ReadonlyMap<string, string>>;
   private readonly looks = new Batcher(() => this.update());
@@ -66,7 +70,10 @@ export class ProgramWatch {
     this.looked = this.look();
   }
 
-  /** Resolves after a look that begins after this call. */
+  /**
+   * Checks the programs for changes. Resolves once a poll that started after this call has
+   * finished.
+   */
   look(): Promise<void> {
     return (this.looked = this.looks.add(''));
   }
@@ -84,7 +91,10 @@ export class ProgramWatch {
     this.versions = await Promise.all(now);
   }
 
-  /** The programs that a command has run, given the `versions` from before its start. */
+  /**
+   * Returns the program versions that a command ran, given `versions` from before it started. A
+   * program that changed meanwhile gets an unknown version.
+   */
   async since(before: readonly ProgramVersion[]): Promise<Program[]> {
     const { versions } = this;
     const run = await Promise.all(

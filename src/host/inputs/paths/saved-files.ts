@@ -1,9 +1,10 @@
 /**
- * Holds the user's files of one path while a command may replace them.
+ * Temporarily backs up the user's files at a `--makes` path while a command may overwrite them.
  *
- * They lie in a hidden directory beside the path, which has one tree for each attempt that saved any. A
- * tree appears there in one rename, and stays until kept-copies.ts has dealt with all its files. The name
- * of the directory depends on the path alone, so the next attempt of any job finds what a kill has left.
+ * The backups are in a hidden directory next to the path, with one saved tree for each attempt that
+ * backed up files. A tree appears there atomically, and stays until kept-copies.ts has preserved or
+ * discarded all its files. The directory's name depends only on the path, so after a kill the next
+ * attempt of any job finds the leftover backups.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -37,7 +38,10 @@ const holderOf = (path: string): string => {
   return beside(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
 };
 
-/** Lets the owner take files out of a saved tree, whatever modes a command has given its directories. */
+/**
+ * Reads a saved tree, and makes its directories accessible to the owner, so that files can be moved
+ * out whatever modes a command has set.
+ */
 export const openSavedTree = async (root: string): Promise<Tree> => {
   const tree = await readTree(root);
   for (const [name, status] of tree.directories)
@@ -53,7 +57,10 @@ export const savedTreesOf = async (path: string): Promise<string[] | null> => {
   return complete.toSorted().map((name) => `${holder}/${name}`);
 };
 
-/** Makes `source` a saved tree of the path, and returns its new root. */
+/**
+ * Moves `source` into the backup directory of `path` as a new saved tree, and returns its new
+ * location.
+ */
 export const moveAside = async (path: string, source: string): Promise<string> => {
   const root = `${holderOf(path)}/${Date.now()}${temporaryName()}`;
   await makeInputDirectory(bytesOfText(dirname(root)));
@@ -70,7 +77,10 @@ const copyFile = async (source: Buffer, copy: Buffer, status: BigIntStats): Prom
   await copyOwner(copy, status);
 };
 
-/** The copies are durable when this resolves. Otherwise it throws a store error that names the path. */
+/**
+ * Copies the files `names` into a new saved tree. The copies are durable when this resolves. A
+ * failure throws a storage error that names the file.
+ */
 export const copyAside = async (
   path: string,
   tree: Tree,
@@ -106,8 +116,9 @@ export const copyAside = async (
 };
 
 /**
- * Call this when no command writes the path any more. Resolves to the names of the saved files that are
- * still in their place. After an error, the remaining files stay saved.
+ * Preserves or discards the backups of a path. Call this once no command is writing to it. Resolves
+ * to the names of the backed-up files that are still unchanged in their original place. After an
+ * error, the remaining backups stay where they are.
  */
 export const settleSaved = async (
   path: string,
@@ -119,7 +130,8 @@ export const settleSaved = async (
     const roots = await savedTreesOf(path);
     if (roots === null) return intact;
     for (const root of roots) await keepChanged(path, await openSavedTree(root), { intact, kept });
-    // On NFS, a file that a program holds open keeps its directory until a later attempt.
+    // Failures are ignored: on NFS, a directory cannot be removed while one of its files is open. A
+    // later attempt removes it.
     for (const root of [...roots, `${holder}/${INCOMPLETE}`])
       await removeGradually(bytesOfText(root)).catch(ignoreFailure);
     await pooledInputCalls.rmdir(bytesOfText(holder)).catch(ignoreFailure);

@@ -1,8 +1,9 @@
 /**
- * Lists all that would be gone if a path were deleted. Unlike the listings of path-states.ts, which serve
- * to compare inputs, a tree follows no link and includes names such as `.git`.
+ * Lists everything that deleting a path would remove. Unlike the listings in path-states.ts, which
+ * are used to compare inputs, a tree does not follow links and includes entries such as `.git`.
  *
- * Not guaranteed on FUSE: that a write of another client shows in a file that this one has cached as empty.
+ * On FUSE, another client's write to a file may go unnoticed if this client has cached the file as
+ * empty.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -19,7 +20,7 @@ import { isAbsent } from '../../fs/read.ts';
 import { readHead } from './path-states.ts';
 import { traverse } from '../../fs/traverse.ts';
 
-/** Statuses by their path below the root, which is named `.`. */
+/** Stat results by path relative to the root. The root itself is `.`. */
 type Statuses = ReadonlyMap<string, BigIntStats>;
 
 export interface Tree {
@@ -38,13 +39,22 @@ export const beside = (path: string, name: string): string => tidy(`${dirname(pa
 export const realOf = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
 
-/** File systems and file managers make these while a directory is only read. */
+/**
+ * Files that are ignored, because file systems and file managers create them even when a directory
+ * is only being read.
+ */
 const SIDE_EFFECT = /^\.(?:DS_Store|(?:nfs|fuse_hidden)[0-9a-f]+)$/;
 
-/** Null if the name is absent. Any other error is thrown, because the name may hold the user's data. */
+/**
+ * Returns null if the path does not exist. Any other error is thrown, because treating the path as
+ * missing could lose the user's data.
+ */
 type Lstat = (path: string) => Promise<BigIntStats | null>;
 
-/** Suffices for what a command on this host has just written. */
+/**
+ * An lstat that may be answered from the client's cache, which is sufficient for files that a
+ * command on this host has just written.
+ */
 export const cachedLstat: Lstat = (path) =>
   lstatAsync(bytesOfText(path)).catch((error: unknown) => {
     if (isAbsent(error)) return null;
@@ -62,11 +72,12 @@ const isOnFuse = (path: Buffer, { dev }: BigIntStats): Promise<boolean> => {
   return isFuse;
 };
 
-/** Also shows what another host has done to the name. */
+/** An lstat that also reflects changes made by other hosts. */
 export const freshLstat: Lstat = async (path) => {
   const bytes = bytesOfText(path);
   const status = await freshStatusAsync(bytes);
-  // FUSE keeps a cached status over an open, but not over a read. Elsewhere, a read could start a recall.
+  // On FUSE, only a read refreshes cached attributes; an open does not. The read is skipped
+  // elsewhere, because it could trigger a recall from tape.
   if (status?.isFile() === true && (await isOnFuse(bytes, status))) await readHead(bytes, 1);
   return cachedLstat(path);
 };
@@ -103,7 +114,10 @@ export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> 
   return { root, files, directories };
 };
 
-/** A digest of a whole file or of a link's text. Undefined for any other kind, and if it is unreadable. */
+/**
+ * Returns the digest of a file's content or of a symbolic link's target. Undefined for other file
+ * types, or if it cannot be read.
+ */
 export const contentOf = async (path: string, status: BigIntStats): Promise<string | undefined> => {
   const bytes = bytesOfText(path);
   if (status.isFile()) return (await sha256OfFile(bytes)) ?? undefined;

@@ -1,4 +1,7 @@
-/** Compares the columns of a table with those of the job's earlier tables. */
+/**
+ * Compares the columns of an input table with those of the tables that earlier runs of the job
+ * used.
+ */
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
 
 export interface KnownColumns {
@@ -11,7 +14,7 @@ export interface KnownColumns {
    * A notice that columns were added or removed, which makes every row a new item. Otherwise null.
    */
   readonly remark: string | null;
-  /** The job's last table had other columns, or there was none. */
+  /** True if the job's previous table had different columns, or there was no previous table. */
   readonly areNew: boolean;
 }
 
@@ -20,7 +23,8 @@ const lacking = (columns: readonly string[], others: readonly string[]): string[
 
 const remarkOn = (columns: readonly string[], before: readonly string[]): string | null => {
   const [added, removed] = [lacking(columns, before), lacking(before, columns)];
-  // A table without a common column is a different table, not an edited one.
+  // A table that has no column in common with the previous one is treated as a different table
+  // rather than an edit, and gets no notice.
   if (added.length === columns.length) return null;
   const changes = [
     ...(added.length === 0 ? [] : [`added: ${added.join(', ')}`]),

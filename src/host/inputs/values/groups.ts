@@ -1,4 +1,7 @@
-/** Names the groups of values after `:::`, and combines them with the rows of a table. */
+/**
+ * Assigns column names to the groups of values that follow `:::`, and combines the groups with the
+ * rows of a table.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
 import { NUMBER } from './header.ts';
@@ -6,13 +9,13 @@ import type { Line, Loaded } from './loaded.ts';
 import { quoted } from './rows.ts';
 
 export interface Group {
-  /** The file, or the group's number, for messages. */
+  /** The group's file name or number, for messages. */
   readonly name: string;
   readonly lines: readonly Line[];
 }
 
 export interface Column {
-  /** Null for a column that is called by its position. */
+  /** Null for a column that is referred to by its position. */
   readonly name: string | null;
   readonly values: readonly string[];
 }
@@ -25,7 +28,10 @@ const checkName = (name: string, group: Group): void => {
   refuseUsage(`--header: ${quoted(name)} of ${group.name} cannot be a column’s name: ${remedy}`);
 };
 
-/** `--header :`. As in GNU parallel, the first line of a file may name several columns, with tabs. */
+/**
+ * Implements `--header :`, where a group's first value is its name. As in GNU parallel, the first
+ * line of a file may name several tab-separated columns.
+ */
 export const headedColumns = (group: Group, isFile: boolean): Column[] => {
   const [head = { text: '' }, ...lines] = group.lines;
   const headings = isFile
@@ -48,7 +54,10 @@ export const headedColumns = (group: Group, isFile: boolean): Column[] => {
   return names.map((name, at) => ({ name, values: rows.map((cells) => cells[at] ?? '') }));
 };
 
-/** The names of columns that follow those `before` them, whose numbers they continue. */
+/**
+ * Returns the names of `columns`. Unnamed columns are numbered, continuing from the numbered
+ * columns in `before`.
+ */
 export const namesAfter = (before: readonly string[], columns: readonly Column[]): string[] => {
   let number = 0;
   while (before.includes(`${number + 1}`)) number += 1;
@@ -58,7 +67,10 @@ export const namesAfter = (before: readonly string[], columns: readonly Column[]
   return names;
 };
 
-/** Each row with each combination. A refused row is refused once. */
+/**
+ * Yields every combination of a table row with an entry of `groups`. An invalid row is yielded only
+ * once.
+ */
 export function* productOf(
   table: Loaded,
   groups: Loaded,

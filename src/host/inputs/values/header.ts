@@ -1,22 +1,25 @@
 /**
- * Decides which row of a table has the names of its columns.
+ * Detects the header row of a table.
  *
- * That is the first row, unless it may be a title or a comment. Rows are skipped only if the command
- * or the shape of the table shows where the header is. Every other case is refused, because a wrong
- * choice would drop rows.
+ * The first row is the header unless it looks like a title or a comment. Rows are skipped only if
+ * the command's placeholders or the shape of the table show where the header is. Ambiguous cases
+ * are rejected, because a wrong choice would drop rows.
  */
 import { countOf, isEmpty, quoted, refuseLine, widthOf, type Row } from './rows.ts';
 
 export const NUMBER = /^[-+]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[-+]?\d+)?%?$/i;
 const YEAR = /^(?:19|20)\d\d$/;
-/** The parts that values of one kind share: a date, the start of a path or address, an extension. */
+/**
+ * Patterns that capture what similar data values have in common: a date separator, a path or URL
+ * prefix, or a file extension.
+ */
 const KINDS = [/^\d+([-/])\d+\1\d+/, /^(\.{0,2}\/|[a-z]+:\/\/)/, /(\.[a-z][a-z\d]{0,4})$/i];
-/** This many rows are compared with a possible header. */
+/** The number of rows below a candidate header that are compared with it. */
 const ROWS_COMPARED = 100;
 
 const PLACEHOLDER = /(?<!\$)\{([^{}]+?)(?:\/\/|\/\.|\/|\.)?\}/g;
 const VARIABLE = /\$\{?([A-Za-z_]\w*)/g;
-/** These placeholders have a meaning without a header. */
+/** Built-in placeholders, which do not refer to a column name. */
 export const BUILT_IN = /^(?:\d{1,3}|#|id|out|scratch)$/;
 
 const wordsOf = (command: readonly string[], pattern: RegExp): string[] =>
@@ -39,7 +42,10 @@ export const isComment = ({ cells: [first = ''] }: Row): boolean =>
 const columnOf = (rows: readonly Row[], at: number): string[] =>
   rows.map(({ cells }) => (cells[at] ?? '').trim()).filter((cell) => cell !== '');
 
-/** Whether the numbers in a row are years in sequence, above values that are not years. */
+/**
+ * Whether the numeric cells are headings such as 2020, 2021: consecutive years, above columns that
+ * contain no years.
+ */
 const hasYears = (names: readonly string[], below: readonly Row[]): boolean => {
   const years = names.filter((name) => NUMBER.test(name));
   const isNext = (year: string, at: number): boolean =>
@@ -49,11 +55,11 @@ const hasYears = (names: readonly string[], below: readonly Row[]): boolean => {
   return years.length > 1 && years.every(isNext) && !years.some(isAboveYears);
 };
 
-/** A cell that suggests that this row has values and not names. */
+/** Returns a cell that looks like data rather than a column name, if the row has one. */
 const valueIn = (row: Row, below: readonly Row[]): string | undefined => {
   const names = row.cells.map((cell) => cell.trim());
   const areYears = hasYears(names, below);
-  // Files that were joined repeat their header.
+  // Ignore repeats of the row, because concatenated files repeat their header.
   const others = below.filter(({ cells }) => cells.join() !== row.cells.join());
   return names.find((name, at) => {
     if (NUMBER.test(name)) return !areYears;
@@ -74,14 +80,17 @@ const isAboveNumbers = ({ cells }: Row, below: readonly Row[]): boolean =>
     return isWord && column.length > 0 && column.every((value) => NUMBER.test(value));
   });
 
-/** The rows around the first one that is neither a comment nor a possible title. */
+/** A table split at `row`, its first row that is neither a comment nor a possible title. */
 interface Split {
   readonly above: readonly Row[];
   readonly row: Row;
   readonly below: readonly Row[];
 }
 
-/** Some programs write their header as a comment, such as `#CHROM POS`. Returns its index. */
+/**
+ * Handles a header that is written as a comment, such as `#CHROM POS`. Returns its index, or throws
+ * if it could be an ordinary comment.
+ */
 const commentedHeader = (comment: Row, { above, row, below }: Split): number => {
   const isOnly = above.every((each) => each === comment || countOf(each) !== countOf(comment));
   const hasNames = /^#[^\s#]+$/.test(comment.cells[0] ?? '') && !isAboveNumbers(row, below);
@@ -94,7 +103,10 @@ const commentedHeader = (comment: Row, { above, row, below }: Split): number => 
   );
 };
 
-/** Refuses lines of one value that may be the first rows of a list with notes beside it. */
+/**
+ * Throws unless the single-value lines above `row` are clearly titles. They could instead be the
+ * start of a one-column list in which some rows have notes.
+ */
 const checkTitles = ({ above, row, below }: Split): void => {
   const titles = above.filter((each) => !isComment(each));
   const [first] = titles;
@@ -116,12 +128,15 @@ const checkTitles = ({ above, row, below }: Split): void => {
   );
 };
 
-/** One name beside an unnamed column of row numbers is no title. */
+/**
+ * Detects a two-column table whose first column is unnamed and holds row numbers. Its header has
+ * only one value, but is not a title.
+ */
 const isBesideRowNumbers = (rows: readonly Row[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
-/** One name beside an unnamed column of row names is no title either, if the row below has values. */
+/** Like `isBesideRowNumbers`, for row names. The second row must look like data. */
 const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =>
   other === undefined &&
   top?.cells.length === 2 &&
@@ -147,7 +162,10 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
   return at;
 };
 
-/** A line with empty or repeated cells may be a title, or name groups of the columns below it. */
+/**
+ * Throws if the header has empty or repeated cells and the next row also looks like a header. The
+ * first may then be a title, or label groups of columns.
+ */
 const checkPartialHeader = (
   header: Row,
   [next, ...below]: readonly Row[],

@@ -1,4 +1,4 @@
-/** Chooses the columns of a table, and names them after its header. */
+/** Selects the columns of a table, and derives their names from its header. */
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
@@ -16,7 +16,7 @@ interface Columns {
   /** The index and name of each column that is used. */
   readonly columns: readonly { readonly at: number; readonly name: string }[];
   readonly remarks: readonly string[];
-  /** The blanks around the values are removed. */
+  /** True if whitespace around the values should be removed. */
   readonly isTrimmed: boolean;
 }
 
@@ -31,13 +31,17 @@ const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Omit<Column
 };
 
 /**
- * A value beyond the separators of the header may have shifted the others, as a row name or a decimal
- * comma does. The cells of a workbook cannot shift.
+ * Whether column `at` can be trusted to line up with the header. In a text file, a value beyond the
+ * header's last cell may mean that the row is shifted, for example by a row name or a decimal
+ * comma. The cells of a workbook cannot shift.
  */
 const hasPlace = (header: Row, at: number): boolean =>
   header.isOfWorkbook === true || at < header.cells.length;
 
-/** Without quotes, R's row names and an empty last column look like rows that end with a separator. */
+/**
+ * Whether the rows may start with unquoted R row names, for which the header has no cell. If the
+ * last column is empty, such rows are indistinguishable from rows with a trailing separator.
+ */
 const mayHaveRowNames = (header: Row, below: readonly Row[]): boolean => {
   const { length } = header.cells;
   if (hasPlace(header, length) || header.cells.some(isEmpty)) return false;
@@ -80,7 +84,7 @@ const remarksOnRepeats = (headings: readonly string[], names: readonly string[])
   ];
 };
 
-/** Throws E_USAGE if the command asks by its position for a column that has no heading. */
+/** Throws E_USAGE if the command refers to an unnamed column by its bare position, such as {2}. */
 const refusePositions = (
   header: Row,
   unnamed: readonly number[],
@@ -95,7 +99,10 @@ const refusePositions = (
     );
 };
 
-/** Throws E_USAGE if the values may not stand below their headings. */
+/**
+ * Returns the columns of a table with a header. Throws E_USAGE if the values may be misaligned with
+ * their headings.
+ */
 export const namedColumns = (
   header: Row,
   rows: readonly Row[],
@@ -126,14 +133,16 @@ export const namedColumns = (
       ...others.map((at, index) => ({ at, name: names[index] as string })),
     ],
     remarks: [...first.remarks, ...remarksOnRepeats(headings, names)],
-    // Spaces around the names indicate a hand-typed table. Stored items with row names are trimmed too.
+    // Spaces around the names indicate a hand-typed table. Tables with row names are trimmed too,
+    // so that they match the items that existing jobs have stored.
     isTrimmed: isPadded || first.columns.length > 0,
   };
 };
 
 /**
- * The values to the right of the table's `width` columns, such as a note. Only their own row has them,
- * so that a note does not make a new item of every other row. Null if the row must be refused.
+ * Returns a row's extra values to the right of the table's `width` columns, such as a note. They
+ * are added to this row only, so that adding a note does not turn every other row into a new item.
+ * Returns null if the row must be rejected.
  */
 export const valuesBeside = (
   row: Row,

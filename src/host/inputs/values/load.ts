@@ -22,11 +22,14 @@ export type ValuesSpec =
       readonly kind: 'combinations';
       readonly sources: readonly ValueSource[];
       readonly endsWithNul: boolean;
-      /** The first value of each source is its name. */
+      /** If set, the first value of each source is its column name. */
       readonly hasHeader?: true;
-      /** Each of its rows is combined with the sources. */
+      /** A table whose rows are each combined with the sources. */
       readonly table?: TableSpec;
-      /** The sources are combined with the files of `--input`, or the first one is `--each-line`. */
+      /**
+       * 'files' if the sources are combined with the files of `--input`; 'lines' if the first
+       * source comes from `--each-line`.
+       */
       readonly multiplies?: 'files' | 'lines';
     };
 
@@ -41,7 +44,7 @@ export const filesOf = (spec: ValuesSpec): string[] =>
       ]
     : [spec.file];
 
-/** Replaces each file that a spec names. */
+/** Returns a copy of the spec with `replace` applied to each file path. */
 export const withFiles = (values: ValuesSpec, replace: (path: string) => string): ValuesSpec => {
   if (values.kind !== 'combinations') return { ...values, file: replace(values.file) };
   const sources = values.sources.map((source) =>
@@ -54,9 +57,12 @@ export const withFiles = (values: ValuesSpec, replace: (path: string) => string)
 /** The command whose placeholders are checked against the columns. */
 export interface Placeholders {
   readonly command: readonly string[];
-  /** The names of `--with`. */
+  /** The placeholder names that `--with` defines. */
   readonly shared?: readonly string[];
-  /** The items get further columns from an earlier job, or from the calls of a Python executor. */
+  /**
+   * True if the items get additional columns from an upstream job, or from the calls of a Python
+   * executor.
+   */
   readonly hasOtherColumns?: boolean;
 }
 
@@ -84,7 +90,10 @@ function* linesOf(whole: string, endsWithNul: boolean): Generator<Line> {
   }
 }
 
-/** Keeps only the text, because objects for its lines would take many times its memory. */
+/**
+ * Reads a file and splits it into lines lazily, because an object per line would take many times
+ * the memory of the text.
+ */
 const readLines = async (
   file: string,
   endsWithNul: boolean,
@@ -112,7 +121,10 @@ const whyNotRow = (columns: readonly string[], cells: readonly string[]): string
 const guessed = (file: string): string =>
   `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
 
-/** Spares the scan a table of all names, which it would hold while the ledger is at its largest. */
+/**
+ * Whether all lines are distinct. If so, the scan needs no set of all names, which would add to its
+ * peak memory use alongside the ledger.
+ */
 const areDistinct = (lines: Iterable<Line>): boolean => {
   const seen = new Set<string>();
   for (const { text } of lines) if (seen.size === seen.add(text).size) return false;
@@ -168,7 +180,8 @@ const staysText = (word: string): string =>
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
   return unknownAmong(placeholders, columns).map((placeholder) => {
     const notice = staysText(placeholder);
-    // A position would mean another value once the columns are reordered, though the item is the same.
+    // Suggest the column's name. Positions are not supported with a header, because reordering the
+    // columns would change the value while the item stayed the same.
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
@@ -176,7 +189,10 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
   });
 };
 
-/** For columns that are numbered. The positions are checked with the command line. */
+/**
+ * Like `checkPlaceholders`, for numbered columns. Numeric placeholders are skipped, because they
+ * are checked when the command line is parsed.
+ */
 const checkNames = (placeholders: Placeholders, columns: readonly string[]): string[] =>
   unknownAmong(placeholders, columns)
     .filter((word) => !/^\d/.test(word))
@@ -184,7 +200,10 @@ const checkNames = (placeholders: Placeholders, columns: readonly string[]): str
 
 const ROWS_PER_TEXT = 1024;
 
-/** Keeps the entries as JSON outside the heap, which would grow to several times their size. */
+/**
+ * Stores the entries as JSON in buffers. As objects on the JavaScript heap, they would take several
+ * times the memory.
+ */
 const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loaded['entries'] => {
   const texts: Buffer[] = [];
   for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
@@ -246,8 +265,9 @@ const loadTable = async (
 };
 
 /**
- * Empty lines are no values, so an empty line in only one of two linked sources would shift all later
- * pairs. Throws E_USAGE for that. Returns a notice if some values have no partner.
+ * Checks two linked sources, whose values are paired in order. Empty lines are skipped, so an empty
+ * line in only one source would shift all later pairs; that throws E_USAGE. Returns a notice if the
+ * sources differ in length.
  */
 const checkLinked = (one: Group, other: Group, headers: number): string[] => {
   for (const [at, { line }] of one.lines.entries()) {
@@ -299,7 +319,7 @@ const readGroups = async (
   return { groups, description, remarks };
 };
 
-/** `factor` is the number of rows with which each combination goes. */
+/** `factor` is the number of table rows by which the combinations will be multiplied. */
 const combine = (
   loaded: readonly LinkedColumn[],
   factor: number,
@@ -320,7 +340,8 @@ const combine = (
     *entries() {
       for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
     },
-    // If no value is empty or has a space, different combinations join to different texts.
+    // If no value is repeated, empty or contains a space, joining the values gives each combination
+    // a distinct name.
     isDistinct: loaded.every(
       ({ values }) =>
         new Set(values).size === values.length && !values.some((value) => /^$| /.test(value)),
@@ -343,7 +364,10 @@ const checkCombined = (
   return unknownAmong(placeholders, columns).map(staysText);
 };
 
-/** Throws E_USAGE for `{seed} ::: seed 1 2`, whose commands would all run with a wrong word. */
+/**
+ * Throws E_USAGE for a command such as `{seed} ::: seed 1 2`, where the user forgot `--header :`
+ * and the placeholder would never be replaced.
+ */
 const refuseUnreadName = (unknown: readonly string[], loaded: readonly Column[]): void => {
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
@@ -363,11 +387,12 @@ const loadCombinations = async (
   const names = namesAfter(before, loaded);
   const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
   const combined = { ...combine(loaded, rows), columns: names, description, remarks };
-  // A file has `{rel}` too.
+  // With input files, `{rel}` is a valid placeholder too.
   const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
   const columns = [...before, ...names];
   const notices = checkCombined(spec, { ...placeholders, shared }, columns);
-  // With values alone, existing scripts rely on the exit status, so they get only a notice.
+  // If `:::` is the only input, this mistake causes just a notice, because existing scripts rely on
+  // the exit status.
   if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
     refuseUnreadName(unknownAmong({ ...placeholders, shared }, columns), loaded);
   const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
@@ -397,8 +422,8 @@ export const load = (
 };
 
 /**
- * Throws E_USAGE for the first item whose needs cannot be read from its values. Returns the first
- * notice about them, if there is one.
+ * Validates the per-item resource requirements, which are read from the items' values. Throws
+ * E_USAGE for the first invalid item, and otherwise returns at most one notice.
  */
 export const checkNeeds = (
   spec: ValuesSpec,

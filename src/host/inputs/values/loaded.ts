@@ -1,4 +1,7 @@
-/** Values that have been read, before they become items. */
+/**
+ * Types for input values (lines, table rows and combinations) that have been read but not yet
+ * turned into items.
+ */
 import type { Parameters } from '../../../base/records/items/item.ts';
 
 export interface Line {
@@ -11,19 +14,24 @@ export type Entry =
   | {
       readonly values: readonly string[];
       readonly line?: number;
-      /** The values of this row alone, to the right of the table's columns. */
+      /** Extra values that only this row has, to the right of the table's columns. */
       readonly beside?: Parameters;
     }
   | { readonly line: number; readonly why: string };
 
 export interface Loaded {
   readonly columns: readonly string[];
-  /** The columns of `:::`, unless it is the only source of the values and no files go with them. */
+  /**
+   * The columns that `:::` adds to another input, such as a table or files. Absent if `:::` is the
+   * only input.
+   */
   readonly added?: readonly string[];
   readonly entries: () => Iterable<Entry>;
-  /** No two entries have the same text. */
+  /** True if no two entries have the same text. */
   readonly isDistinct: boolean;
-  /** How the values were read. A run without anything new does not repeat it. */
+  /**
+   * Informational messages about how the values were read. A run that finds nothing new omits them.
+   */
   readonly description: readonly string[];
   /** Notices about likely mistakes. */
   readonly remarks: readonly string[];

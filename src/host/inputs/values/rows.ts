@@ -1,17 +1,23 @@
-/** The rows of a table before its header is known, from separated text or from a workbook. */
+/**
+ * The raw rows of a table, read from delimited text or a workbook, before its header has been
+ * identified.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 
 export interface Row {
-  /** The line of the file on which the row begins, from 1. */
+  /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;
   readonly cells: readonly string[];
   /** The indexes of the cells that had blanks before their opening quote, as in `a, "b"`. */
   readonly typedQuotes?: readonly number[];
   readonly isOfWorkbook?: true;
-  /** A spreadsheet does not show the row. */
+  /** True if the row is hidden in the spreadsheet. */
   readonly isHidden?: boolean;
-  /** The first line from which a merged cell with a value reaches down into this row. */
+  /**
+   * If a non-empty merged cell extends down into this row, the line on which the topmost such cell
+   * starts.
+   */
   readonly mergedFrom?: number;
 }
 

@@ -1,4 +1,7 @@
-/** The part of saxen that is used. The package has no types. */
+/**
+ * Type declarations for the parts of the saxen XML parser that we use. The package has none of its
+ * own.
+ */
 declare module 'saxen' {
   export class Parser {
     on(

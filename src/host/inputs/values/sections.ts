@@ -1,12 +1,15 @@
 /**
  * Finds the table in a file that has sections such as `[Header]` and `[Data]`, as the sample sheets
- * of sequencers do.
+ * of DNA sequencers do.
  */
 import { columnWords, isComment } from './header.ts';
 import { countOf, refuseLine, type Row } from './rows.ts';
 
 export interface Section {
-  /** The line after the title, and the line of the next title. */
+  /**
+   * The section runs from `firstLine`, just after its title, up to but excluding `endLine`, the
+   * next title.
+   */
   readonly firstLine: number;
   readonly endLine: number;
   readonly remarks: readonly string[];
@@ -17,7 +20,10 @@ const TITLE = /^\[[\w -]+\]$/;
 export const isTitle = (row: Row): boolean =>
   TITLE.test(row.cells[0]?.trim() ?? '') && countOf(row) === 1;
 
-/** Splits roughly, only to find titles and names. An exact split could fail in a section of no use. */
+/**
+ * Splits text into rows approximately, only to find section titles and column names. An exact parse
+ * could fail in an irrelevant section.
+ */
 export const roughRows = (text: string): Row[] =>
   /^[ "]*\[[\w -]+\]/m.test(text)
     ? text
@@ -36,7 +42,8 @@ interface Part {
 const partsOf = (all: readonly Row[]): Part[] => {
   const rows = all.filter((row) => !isComment(row));
   const titles = rows.flatMap((row, at) => (isTitle(row) ? [{ row, next: rows[at + 1] }] : []));
-  // In an ordinary table, such a row is a value. Some sheets lack their first title.
+  // In an ordinary table, a bracketed row is just a value. The file has sections only if it starts
+  // with a title or, since some sheets omit the first title, has a [Data] title.
   const isSheet = titles.some(
     ({ row }) => row === rows[0] || /^\[(?:\w+_)?Data\]/.test(row.cells[0] ?? ''),
   );
@@ -51,7 +58,10 @@ const partsOf = (all: readonly Row[]): Part[] => {
 const namedIn = (row: Row | undefined, words: ReadonlySet<string>): number =>
   row?.cells.filter((cell) => words.has(cell.trim())).length ?? 0;
 
-/** The sections with the most of the command's columns. A title such as [Data] decides a tie. */
+/**
+ * Returns the sections whose header has the most columns that the command uses. A title such as
+ * [Data] breaks a tie.
+ */
 const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] => {
   const scoreOf = ({ title, head }: Part): number =>
     head === undefined ? 0 : 2 * namedIn(head, words) + Number(/(?:data|samples)\]$/i.test(title));
@@ -59,7 +69,10 @@ const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] =
   return parts.filter((part) => scoreOf(part) === best);
 };
 
-/** Null if the file has no sections, or only a title. Throws E_USAGE. */
+/**
+ * Returns the section to read, or null if the file has fewer than two sections. Throws E_USAGE if
+ * none is suitable.
+ */
 export const findSection = (
   rows: readonly Row[],
   headerLine: number | undefined,
@@ -69,7 +82,8 @@ export const findSection = (
   const [first, second] = parts;
   if (first === undefined || second === undefined) return null;
   const words = new Set(columnWords(command));
-  // A list of one column may have values in brackets, and so may a table whose header comes first.
+  // Bracketed rows are treated as values in a one-column list, and in a table whose first row is
+  // its header.
   const isList = parts.every(
     ({ head }) => head === undefined || (countOf(head) === 1 && namedIn(head, words) === 0),
   );

@@ -1,17 +1,20 @@
 /**
- * Splits text into rows of values that are separated by commas, semicolons, tabs or bars, or by
- * spaces between quoted names, as R's `write.table` writes them.
+ * Parses delimited text into rows. Values may be separated by commas, semicolons, tabs or bars, or
+ * by spaces if the names are quoted, as R's `write.table` writes them.
  *
- * Quotes follow RFC 4180, and blanks may surround them. Each row may end with LF, CR LF or CR, while
- * a line break inside quotes is kept as it is. Papa Parse takes one kind of line end per file
- * and no blank before a quote.
+ * Quoting follows RFC 4180, except that blanks may surround the quotes. Each row may end with LF,
+ * CR LF or CR, and a line break inside quotes is preserved. Papa Parse is not used because it
+ * allows only one kind of line ending per file, and no blank before a quote.
  */
 import { isComment } from './header.ts';
 import { countOf, isEmpty, refuseLine, type Row } from './rows.ts';
 
 /** In order of preference. The comma comes late, because it may be a decimal comma. */
 const SEPARATORS = ['\t', ';', ',', '|'] as const;
-/** A character that tables do not contain, so that each line is one value. */
+/**
+ * The separator for a one-column table: a character that does not occur in tables, so that each
+ * line is one value.
+ */
 const NO_SEPARATOR = '\u001f';
 /** The separator is detected from this much of the text. */
 const HEAD_CHARACTERS = 64 * 1024;
@@ -22,10 +25,13 @@ const GIVEN_SEPARATOR = /^"?sep=(.)"?[;,\t|]*(?=[\r\n])/i;
 const LEADING_COMMENTS = /^(?:\s*#[ #].*)+/;
 /** The first part of a quoted value that was split at the wrong separator. */
 const CUT_QUOTE = /[\t;,|] *"[^"]*$/;
-/** Quoted names with a space between them, or one name above a quoted row name and a value. */
+/**
+ * Matches R's default space-separated format: a header of quoted names, or a single quoted name
+ * followed by a line with a quoted row name and a value.
+ */
 const R_DEFAULT = /^"[^"\r\n]*"(?:(?: "[^"\r\n]*")+(?:[\r\n]|$)|\r?\n"[^"\r\n]*" [^\s,;|])/;
 
-/** The header and the first row both begin with a quote. */
+/** Matches text whose header and first row both start with a quote, as R writes them. */
 const R_QUOTES = /^".*\r?\n"/;
 
 interface QuotedCell {
@@ -81,12 +87,16 @@ class Splitter {
       this.at = end + (text.startsWith('\r\n', end) ? 2 : 1);
     } while (text[end] === this.separator);
     this.line += 1;
-    // An array that has grown keeps room for 16 more cells, and its copy does not.
+    // Copy the array to save memory: after growing by `push` it has spare capacity for 16 more
+    // cells.
     const row = { line, cells: cells.slice() };
     return { row: typedQuotes.length > 0 ? { ...row, typedQuotes } : row, wrong };
   }
 
-  /** The next cell if it is quoted, null if it is plain text, or what is wrong with its quotes. */
+  /**
+   * Parses the next cell if it is quoted. Returns null if it is unquoted, or an error message if
+   * its quotes are malformed.
+   */
   private quotedCell(): QuotedCell | string | null {
     const { text } = this;
     const open = this.after(this.blanks, this.at);
@@ -99,7 +109,8 @@ class Splitter {
     if (this.after(this.plain, end) > end)
       return isTyped ? null : 'a quoted value continues after its closing quote';
     const inside = text.slice(open + 1, close);
-    // These may be two stray quotes in two rows, such as ditto marks.
+    // This is ambiguous: instead of a multi-line value, these may be stray quotes in two rows, such
+    // as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))
       return 'a quote after a blank is closed on a later line: remove the blank or the quote';
     return { text: inside.replaceAll('""', '"'), end, isTyped };
@@ -111,7 +122,10 @@ class Splitter {
   }
 }
 
-/** The number of cells in each of the first rows. A row whose quotes do not fit counts as one cell. */
+/**
+ * Returns the number of cells in each of the first rows when split at `separator`. A row with
+ * malformed quotes counts as one cell.
+ */
 const lengthsWith = (head: string, separator: string): number[] => {
   const lengths: number[] = [];
   for (const { row, wrong } of new Splitter(head, separator, 1).rows()) {
@@ -151,7 +165,7 @@ const separatorOf = (text: string): string => {
   return isOneColumn ? NO_SEPARATOR : best.separator;
 };
 
-/** The length of a text before a line. */
+/** Returns the offset at which a line starts. */
 const startOf = (text: string, line: number): number => {
   if (line === 1) return 0;
   let next = 1;
@@ -161,8 +175,9 @@ const startOf = (text: string, line: number): number => {
 };
 
 /**
- * R writes no name above its row names, so each row has one value more than the header. Adds the
- * empty name that `write.csv` would have written. Without quotes, a surplus comma may be a decimal one.
+ * R's `write.table` writes no heading above its row names, so each row has one more value than the
+ * header. If the table looks like that, adds the empty heading that `write.csv` would have written.
+ * This requires quotes or tabs, because an extra comma could otherwise be a decimal comma.
  */
 const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] => {
   const at = rows.findIndex((row) => !isComment(row));
@@ -173,7 +188,8 @@ const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] 
   if (!rows.every(({ cells }, index) => index <= at || cells.length === width)) return rows;
   const below = rows.slice(at + 1).map(({ cells }) => cells);
   const names = new Set(below.map(([name]) => name));
-  // Rows without R's quotes may just end with a separator, and a single cell may be a title.
+  // Rule out two lookalikes: unquoted rows that merely end with a separator, and a one-cell header
+  // that is really a title.
   const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
   const isTitle =
     separator !== ' ' && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
@@ -181,20 +197,20 @@ const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] 
   return rows.with(at, { line: header.line, cells: ['', ...header.cells] });
 };
 
-/** The lines outside this range may hold anything. */
+/** The lines to parse. Lines outside this range are ignored, whatever they contain. */
 export interface Range {
   readonly firstLine: number;
   readonly endLine: number;
 }
 
-/** The rows that have a value. */
+/** Parses the text, and returns its non-empty rows. */
 export const splitRows = (
   text: string,
   { firstLine, endLine }: Range,
   hasHeader: boolean,
 ): Row[] => {
   const given = GIVEN_SEPARATOR.exec(text);
-  // Keep that line as an empty one, so that the line numbers stay correct.
+  // Remove the `sep=` directive but not its line break, so that the line numbers stay correct.
   const whole = text.slice(given?.[0].length ?? 0);
   const body = whole.slice(startOf(whole, firstLine), startOf(whole, endLine));
   const separator = given?.[1] ?? (R_DEFAULT.test(body) ? ' ' : separatorOf(body));

@@ -1,6 +1,7 @@
 /**
- * Recognises a table whose columns are separated by spaces. Only the command can tell it from one
- * column of texts, and `add` has no command, so such a table is refused instead of read.
+ * Detects a table whose columns are separated by spaces, in order to reject it with advice. Such
+ * tables are unsupported because only the command's placeholders distinguish them from a single
+ * column of text, and `flockstep add` has no command to consult.
  */
 import { parseCommand, slotsIn } from '../../../base/template/template.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
@@ -11,7 +12,10 @@ const REMEDY =
   'spaces do not separate columns: use commas or tabs, as in ' +
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
-/** Throws E_USAGE for a placeholder. A variable gets only a notice, because the script may set it. */
+/**
+ * Throws E_USAGE if a placeholder refers to a space-separated column. A shell variable that does so
+ * causes only a notice, because the script may set it itself.
+ */
 export const checkSpaces = (
   columns: readonly string[],
   rows: readonly { readonly cells: readonly string[] | string }[],

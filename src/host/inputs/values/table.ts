@@ -21,16 +21,18 @@ import { checkSpaces } from './spaces.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface TableOptions {
-  /** The line that has the names of the columns, or 'none'. It is detected if this is left out. */
+  /** The line number of the header, or 'none'. By default the header is detected. */
   readonly header?: number | 'none';
   readonly sheet?: string;
   readonly skipsHiddenRows?: boolean;
-  /** `:::` multiplies the rows, so `{1}` is one of its values. */
+  /**
+   * True if the rows are combined with `:::` values, in which case `{1}` refers to those values.
+   */
   readonly isMultiplied?: boolean;
 }
 
 export interface TableRow {
-  /** The line of the file on which the row begins, from 1. */
+  /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;
   /** One cell per column, or the reason why the row is refused. */
   readonly cells: readonly string[] | string;
@@ -41,7 +43,7 @@ export interface TableRow {
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly TableRow[];
-  /** How the table was read. */
+  /** Informational messages about how the table was read. */
   readonly description: readonly string[];
   /** Notices about likely mistakes. */
   readonly remarks: readonly string[];
@@ -49,12 +51,16 @@ export interface Table {
 
 export const BINARY_TABLE = 'it is binary: save the table as CSV or .xlsx';
 
-/** JSON.stringify takes a frame of the stack for each level. */
+/** Limits nesting, because JSON.stringify recurses once per level and could overflow the stack. */
 const JSON_DEPTH_MAX = 2048;
 
-/** Notices about rows that run, but may not be meant as rows. */
+/**
+ * Returns notices about rows that will run although they may not be data: comments, repeated
+ * headers and section titles.
+ */
 const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
-  // If every row begins with #, the values are colours or numbers, as in #ff0000.
+  // If every row starts with #, these are probably values such as #ff0000, so only # followed by a
+  // space suggests a comment.
   const comment = rows.every(isComment)
     ? rows.find(({ cells: [first = ''] }) => /^\s*#+\s/.test(first))
     : rows.find(isComment);
@@ -86,7 +92,10 @@ const unusualValuesOf = (rows: readonly TableRow[]): string[] => {
   ];
 };
 
-/** The other rows would run with the text of the placeholder. */
+/**
+ * Throws if the command uses a column that only some rows have. In the other rows, the placeholder
+ * would not be replaced.
+ */
 const refusePartialColumn = (rows: readonly TableRow[], command: readonly string[]): void => {
   const used = namesUsedBy({ command });
   for (const { line, beside } of rows) {
@@ -106,8 +115,8 @@ const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
 };
 
 /**
- * The number of rows into which a heading is merged, such as a line of units. A cell that is merged
- * down to the last row is a label beside the table.
+ * Counts the extra header rows, such as a line of units, that a merged heading extends into. A cell
+ * that is merged down to the last row is treated as a label next to the table instead.
  */
 const headingRowsOf = (header: Row, below: readonly Row[]): number =>
   Math.max(
@@ -115,7 +124,10 @@ const headingRowsOf = (header: Row, below: readonly Row[]): number =>
     below.findIndex(({ mergedFrom = Infinity }) => mergedFrom > header.line),
   );
 
-/** `all` has no empty rows, and begins at the header's line if the user gave one. */
+/**
+ * Builds a table from raw rows. `all` has no empty rows, and starts at `--header-line` if that was
+ * given.
+ */
 const tableOf = (
   all: readonly Row[],
   { header: given, skipsHiddenRows = false, isMultiplied = false }: TableOptions,
@@ -177,14 +189,18 @@ const separatedTableOf: typeof tableOf = (rows, options, command) => {
     return tableOf(rows, options, command);
   } catch (error) {
     ignoreFailure(error);
-    // Advice about the header would not help a table whose columns are separated by spaces.
+    // If the columns are separated by spaces, report that instead, since advice about the header
+    // would not help.
     if (rows.every(({ cells }) => cells.length === 1))
       checkSpaces(rows[0]?.cells ?? [], rows.slice(1), command);
     throw error;
   }
 };
 
-/** Marks numbers as strings, because JSON.parse would lose their spelling. No value has this text. */
+/**
+ * A unique prefix with which numbers are wrapped in strings before parsing, because JSON.parse
+ * would lose their exact text.
+ */
 const MARK = randomUUID();
 const STRING_OR_NUMBER =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?Infinity|NaN/g;
@@ -237,8 +253,8 @@ const readJsonLines = (text: string): Table => {
 };
 
 /**
- * Returns a notice about rows that lack values which most rows have, such as a row of totals or of
- * units. Only the columns `among` these names count.
+ * Returns a notice about rows that lack values that most rows have, such as a row of totals or
+ * units. Only the columns named in `among` are checked.
  */
 const gapsOf = ({ columns, rows }: Table, among: readonly string[]): string[] => {
   const full = rows.filter((row): row is Row => typeof row.cells !== 'string');
@@ -295,7 +311,7 @@ const parseTable = async (
   return readJsonLines(withNewlines(content));
 };
 
-/** `content` is a text, or the bytes of a workbook. Throws E_USAGE with a one-line message. */
+/** `content` is either text or the bytes of a workbook. Throws E_USAGE with a one-line message. */
 export const readTable = async (
   content: string | Buffer,
   options: TableOptions,

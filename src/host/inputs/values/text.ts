@@ -20,14 +20,19 @@ import { renewName } from '../../fs/name-cache.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const TEXT_BYTES_MAX = Math.min(512 * 1024 * 1024, constants.MAX_STRING_LENGTH - 1);
-/** Far above the limit of an item, so that one overlong row is refused alone and the others run. */
+/**
+ * This is far above the size limit of an item, so that an oversized row is normally rejected
+ * individually while the others run.
+ */
 const LINE_BYTES_MAX = 16 * 1024 * 1024;
 /** A ledger cannot hold more items than this. */
 export const ITEMS_MAX = 10_000_000;
-/** The kind of a file is recognised from this many bytes. */
+/** The file format is detected from this many bytes. */
 const HEAD_BYTES = 512;
 
-/** The only device that is accepted, as an empty text. Any other device may never end. */
+/**
+ * The only device that is accepted, as empty input. Reading any other device might never finish.
+ */
 const NULL_DEVICE = '/dev/null';
 
 const [NUL, NEWLINE, RETURN] = [0, 10, 13];
@@ -37,13 +42,16 @@ export const wellFormed = (text: string): string => text.replaceAll(/\p{Surrogat
 
 export interface Decoded {
   readonly text: string;
-  /** The text is neither UTF-8 nor marked as UTF-16, and was read as Windows-1252. */
+  /** True if the text was neither UTF-8 nor marked as UTF-16, and was decoded as Windows-1252. */
   readonly isGuessed: boolean;
 }
 
 const refuse = (what: string, why: string): never => refuseUsage(`${shortened(what)}: ${why}`);
 
-/** The first line that is not UTF-8, if another line has valid non-ASCII UTF-8. Otherwise 0. */
+/**
+ * Detects mixed encodings. Returns the number of the first line that is not UTF-8 if another line
+ * has valid non-ASCII UTF-8, and otherwise 0.
+ */
 const firstMixedLine = (bytes: Buffer): number => {
   let firstInvalid = 0;
   let hasOtherUtf8 = false;
@@ -82,7 +90,7 @@ export const isRegular = (path: string): boolean => {
   }
 };
 
-/** Follows the lines of a text as its chunks arrive. */
+/** Enforces the limits on line count and line length as chunks arrive. */
 class LineLimits {
   /** How often each kind of line end has occurred. CR LF counts once for each kind. */
   private readonly counts: Map<number, number>;
@@ -92,7 +100,7 @@ class LineLimits {
     this.counts = new Map((endsWithNul ? [NUL] : [NEWLINE, RETURN]).map((end) => [end, 0]));
   }
 
-  /** Returns which limit the text exceeds with this chunk, or ''. */
+  /** Adds a chunk. Returns a message if a limit is now exceeded, and otherwise ''. */
   add(chunk: Buffer): string {
     const line = Math.max(...this.counts.values()) + 1;
     let [first, last] = [chunk.length, -1];
@@ -120,7 +128,7 @@ export interface Access {
 
 export interface Reading extends Access {
   readonly endsWithNul: boolean;
-  /** The message for a text that has a NUL character, unless its lines end with one. */
+  /** The error message for an unexpected NUL character. Not used with `endsWithNul`. */
   readonly whyNoNul: string;
   /** Recognises a binary format that the caller can read. Only the size of such a file is limited. */
   readonly isBinaryFormat?: (head: Buffer) => boolean;
@@ -158,7 +166,8 @@ export const readBytes = async (path: string, reading: Reading): Promise<Buffer>
   if (isFile && statSync(path).size > TEXT_BYTES_MAX)
     refuse(what, `exceeds ${TEXT_BYTES_MAX} bytes`);
   const stream = isFile ? createReadStream(path) : path === '-' ? process.stdin : openPipe(path);
-  // What was read from a file is kept for later scans, so it must be complete.
+  // Only a pipe read can be aborted. A file's content is cached for later scans, so it must be read
+  // completely.
   if (signal !== undefined && !isFile) addAbortSignal(signal, stream);
   try {
     return await readChunks(stream, what, reading);

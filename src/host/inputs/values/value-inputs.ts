@@ -48,7 +48,10 @@ import { checkSharedNames } from '../../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
 
 const ENTRIES_PER_TURN = 4096;
-/** Each update of a hash has a fixed cost. Even of the longest values, this many fit one string. */
+/**
+ * Entries are hashed in batches, because each hash update has a fixed cost. A batch of this size
+ * fits into one string even with the longest values.
+ */
 const ENTRIES_PER_UPDATE = 64;
 
 /** Makes a unique, non-empty name of bounded length from each text. */
@@ -70,11 +73,14 @@ class Names {
   }
 }
 
-/** Long values may differ only at their ends, and a name must not depend on the order of the rows. */
+/**
+ * Truncates a long name and appends a digest. Long values may differ only at their ends, and
+ * numbering the duplicates instead would make the names depend on row order.
+ */
 const cutWithDigest = (text: string, id: string): string =>
   `${wellFormed(text.slice(0, NAME_CHARACTERS_MAX - 16))}…${id.slice(0, 12)}`;
 
-/** Returns the names that a template gives to the entries, in their order. Throws E_USAGE. */
+/** Expands the `--name` template for each entry, in order. Throws E_USAGE. */
 const namesByTemplate = (
   template: string,
   { columns, entries, added }: Loaded,
@@ -109,13 +115,13 @@ const digestOf = async (
 };
 
 interface ValuesOptions extends Placeholders {
-  /** The names by which the line may ask for columns. Default: those in `command`. */
+  /** The column names that the command line may refer to. Default: those in `command`. */
   readonly used?: readonly string[];
   readonly nameTemplate?: string | undefined;
   readonly remark: (text: string) => void;
-  /** Sees the values of each item while the root master scans them. */
+  /** Called with each item's values while the root master scans them. */
   readonly onValues?: (values: Parameters) => void;
-  /** Sees the columns once, before the root master scans the values. */
+  /** Called once with the columns, before the root master scans the values. */
   readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>, areNew: boolean) => void;
   readonly needs?: ItemNeeds | undefined;
   readonly copies?: Copies | undefined;
@@ -130,7 +136,7 @@ export class Values {
   private allRows: readonly FoundInput[] | null = null;
   private hasRemarked = false;
   private hasDescribed = false;
-  /** The lines whose refusal has been reported. */
+  /** The numbers of the invalid lines that have already been reported. */
   private readonly refused = new Set<number>();
 
   /** The placeholders of `command` are checked against the table's columns. */
@@ -149,7 +155,10 @@ export class Values {
     return nameTemplate === undefined ? null : new ItemNames(nameTemplate);
   }
 
-  /** The items that the values alone would make. They are kept, because a pipe is read only once. */
+  /**
+   * Returns the items that the values would produce on their own, for combining with input files.
+   * The result is cached, because a pipe can be read only once.
+   */
   async rows(
     { signal, persist }: ScanShare,
     catalog: SourceCatalog,
@@ -204,7 +213,8 @@ export class Values {
       this.options.onValues?.(values);
       if (share.isSample === true && visited > SAMPLED_INPUTS) continue;
       const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
-      // An escaped value can equal a value that was typed with a backslash.
+      // Even distinct values may get the same name if it contains `\x`, because an escaped byte
+      // looks the same as a typed backslash sequence.
       const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
       const given = this.givenNames[visited - 1] ?? null;
       const isLong = values.some(isLongValue);
@@ -217,7 +227,8 @@ export class Values {
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
       if (entry.beside) cells.splice(tableWidth, 0, ...entry.beside);
       const bytes = Buffer.byteLength(text);
-      // By its origin, a corrected row supersedes the result of that name.
+      // A name from `--name` serves as the item's stable identity (`origin`), so that an edited row
+      // supersedes the earlier result with that name.
       const origin = given === null ? {} : { origin: given };
       yield {
         kind: 'input',
@@ -238,7 +249,10 @@ export class Values {
     return files.includes('-') ? null : sourcesOf(files, options);
   }
 
-  /** A repeated run describes its values only beside a notice, or once it finds a new item. */
+  /**
+   * Prints the notices about the values, once. A repeated run omits the description of how they
+   * were read, unless there is a notice or a new item.
+   */
   private remarkOn(loaded: Loaded, known: KnownColumns | null, share: ScanShare): void {
     if (this.hasRemarked) return;
     this.hasRemarked = true;
@@ -256,12 +270,15 @@ export class Values {
     for (const text of [...description, ...this.taken(columns)]) this.options.remark(text);
   }
 
-  /** The files that have no copy. */
+  /** The source files that are read directly, rather than from a stored copy. */
   private get originals(): string[] {
     return filesOf(this.spec).filter((file) => copyOf(this.options.copies, file) === undefined);
   }
 
-  /** Null if the job does not record such columns. Their order forms an entry's name and digest. */
+  /**
+   * Records the columns in the job and returns their canonical order, which determines each item's
+   * name and digest. Returns null for kinds of input whose columns are not recorded.
+   */
   private async knownColumns(
     columns: readonly string[],
     { persist = (step) => step() }: ScanShare,
@@ -276,7 +293,10 @@ export class Values {
     return persist(() => recordColumns(catalog, columns));
   }
 
-  /** Passes the digest of the values to `listed`. */
+  /**
+   * Passes the digest of the values to `listed`, so that masters can check that they have the same
+   * inputs.
+   */
   async list({ listed, signal }: ScanShare): Promise<void> {
     // Only the root master can read a pipe.
     if (listed === undefined || this.sources() === null) return;
@@ -284,9 +304,12 @@ export class Values {
     if (digest !== null) listed(digest);
   }
 
-  /** Values with equal digests yield the same inputs in one job. Null if `signal` has aborted. */
+  /**
+   * Returns a digest of the values. Within one job, equal digests mean equal items. Returns null if
+   * `signal` has aborted.
+   */
   async digest(signal?: AbortSignal): Promise<string | null> {
-    // Hosts may reach the same file by different paths.
+    // Leave file paths out of the digest, because they may differ between hosts.
     const options = [withFiles(this.spec, () => ''), this.options.nameTemplate];
     return (this.digested ??= await digestOf(await this.load(signal), options, signal));
   }

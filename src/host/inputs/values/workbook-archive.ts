@@ -1,6 +1,7 @@
 /**
- * The parts of an .xlsx file, which are XML files in a ZIP archive. A part is unpacked only when it
- * is read, and no tree is built of it. The libraries are loaded only when a workbook is opened.
+ * Reads the parts of an .xlsx file, which are XML files in a ZIP archive. A part is unpacked only
+ * when needed, and is parsed with SAX-style callbacks rather than into a DOM. The libraries are
+ * loaded only when a workbook is opened.
  */
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
@@ -14,21 +15,24 @@ const ENTITIES = new Map(Object.entries({ amp: '&', apos: "'", gt: '>', lt: '<',
 
 export const SAVE_AGAIN = 'save the table as .xlsx or CSV';
 
-/** Gives the value of an attribute of the element that has just begun. */
+/** Returns the value of an attribute of the element that was just opened. */
 export type Attribute = (name: string) => string | undefined;
 
-/** Names come without their namespace prefix. */
+/** Callbacks for XML events. Element names are passed without their namespace prefix. */
 export interface Visitor {
   readonly open?: (name: string, attribute: Attribute) => void;
   readonly text?: (text: string) => void;
   readonly close?: (name: string) => void;
-  /** Asked after each element. The rest of the part is skipped once it is true. */
+  /** Called after each element. Once it returns true, the rest of the part is skipped. */
   readonly isDone?: () => boolean;
 }
 
 export interface Relation {
   readonly id: string;
-  /** The last word of the type, which the transitional and the strict format share. */
+  /**
+   * The last segment of the relationship's type URI, which is the same in Transitional and Strict
+   * OOXML.
+   */
   readonly type: string;
   readonly part: string;
 }
@@ -38,7 +42,10 @@ export const refuseDamaged = (cause: string): never =>
 
 export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
 
-/** The decoder of saxen drops the bits above U+FFFF. */
+/**
+ * Decodes XML entities. saxen's own decoder is not used because it corrupts code points above
+ * U+FFFF.
+ */
 const decoded = (text: string): string =>
   text.includes('&')
     ? text.replaceAll(/&(?:#(\d+|x[\da-f]+)|(\w+));/gi, (all, digits?: string, name?: string) => {
@@ -50,7 +57,10 @@ const decoded = (text: string): string =>
 
 const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
 
-/** The names of parts ignore case, and some programs write them with backslashes. */
+/**
+ * Normalizes a part name. Part names are case-insensitive, and some programs write them with
+ * backslashes.
+ */
 const keyOf = (name: string): string => name.replaceAll('\\', '/').replace(/^\//, '').toLowerCase();
 
 type Libraries = Pick<typeof import('fflate'), 'unzipSync'> & typeof import('saxen');
@@ -86,12 +96,14 @@ export class Archive {
     const refuse = ({ message }: Error): never =>
       refuseDamaged(shortened(`${part} is not XML: ${message}`));
     parser.on('error', refuse);
-    // Any other warning means that an attribute is lost.
+    // Text outside the root element is harmless. Any other warning means that an attribute was
+    // lost, and is treated as an error.
     parser.on('warn', (warning) => warning.message.includes('outside of root') || refuse(warning));
     parser.on('openTag', (name, attributes) =>
       open?.(localName(name), (wanted) => {
         const all = attributes();
-        // Only the id of a relation has a prefix, which the writer chooses.
+        // The relationship id is the only attribute we need that has a namespace prefix, and the
+        // prefix varies between programs.
         const key = wanted === 'id' ? Object.keys(all).find((it) => it.endsWith(':id')) : wanted;
         const value = all[key ?? wanted];
         return value === undefined ? undefined : decoded(value);
@@ -136,7 +148,8 @@ export class Archive {
     if (twin !== undefined) refuseDamaged(`it has ${shortened(part)} twice`);
     const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
     if (!isUtf8(utf8)) refuseDamaged(`${shortened(part)} is neither UTF-8 nor UTF-16`);
-    // XML 1.0, section 2.11, reads every line end as LF. saxen leaves that to its caller.
+    // XML 1.0, section 2.11, requires line endings to be normalized to LF, which saxen leaves to
+    // its caller.
     return utf8.toString().replaceAll(/\r\n?/g, '\n');
   }
 

@@ -1,4 +1,4 @@
-/** Gives the text of a cell, with the strings and number formats that all sheets of a workbook share. */
+/** Converts .xlsx cells to text, using the workbook's shared strings and number formats. */
 import { randomUUID } from 'node:crypto';
 import { wellFormed } from './text.ts';
 import type { Archive } from './workbook-archive.ts';
@@ -10,7 +10,7 @@ import {
   type Meaning,
 } from './workbook-values.ts';
 
-/** Stands for a formula that has no stored result. No cell can contain this text. */
+/** A sentinel for a formula that has no stored result. No real cell can contain this text. */
 export const NO_RESULT = randomUUID();
 
 export interface StoredCell {
@@ -21,10 +21,13 @@ export interface StoredCell {
   inline?: string;
 }
 
-/** Null if the cell names a shared string that does not exist. */
+/** Returns a cell's text, or null if it refers to a shared string that does not exist. */
 export type CellReader = (cell: StoredCell) => string | null;
 
-/** Characters that XML forbids are stored as _x000D_. */
+/**
+ * Decodes escapes such as _x000D_, with which .xlsx files store characters that XML cannot
+ * represent.
+ */
 export const unescaped = (text: string): string =>
   wellFormed(
     text.replaceAll(/_x([\da-fA-F]{4})_/g, (_, digits: string) =>
@@ -32,13 +35,16 @@ export const unescaped = (text: string): string =>
     ),
   );
 
-/** Joins the runs of a string, without the reading aids (rPh) of East Asian text. */
+/**
+ * Concatenates the text runs of a rich-text string, omitting the phonetic hints (rPh) of East Asian
+ * text.
+ */
 export class RichText {
   private joined = '';
   private isInText = false;
   private isInAid = false;
 
-  /** Call this at both ends of each element. */
+  /** Call this with true when an element opens, and with false when it closes. */
   enter(name: string, isInside: boolean): void {
     if (name === 't') this.isInText = isInside;
     else if (name === 'rPh') this.isInAid = isInside;
@@ -66,7 +72,10 @@ const readStrings = (archive: Archive, part: string): string[] => {
   return strings;
 };
 
-/** The meaning of a number in each style. */
+/**
+ * Returns, for each cell style, whether it displays a number as a plain number, a date, a time or a
+ * duration.
+ */
 const readStyles = (archive: Archive, part: string): Meaning[] => {
   const defined = new Map<number, Meaning>();
   const [inherited, ids]: [number[], number[]] = [[], []];
@@ -88,7 +97,7 @@ const readStyles = (archive: Archive, part: string): Meaning[] => {
 const BOOLEANS = new Map(Object.entries({ 0: 'FALSE', false: 'FALSE', 1: 'TRUE', true: 'TRUE' }));
 
 interface Shared {
-  /** The names of the parts, if the workbook has them. */
+  /** The archive paths of the shared strings and the styles, if the workbook has them. */
   readonly strings: string | undefined;
   readonly styles: string | undefined;
   readonly isFrom1904: boolean;

@@ -1,4 +1,4 @@
-/** Reads the rows of one sheet. Only a row that has a value takes memory. */
+/** Reads the rows of one .xlsx worksheet. Empty rows use no memory. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { countOf, isEmpty, quoted, type Row } from './rows.ts';
 import {
@@ -11,12 +11,12 @@ import {
 import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts';
 import { firstNot } from '../../../base/records/binary-search.ts';
 
-/** The limit for all rows together, each up to its last value. */
+/** The maximum total number of cells, counting each row up to its last value. */
 const CELLS_MAX = 50_000_000;
 
 interface CellPosition {
   readonly line: number;
-  /** From 0. */
+  /** The zero-based column index. */
   readonly column: number;
 }
 
@@ -42,7 +42,10 @@ const positionOf = (address: string): CellPosition => {
 
 const shown = ({ line, column }: CellPosition): string => `column ${column + 1} of line ${line}`;
 
-/** Calls `found` for each cell that is not empty. A row or cell without an address follows the last. */
+/**
+ * Calls `found` for each non-empty cell. A row or cell without an address is placed directly after
+ * the previous one.
+ */
 const cellVisitor = (
   textOf: CellReader,
   found: (position: CellPosition, text: string) => void,
@@ -98,7 +101,7 @@ const cellVisitor = (
   };
 };
 
-/** Parses the sheet only up to its first value. */
+/** Whether the sheet has any value. Parsing stops at the first one. */
 export const hasValue = (archive: Archive, part: string, textOf: CellReader): boolean => {
   let isFound = false;
   const visitor = cellVisitor(textOf, (_, text) => (isFound ||= !isEmpty(text)));
@@ -116,7 +119,8 @@ class Grid {
 
   add(position: CellPosition, text: string): void {
     const { line, column } = position;
-    // The second cell lets findHeader see a title as padded, as it is in a CSV file of the sheet.
+    // Every row gets at least two cells, so that `findHeader` sees a title padded with empty cells,
+    // as it would in a CSV export.
     const row = this.byLine.get(line) ?? { line, cells: ['', ''], isOfWorkbook: true };
     this.byLine.set(line, row);
     if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(position)} has two values`);
@@ -124,9 +128,10 @@ class Grid {
   }
 
   /**
-   * The value of a merged cell goes to the first of its columns in each of its rows, so that a title
-   * over several columns stays one value. It also replaces the values that it covers, which nobody
-   * sees. It makes no row of a line that has no other value.
+   * Returns the rows, with merged ranges resolved. A merged cell's value is copied to its first
+   * column in each row that it spans, so that a title across several columns stays one value. It
+   * also replaces any hidden values under the merged range. A line that has no other value does not
+   * become a row.
    */
   rows(merged: readonly string[]): SheetRow[] {
     const rows = [...this.byLine.values()]
@@ -162,7 +167,7 @@ class Grid {
   }
 }
 
-/** The rows that have a value, in order. */
+/** Returns the non-empty rows, in order. */
 export const readRows = (archive: Archive, part: string, textOf: CellReader): Row[] => {
   const grid = new Grid();
   const visitor = cellVisitor(textOf, (position, text) => grid.add(position, text));

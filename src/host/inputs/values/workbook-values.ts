@@ -1,26 +1,36 @@
 /**
- * Spells the numbers of a workbook as in a CSV file of the sheet, but without its number formats:
- * numbers have at most 15 digits, and dates follow ISO 8601.
+ * Converts the numeric cells of a workbook to text, much like a CSV export but independently of
+ * display formats: numbers have at most 15 digits, and dates follow ISO 8601.
  *
- * These texts are the identity of stored items. Another spelling would make them run again.
+ * The resulting text identifies stored items, so any change to the formatting would make them run
+ * again.
  */
 
-/** What a number format makes of a number. A 'time' has no year, and may stand for a duration. */
+/**
+ * How a cell's number format interprets its value. A 'time' format has no year, and may represent a
+ * duration.
+ */
 export type Meaning = 'number' | 'date' | 'time' | 'duration';
 
 const DIGITS_SHOWN = 15;
 const [SECOND_MS, HOUR_MS, DAY_MS] = [1000, 3_600_000, 86_400_000];
 const [DAY_ZERO, DAY_ZERO_1904] = [Date.UTC(1899, 11, 30), Date.UTC(1904, 0, 1)];
-/** Spreadsheets count a 29 February 1900, so the days before it are one off. */
+/**
+ * The serial number of 29 February 1900. Spreadsheets count this nonexistent day, so earlier dates
+ * are off by one.
+ */
 const LEAP_DAY = 60;
-/** The day after the year 9999. A spreadsheet shows no date from here on. */
+/**
+ * The serial number of the first day after the year 9999. Spreadsheets do not display larger
+ * numbers as dates.
+ */
 const DAYS_MAX = 2_958_466;
-/** The error of a date that was stored with 15 digits. */
+/** The maximum rounding error of a date that was stored with 15 digits. */
 const ROUNDING_MS = 0.005;
 
 const DECIMAL = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
 
-/** The ranges of ids whose format a file need not define (ECMA-376, part 1, 18.8.30). */
+/** The ID ranges of the built-in date and time formats (ECMA-376, part 1, 18.8.30). */
 const BUILT_IN: readonly (readonly [from: number, to: number, meaning: Meaning])[] = [
   [14, 17, 'date'],
   [18, 21, 'time'],
@@ -44,12 +54,16 @@ const BUILT_IN: readonly (readonly [from: number, to: number, meaning: Meaning])
 export const meaningOfId = (id: number): Meaning =>
   BUILT_IN.find(([from, to]) => from <= id && id <= to)?.[2] ?? 'number';
 
-/** Quoted and escaped text, padding, and brackets with a colour, a locale or a condition. */
+/**
+ * The parts of a format code to ignore: quoted and escaped text, padding, and brackets with a
+ * colour, a locale or a condition.
+ */
 const LITERAL = /"[^"]*"|[\\_*].|\[(?!(?:h+|m+|s+)\])[^[\]]*\]/g;
 
 const meaningOfSection = (section: string): Meaning => {
   const codes = section.replaceAll(/am\/pm|a\/p|(?<=[smhd]\]?)[.,]0+/g, '');
-  // A placeholder for a digit, or a letter of a word such as "General".
+  // The format is numeric if it has a digit placeholder, a letter from a word such as "General", or
+  // no date code at all.
   if (/[0#?%cfijklnoquvwx]/.test(codes) || !/[ymdhsea]/.test(codes)) return 'number';
   if (codes.includes('[')) return 'duration';
   return /[ye]|mmm/.test(codes) || !/[hs]/.test(codes) ? 'date' : 'time';
@@ -63,7 +77,10 @@ export const meaningOfCode = (code: string): Meaning =>
     .map(meaningOfSection)
     .find((meaning) => meaning !== 'number') ?? 'number';
 
-/** Cuts what is below a millisecond, but a second that was stored with few digits stays whole. */
+/**
+ * Truncates to whole milliseconds, but rounds up a value just below a whole second, which was
+ * probably stored with too few digits.
+ */
 const wholeMs = (ms: number): number => {
   if (Math.abs(ms - Math.round(ms)) < ROUNDING_MS) return Math.round(ms);
   const next = Math.floor(ms) + 1;
@@ -93,7 +110,10 @@ const daysText = (days: number, meaning: Meaning, isFrom1904: boolean): string =
   return day === LEAP_DAY ? text.replace('03-01', '02-29') : text;
 };
 
-/** A file stores 1.1 as 1.1000000000000001. Whole numbers keep all their digits. */
+/**
+ * Formats a numeric cell. Fractions are rounded to 15 digits, because a file stores 1.1 as
+ * 1.1000000000000001. Integers keep all their digits.
+ */
 export const numberText = (stored: string, meaning: Meaning, isFrom1904: boolean): string => {
   const value = Number(stored);
   if (!DECIMAL.test(stored.trim()) || !Number.isFinite(value)) return stored;
@@ -102,7 +122,9 @@ export const numberText = (stored: string, meaning: Meaning, isFrom1904: boolean
   return /^-?\d+$/.test(stored) ? stored : String(Number(value.toPrecision(DIGITS_SHOWN)));
 };
 
-/** A date or a time that the file stores as ISO 8601. It is never read in this host's time zone. */
+/**
+ * Formats a date or time that the file stores as ISO 8601. The host's time zone is never applied.
+ */
 export const isoText = (stored: string): string => {
   const dated = stored.replace(/^T?(?=\d\d:)/, '1899-12-30T');
   const ms = /^\d{4}-/.test(dated) ? Date.parse(dated.replace(/[T ][\d:.]+$/, '$&Z')) : Number.NaN;

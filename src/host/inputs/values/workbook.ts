@@ -1,4 +1,4 @@
-/** Finds the chosen sheet of an .xlsx file, and gives its rows as text. */
+/** Opens an .xlsx file, finds the selected sheet, and returns its rows as text. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { quoted, refuseLine, type Row } from './rows.ts';
@@ -7,7 +7,7 @@ import { NO_RESULT, cellReader, unescaped, type CellReader } from './workbook-ce
 import { hasValue, readRows } from './workbook-sheet.ts';
 
 const ZIP = Buffer.from('PK\u0003\u0004');
-/** The container of .xls files, and of .xlsx files that have a password. */
+/** The signature of the container format used by .xls files and password-protected .xlsx files. */
 const COMPOUND_FILE = Buffer.from([0xd0, 0xcf, 0x11, 0xe0]);
 
 interface Sheet {
@@ -26,7 +26,10 @@ interface Workbook {
 const beginsWith = (bytes: Buffer, mark: Buffer): boolean =>
   bytes.subarray(0, mark.length).equals(mark);
 
-/** Also true for the older and other formats that `readSheet` refuses by name. */
+/**
+ * Whether the file looks like a workbook. This includes unsupported formats such as .xls and .ods,
+ * so that `readSheet` can reject them with a specific message.
+ */
 export const isWorkbook = (head: Buffer): boolean =>
   beginsWith(head, ZIP) || beginsWith(head, COMPOUND_FILE);
 
@@ -81,14 +84,14 @@ const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => 
 };
 
 interface Choice {
-  /** A name or a number. It is optional if only one sheet has values. */
+  /** The sheet's name or number. It is optional if only one sheet has values. */
   readonly sheet: string | undefined;
   readonly firstLine: number;
-  /** The caller drops hidden rows, so their formulas need no result. */
+  /** True if the caller drops hidden rows, in which case their formulas need no stored result. */
   readonly skipsHiddenRows: boolean;
 }
 
-/** The rows that have a value. */
+/** Returns the non-empty rows of the selected sheet. */
 export const readSheet = async (bytes: Buffer, choice: Choice): Promise<Row[]> => {
   const workbook = await openWorkbook(bytes);
   const { archive, sheets, textOf } = workbook;

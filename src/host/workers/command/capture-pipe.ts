@@ -7,14 +7,16 @@
  *
  * An idle pipe has only its read end open and is not polled: the output of a quick command stays in
  * it until finish() reads it. listen() hands the pipe to the event loop, and keeps a write end open
- * so that the loop never sees end-of-file. A wake-up costs more than the bytes of a line, so the
- * reads of a stream that comes line by line are spaced out, unless that could block its writer. A
- * worker's commands are alike, so the next one begins with the gap that the last one had reached.
+ * so that the loop never sees end-of-file.
  *
- * Guarantee: when finish() returns 'clean', no process holds the pipe and all bytes were delivered.
- * It returns 'held' while a process holds the pipe. The caller may then listen again, but must
- * replace the pipe before the next command, whose output that process could otherwise corrupt.
- * While the receiver is behind, nothing is read, so a fast writer blocks as on any full pipe.
+ * Waking up for every line is expensive, so when output arrives in small pieces, a delay (the gap)
+ * is inserted between reads, unless that could block the writer. Successive commands tend to behave
+ * alike, so each inherits the previous command's gap.
+ *
+ * Guarantee: when finish() returns 'clean', no process holds the pipe open and all bytes were
+ * delivered. If it returns 'held', the caller may listen again, but must replace the pipe before
+ * the next command, whose output the remaining process could otherwise corrupt. While `onData`
+ * applies backpressure, nothing is read, so a fast writer blocks as on any full pipe.
  */
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
@@ -28,20 +30,23 @@ import { withFileSync } from '../../fs/descriptors.ts';
 
 const READ_BYTES = 64 * 1024;
 /**
- * The largest pipe that an unprivileged process can create. More data than this shows a live
- * writer.
+ * The largest pipe that an unprivileged process can create. Draining more than this means that a
+ * process is still writing.
  */
 const PIPE_BYTES_MAX = 1024 * 1024;
 /** All pipes share this buffer, because each read is copied at once. */
 const READ_BUFFER = Buffer.allocUnsafe(READ_BYTES);
 /**
- * A read of this part of a pipe's capacity may have emptied a full pipe: a write that does not fit
- * into the rest of a page begins a new one.
+ * A read counts as long if it returns at least this fraction of the pipe's capacity. The pipe may
+ * then have been full, because a write that does not fit in the current page starts a new one and
+ * wastes the rest.
  */
 const LONG_READ_PART = 3 / 8;
 /** After this many reads, none of them long, each further read is followed by a gap. */
 const UNSPACED_READS = 16;
-/** The gap doubles for as long as the read after it stays far from long. */
+/**
+ * The gap doubles, up to the maximum, while reads stay well below the threshold for a long read.
+ */
 const GAP_MS = { first: 10, most: 80 };
 
 export class CapturePipe {
@@ -81,7 +86,10 @@ export class CapturePipe {
     this.socket.on('error', () => this.socket.destroy());
   }
 
-  /** A pipe holds 64 KiB, but only a page or two once its user has many pipes. Node cannot ask. */
+  /**
+   * Measures the capacity by filling the pipe, because Node has no API to query it. It is normally
+   * 64 KiB, but only a page or two once the user has many pipes.
+   */
   private capacity(): number {
     return withFileSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK, (writer) => {
       writeSync(writer, READ_BUFFER);
@@ -117,7 +125,7 @@ export class CapturePipe {
     this.drain();
   }
 
-  /** True while the receiver is behind. */
+  /** True while `onData` applies backpressure. */
   get isPaused(): boolean {
     return this.pause !== null;
   }
@@ -178,7 +186,9 @@ export class CapturePipe {
     this.gap = null;
   }
 
-  /** Returns null if the pipe is empty but still held, and no bytes at its end. */
+  /**
+   * Returns null if the pipe is empty but still has a writer, and an empty buffer at end-of-file.
+   */
   private read(): Buffer | null {
     try {
       const count = readSync(this.reader, READ_BUFFER, 0, READ_BYTES, null);
@@ -201,7 +211,7 @@ export class CapturePipe {
   }
 }
 
-/** The names of the pipes exist only during this call. */
+/** Creates and opens `count` FIFOs, and unlinks them before returning. */
 export const createCapturePipes = (count: number): CapturePipe[] => {
   const directory = makePrivateDirectory();
   try {

@@ -76,7 +76,8 @@ const whyAlwaysTooLong = (source: CommandSource): string => {
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
   if (placeholder === '') refuseUsage('the placeholder is empty');
-  // Node replaces other bytes in the directory with which paths are made absolute.
+  // --workdir resolves paths against the working directory, in which Node would replace any bytes
+  // that are not UTF-8.
   if (source.workdir !== undefined)
     requireUtf8('with --workdir, the directory', workingDirectory());
   const [program = ''] = command;
@@ -87,7 +88,8 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     : whyNotCommand(command);
   const isSought = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
-  // Any word of the command may be looked for there.
+  // Refresh the NFS name cache for every PATH directory, because any word of the command may be
+  // looked up in PATH.
   for (const directory of directories) renewName(bytesOfText(`${directory || '.'}/.`));
   renewName(bytesOfText(program));
   const missing = isSought
@@ -110,14 +112,14 @@ const bytesAtMost = (texts: readonly string[]): number =>
   texts.reduce((bytes, text) => bytes + 3 * text.length + 9, 0);
 
 /**
- * Returns a check that gives '' if a host with this mark can start an assignment, otherwise the
- * reason.
+ * Returns a function that checks an expanded command against the execve limits, and returns the
+ * problem or ''. `mark` is the ID that the worker host adds to each command's environment.
  */
 export const startChecker = (
   mark: string,
   common = process.env,
 ): ((assignment: Assignment) => string) => {
-  // The second mark stands for the longest that a command can get.
+  // Each command also gets its own numbered mark, so allow for the longest possible one.
   const inherited = markedEnvironment(common, `${mark}:${mark}-${Number.MAX_SAFE_INTEGER}`);
   const limits = startLimits();
   const inheritedBytes = bytesAtMost(Object.entries(inherited).flat());

@@ -1,12 +1,16 @@
 /**
- * Holds one command's process group stopped while the permit has expired, and finds out whether the
- * command can still write [P-332, P-334].
+ * Keeps a command's process group stopped after the run permit has expired, and checks whether the
+ * command still has writes pending [P-332, P-334]. The permit (../run-permit.ts) expires when the
+ * master cannot write heartbeats, so another master may be rerunning the item.
  */
 import { mayHavePendingWrites } from '../../process/pending-writes.ts';
 
 /** A process that has not stopped this long after STOP is waiting in a system call. */
 const STOP_MS = 500;
-/** A later look may come after the server has returned, and the call with it. */
+/**
+ * The deadline for the check. A later check is unreliable, because the file server may have
+ * recovered and completed the pending call by then.
+ */
 const CHECK_MS_MAX = 3_000;
 
 interface FencedCommand {
@@ -38,8 +42,9 @@ export class Fence {
   }
 
   /**
-   * Linux gives STOP to the main thread even if that waits for the server, and the other threads then run
-   * on. A second stop signal goes to one of those, which handles the STOP first. CONT discards it.
+   * Sends two stop signals. Linux delivers SIGSTOP to the main thread even if it is blocked on the
+   * file server, which leaves the other threads running. SIGTSTP wakes one of them, which handles
+   * the pending SIGSTOP first. SIGCONT later discards the SIGTSTP.
    */
   private stopGroup(): void {
     this.command.signalGroup('SIGSTOP');

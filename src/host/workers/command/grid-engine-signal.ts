@@ -5,8 +5,9 @@ import { textOrEmpty } from '../../process/small-file.ts';
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
 /**
- * For how long a command's handler may answer the latest USR1 by ending: until the suspension that
- * it announces, or without end after the soft time limit. Null if sge_shepherd(8) has sent none.
+ * Returns how long after the latest USR1 a command's exit can be attributed to that signal. If USR1
+ * announced a suspension, this is the delay until the suspension; if it signalled the soft time
+ * limit, it is Infinity. Null if sge_shepherd(8) has sent no USR1.
  */
 export const usr1LastsMs = (spool = process.env['SGE_JOB_SPOOL_DIR']): number | null => {
   if (spool === undefined) return null;

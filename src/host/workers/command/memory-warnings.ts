@@ -1,11 +1,13 @@
-/** Names the commands of one master that take more memory than was reserved for them. */
+/** Warns about a master's commands that use more memory than was reserved for them. */
 import type { Assignment } from '../../../base/ports/workers.ts';
 import { sizeText } from '../../../base/strings/words.ts';
 import type { RunEnd, RunOptions } from './run.ts';
 
 type Command = Pick<Assignment, 'item' | 'name' | 'reservedBytes'>;
 
-/** If the reservation is too small for every item, more warnings would say nothing new. */
+/**
+ * The maximum number of items to warn about, in case the reservation is too small for all of them.
+ */
 const NAMED_MAX = 10;
 /** Leaves room for the rest of the text in a notice. */
 const NAME_CHARACTERS_MAX = 200;
@@ -18,14 +20,17 @@ export class MemoryWarnings {
     this.warn = warn;
   }
 
-  /** The options with which a run reports its memory; none if no warning can follow. */
+  /**
+   * Returns the options that make a running command report excess memory use. Empty if there is no
+   * reservation or the warning limit has been reached.
+   */
   watchOf(command: Command): Pick<RunOptions, 'reserved'> {
     const { reservedBytes } = command;
     if (reservedBytes === undefined || this.isSilent) return {};
     return { reserved: { bytes: reservedBytes, onAbove: (bytes) => this.note(command, bytes) } };
   }
 
-  /** The measured peak shows what the samples have missed. */
+  /** Checks the peak memory measured at exit, which periodic sampling may have missed. */
   noteEnd(command: Command, { usage, exceededMemory }: RunEnd): void {
     if (!exceededMemory) this.note(command, usage?.peakMemoryBytes ?? 0);
   }

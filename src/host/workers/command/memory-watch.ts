@@ -13,7 +13,10 @@ import { readOfProcess, threadsOf } from '../../process/process-tree.ts';
 /** The next sample is due when a set that grows at 4 GB a second would reach the limit. */
 const GROWTH_BYTES_PER_MS = 4_000_000;
 const PAUSE_MS = { least: 5, most: 250 };
-/** A pause is at least this many times as long as the sample before it, up to the longest pause. */
+/**
+ * Limits the overhead: the pause after a sample is at least this multiple of the time that the
+ * sample took, up to PAUSE_MS.most.
+ */
 const PAUSE_PER_SAMPLE = 4;
 
 /** The sum of the lines that match, or null if the file has none. */
@@ -42,14 +45,17 @@ const residentBytes = (pid: number): number => {
 /** Divides each page among the processes that map it. The kernel walks all pages for this. */
 const proportionalBytes = (pid: number): number => {
   const rollup = readOfMemory(pid, 'smaps_rollup');
-  // Linux tells the kinds of pages apart from 5.3 on.
+  // Linux reports Pss by page type only since 5.3.
   const bytes = bytesIn(rollup, /^Pss_(?:Anon|Shmem):\s+(\d+)/gm);
   return bytes ?? Math.min(residentBytes(pid), bytesIn(rollup, /^Pss:\s+(\d+)/gm) ?? Infinity);
 };
 
 const total = (counts: readonly number[]): number => counts.reduce((sum, each) => sum + each, 0);
 
-/** Counts shared pages once only where that decides whether the set is above the limit. */
+/**
+ * Measures a set's memory. Deduplicating shared pages is expensive, so it is done only when it
+ * could change whether the set exceeds the limit.
+ */
 const bytesOf = (pids: readonly number[], limitBytes: number) => {
   const each = pids.map(residentBytes);
   const largest = Math.max(0, ...each);
@@ -65,10 +71,13 @@ export interface MemoryWatchOptions {
   readonly sets: () => readonly (readonly number[])[];
   /** Called in each sample for as long as the set is above the limit. */
   readonly onAbove: (pids: readonly number[], bytes: number) => void;
-  /** Gets the memory of the largest set. */
+  /** Called after each sample with the memory use of the largest set. */
   readonly onSample?: (bytes: number) => void;
   readonly pauseMsMax?: number;
-  /** Replaces the pace that follows the growth, where a late notice does no harm. */
+  /**
+   * A fixed sampling interval instead of the adaptive one, for callers that can tolerate late
+   * detection.
+   */
   readonly fixedPauseMs?: number;
 }
 

@@ -1,4 +1,7 @@
-/** Lists the files beside a command's scripts, which a script most likely reads without naming them. */
+/**
+ * Lists the files in the same directories as a command's scripts. A script is likely to read these
+ * even though the command does not mention them.
+ */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { cachedStatusAsync, cachedStatus, isSameFile } from '../../fs/file-stamp.ts';
 import { listEntries } from '../../fs/listing.ts';

@@ -1,4 +1,4 @@
-/** The options that apply to every command of a worker host, with their defaults. */
+/** The options that apply to every command that a master runs, with their defaults. */
 import { STREAM_BYTES_MAX_DEFAULT } from '../../../base/records/limits.ts';
 
 export interface CommandOptions {
@@ -6,7 +6,10 @@ export interface CommandOptions {
   readonly killGraceMs: number;
   /** How long the leftover processes of a command may hold its output after it exits. */
   readonly leftoverWaitMs: number;
-  /** How much of each output stream the log keeps. It also limits a result that has no spool. */
+  /**
+   * How much of each output stream the log keeps. Also limits the output in the result, unless it
+   * is spooled to files, which have their own limit.
+   */
   readonly outputBytesMax: number;
 }
 

@@ -1,9 +1,9 @@
 /**
- * Applies --max-output to one stream (base/records/output-cut.ts). The beginning passes through at once,
- * and the end is held in memory until the stream closes.
+ * Applies --max-output to one stream (base/records/output-cut.ts). The head of the stream passes
+ * through immediately, and the tail is held in memory until the stream closes.
  *
- * Guarantee: memory is bounded by twice the kept end, and a truncated stream is shorter than the
- * original.
+ * Guarantee: memory use is bounded by twice the size of the retained tail, and a truncated stream
+ * is shorter than the original.
  */
 import {
   MARKER_BYTES_MAX,
@@ -55,12 +55,15 @@ export class OutputLimit {
     this.tailBytes = Math.min(TAIL_BYTES_MAX, Math.max(TAIL_BYTES_MIN, bytesMax));
   }
 
-  /** False if the marker would not make the stream shorter, in which case all of it is kept. */
+  /**
+   * Whether the stream is truncated. It is kept whole if inserting the truncation marker would not
+   * make it shorter.
+   */
   get isCut(): boolean {
     return this.excessBytes > this.tailBytes + MARKER_BYTES_MAX;
   }
 
-  /** Returns the part of `chunk` that belongs to the beginning. */
+  /** Returns the part of `chunk` that belongs to the head. */
   push(chunk: Buffer): Buffer {
     if (chunk.length < this.room) {
       this.room -= chunk.length;
@@ -74,7 +77,7 @@ export class OutputLimit {
     return chunk.subarray(0, length);
   }
 
-  /** Returns the rest of the stream: all of it, or a marker and the end. */
+  /** Returns the rest of the stream: either all of it, or a truncation marker and the tail. */
   end(): Buffer {
     const excess = this.excess?.bytes ?? NO_BYTES;
     if (!this.isCut) return excess;

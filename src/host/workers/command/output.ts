@@ -1,7 +1,8 @@
 /**
- * Collects the output of one command. It digests and counts all bytes, and sends what --max-output
- * keeps (output-limit.ts) to the log and the result, or to spool files if the result is too small.
- * The log only refers to what a spool file holds beyond that size (jobs/reader/logs/long-output.ts).
+ * Collects the output of one command. All bytes are hashed and counted. The part that --max-output
+ * retains (output-limit.ts) goes to the log and the result. A stream that is too large to store
+ * inline in the result is written to a spool file, and beyond the inline size the log stores only
+ * offsets into that file (jobs/reader/logs/long-output.ts).
  *
  * A log record holds text if its bytes are UTF-8 without NUL. Chunks are split between characters,
  * so that a character divided by a pipe read does not force its neighbours into base64. Consecutive
@@ -45,7 +46,10 @@ class StreamState {
   carry: Buffer = NO_BYTES;
   spool: SpoolFile | null = null;
   loggedBytes = 0;
-  /** A long stream gets a spool file with the same bytes as the log. */
+  /**
+   * True if the spool file receives the same bytes as the log, so that log records can refer to it
+   * by offset.
+   */
   isSpoolLikeLog: boolean;
   readonly logLimit: OutputLimit;
   readonly resultLimit: OutputLimit;
@@ -85,7 +89,10 @@ export class CommandOutput {
     this.streams = { stdout: new StreamState(options), stderr: new StreamState(options) };
   }
 
-  /** Returns null, or a promise that the caller should await because a spool file is behind. */
+  /**
+   * Adds a chunk. If writes to the spool file are lagging, returns a promise that the caller should
+   * await; otherwise null.
+   */
   push(stream: StreamName, chunk: Buffer, at: number): Promise<void> | null {
     const state = this.streams[stream];
     state.bytes += chunk.length;
@@ -128,7 +135,10 @@ export class CommandOutput {
     return state.spool.write(rest);
   }
 
-  /** A write is not retried, because its error may stand for earlier data that the kernel has dropped. */
+  /**
+   * A failed write is not retried, because the error may refer to earlier data that the kernel has
+   * already discarded.
+   */
   private noteSpoolFailure(stream: StreamName, error: Error): void {
     const errno = errnoOf(error) ?? '';
     this.streams[stream].isSpoolLikeLog = false;
@@ -215,7 +225,8 @@ export class CommandOutput {
 }
 
 const logContentOf = (data: Buffer): { text: string } | { base64: string } => {
-  // A NUL takes six characters in JSON, and a sparse file has many.
+  // Data with NULs is stored as base64, because each NUL takes six characters in JSON and a sparse
+  // file has many.
   const isText = isUtf8(data) && !data.includes(0);
   return isText ? { text: data.toString('utf8') } : { base64: data.toString('base64') };
 };

@@ -79,7 +79,8 @@ const filesIn = async (
     let awaitsScript = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
       if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
-      // With --workdir, a relative word names a file in the item's directory, and is compared as one.
+      // With --workdir, a relative path refers to the item's directory, so it is tracked as a file
+      // of that item rather than as a program.
       const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
       const how = {
         isElsewhere,
@@ -88,7 +89,8 @@ const filesIn = async (
       };
       const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
       if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
-        // Later looks are mere stats, which show an edit on another host only after an open.
+        // Open the file to refresh its cached attributes. Later checks only call stat, which could
+        // otherwise miss an edit made on another host.
         await freshStatusAsync(bytesOfText(file));
         files.set(word, file);
       }
@@ -106,9 +108,9 @@ const filesIn = async (
 };
 
 /**
- * Maps each word that names a program to its file, or to '' if PATH lacks it. A word that means
- * another file in the environment `afterSetup` gets a name of its own, so that nobody compares it
- * with the file in the master's PATH.
+ * Maps each word that names a program to its file, or to '' if it is not in PATH. If a word
+ * resolves to a different file in the `afterSetup` environment, its key gets the FROM_SETUP suffix,
+ * so that it is never compared with the file in the master's PATH.
  */
 export const programFiles = async (
   command: readonly string[],
@@ -125,7 +127,10 @@ export const programFiles = async (
   );
 };
 
-/** The setup and the exported functions, which have no file. Only digests, because they may hold secrets. */
+/**
+ * Represents the --setup script and exported shell functions as programs. Only their digests are
+ * stored, because the text may contain secrets.
+ */
 export const textsAsPrograms = (command: readonly string[], setup?: string): Program[] => [
   ...(setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }]),
   ...functionsOf(command, exactEnvironment()),

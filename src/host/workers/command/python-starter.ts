@@ -1,14 +1,14 @@
 /**
- * Starts commands through a small Python process (starter.py). A start costs Node several
- * milliseconds of processor time, and a small process a fraction of that.
+ * Starts commands through a small Python helper (starter.py). Spawning from Node costs several
+ * milliseconds of CPU time; spawning from a small process costs a fraction of that.
  *
- * Python is optional. The fallback starts a command if Python is missing, not yet ready or gone, or
- * has failed to start that command, so errors are the same in every case. No command runs twice,
- * because Python reports a failure only if the command has not begun.
+ * Python is optional. ThreadStarter takes over if the helper is missing, not yet ready or dead, or
+ * fails to start a command, so errors are the same in every case. No command runs twice, because
+ * the helper reports a failure only if the command never started.
  *
- * If Python ends before its commands, their exit status is lost. They are killed, including those
- * whose start it had not reported, and reported as ended by SIGKILL. A command that had just
- * succeeded may therefore be repeated, but a success is never invented.
+ * If the helper dies while commands are running, their exit statuses are lost. They are killed,
+ * including any whose pid is not yet known, and reported as killed by SIGKILL. A command that had
+ * just succeeded may therefore be rerun, but success is never falsely reported.
  */
 import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
@@ -33,7 +33,8 @@ import { withinRealTime } from '../../process/clock.ts';
 import { ThreadStarter } from './thread-starter.ts';
 
 /**
- * A child is found by its environment, which it has only after exec. That takes at most this time.
+ * How long to allow for a child to exec. A child whose pid is unknown is found by its environment,
+ * which is set only at exec.
  */
 const EXEC_MS_MAX = 100;
 const REAP_MS_MAX = 500;
@@ -44,7 +45,7 @@ interface Command {
   pid: number | null;
 }
 
-/** `pairs` are words of the form KEY=FIGURE. The master validates the keys with the result. */
+/** Parses KEY=NUMBER pairs. The master validates the keys when it receives the result. */
 const usageOf = (pairs: readonly string[]): Usage | undefined => {
   const figures: Partial<Record<keyof Usage, number>> = {};
   for (const pair of pairs) {
@@ -55,15 +56,15 @@ const usageOf = (pairs: readonly string[]): Usage | undefined => {
 };
 
 export class PythonStarter implements Starter {
-  /** The shared environment as Python knows it. */
+  /** The shared environment most recently sent to the helper. */
   private common: Readonly<Record<string, string>>;
   private readonly mark: string;
   private readonly fallback = new ThreadStarter();
   private child: Child | null = null;
   isReady = false;
   /**
-   * Called when Python receives a stop signal or a warning, before the end of any command that the
-   * signal causes.
+   * Called when the helper receives a stop signal or a batch system's warning signal, before any
+   * resulting command exit is reported.
    */
   onSignal: (signal: string) => void = () => {};
   private count = 0;
@@ -77,18 +78,22 @@ export class PythonStarter implements Starter {
   }
 
   /**
-   * Call this once. Resolves when Python is ready or never will be. Python tests on `pipe` that it
-   * can open pipes.
+   * Call this once. Resolves when the helper is ready or every interpreter has failed. The helper
+   * opens `pipe` as a self-test.
    */
   async launch(pipe: CapturePipe): Promise<void> {
     for (const interpreter of interpretersIn(this.common['PATH'] ?? '')) {
       await this.tryInterpreter(interpreter, pipe);
-      // An unfit interpreter exits by itself. A killed one means that the host is ending.
+      // An unsuitable interpreter exits by itself. SIGKILL means that this process is shutting
+      // down, so do not try the next one.
       if (this.isReady || this.child?.process.signalCode === 'SIGKILL') return;
     }
   }
 
-  /** A Python before 3.8 is unfit, and so is one built without setsid in posix_spawn, as conda's. */
+  /**
+   * The helper needs Python 3.8 or later with setsid support in posix_spawn, which conda's builds
+   * lack.
+   */
   private async tryInterpreter(interpreter: string, pipe: CapturePipe): Promise<void> {
     const words = ['-I', '-S', '-c', readFileSync(packageFile('pythonStarter'), 'utf8')];
     const child = new Child(interpreter, words, {
@@ -108,8 +113,8 @@ export class PythonStarter implements Starter {
   }
 
   /**
-   * Waits for the killed process, because `time` and batch systems count its commands' CPU time
-   * only if it is reaped.
+   * Waits for the killed helper to be reaped. Otherwise `time` and batch systems would not count
+   * its commands' CPU time.
    */
   async reaped(): Promise<void> {
     await withinRealTime(REAP_MS_MAX, this.child?.ended);
@@ -185,7 +190,10 @@ export class PythonStarter implements Starter {
   }
 }
 
-/** A request as starter.py reads it. Text is written as it is, which saves three copies. */
+/**
+ * Adds the length prefix that starter.py expects. Valid UTF-8 stays a string, which saves three
+ * copies.
+ */
 const withLength = (text: string): string | Buffer => {
   if (!hasRawBytes(text)) return `${Buffer.byteLength(text)}\0${text}`;
   const bytes = bytesOfText(text);
@@ -196,8 +204,8 @@ const variables = (environment: Readonly<Record<string, string>>): string[] =>
   Object.keys(environment).map((name) => `${name}=${environment[name]}`);
 
 /**
- * Yields each `python3` in PATH that is a binary. A script of that name selects a version on each
- * start, which costs more time than the starter saves.
+ * Yields each `python3` in PATH that is a binary. Scripts are skipped: they are version manager
+ * shims, whose startup costs more time than the helper saves.
  */
 function* interpretersIn(path: string): Generator<string> {
   for (const directory of new Set(path.split(delimiter))) {

@@ -1,14 +1,15 @@
 /**
- * Runs the commands of one worker in a process that stays alive between them, as the calls of a
- * Python executor need. The words up to RESIDENT_MARK start the process. It reads the other words
- * and the item's variables from descriptor 3, as a line of JSON, and answers there:
+ * Runs one worker's commands in a persistent ("resident") process, for the Python executor. The
+ * arguments up to RESIDENT_MARK start the process. For each command, it reads the remaining
+ * arguments and the item's variables as a line of JSON from descriptor 3, and replies on the same
+ * descriptor:
  *
- *   preparing, prepared          the time in between does not count towards the timeout
- *   returned STATUS CPU_MS LINE  the command has ended; LINE becomes the last of its output
- *   outdated                     the command has not begun, and needs a new process
+ * - `preparing`, `prepared`: the time between these does not count towards the timeout.
+ * - `returned STATUS CPU_MS LINE`: the command has finished, and LINE is appended to its stdout.
+ * - `outdated`: the command was not started, and needs a new process.
  *
- * Guarantee: only `returned` can make a command succeed. A timeout, a stop or a crash ends the
- * process as it ends any command, and the next command gets a new one.
+ * Guarantee: a command can succeed only through `returned`. A timeout, stop or crash terminates the
+ * process like any other command, and the next command gets a new process.
  */
 import type { Socket } from 'node:net';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../../base/template/resident.ts';
@@ -28,7 +29,7 @@ interface Resident {
   readonly child: Child;
   readonly channel: Socket;
   readonly pid: number;
-  /** Its words, directory and lasting variables. */
+  /** The process's arguments, working directory and variables (except PER_COMMAND), as JSON. */
   readonly setting: string;
   readonly common: StartRequest['common'];
 }
@@ -60,7 +61,9 @@ export class ResidentStarter implements Starter {
     this.send(command);
   }
 
-  /** Resolves when the process is reaped, so that its processor time counts as the job's. */
+  /**
+   * Kills the process and waits until it is reaped, so that its CPU time is attributed to the job.
+   */
   async end(): Promise<void> {
     const { resident } = this;
     if (resident === null) return;
@@ -107,7 +110,7 @@ export class ResidentStarter implements Starter {
     }
     const resident = { child, pid, setting, common, channel: child.process.stdio[3] as Socket };
     const receive = forEachLine((line) => this.receive(resident, line));
-    // The exit reports a broken channel.
+    // Channel errors are ignored, because the exit handler reports the failure.
     resident.channel.on('data', receive).on('error', () => {});
     void child.exited.then(() => this.exited(resident));
     return resident;
@@ -148,7 +151,8 @@ export class ResidentStarter implements Starter {
     this.resident = null;
     this.command = null;
     const isBeingEnded = command?.events.isBeingEnded() === true;
-    // Its children would hold the pipes. During a stop they keep their grace.
+    // Kill the children, which would hold the pipes open. If the command is being terminated, they
+    // get the usual grace period instead.
     if (!isBeingEnded) signalGroup(resident.pid, 'SIGKILL');
     if (command === null) return;
     const { exitCode, signalCode } = resident.child.process;

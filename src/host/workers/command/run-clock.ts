@@ -1,4 +1,4 @@
-/** The time and the timers of one command. Both stand still while the command is suspended. */
+/** The clock and timers of one command. Both are paused while the command is suspended. */
 
 export interface RunTimer {
   readonly dueMs: number;

@@ -1,13 +1,18 @@
 /**
  * One execution of a command, from its start until its process group is empty.
  *
- * The command leads its own process group (starter.ts). If the leader ends by itself, its leftover
- * processes get a bounded time to finish and are then killed. On a timeout or a stop all its
- * descendants get TERM, and KILL after the grace, whether or not the leader has ended by then.
+ * The command leads its own process group (starter.ts). If the leader exits by itself, the
+ * remaining processes ("leftovers") get a bounded time to finish and are then killed. On a timeout
+ * or a stop, all descendants get TERM, and KILL after the grace period, whether or not the leader
+ * has exited by then.
  *
- * Guarantee: `timedOut` or `isStopped` is set exactly if that TERM reached a command that was still
- * running, whatever its exit status. A process that has left the group (setsid) of a command that
- * ends by itself lives until the worker host ends.
+ * A command is "fenced" (suspended) while its master cannot write heartbeats, because another
+ * master may take over the item. A "warning" is a signal with which a batch system announces a
+ * limit.
+ *
+ * Guarantee: `timedOut` or `isStopped` is set if and only if TERM reached a command that was still
+ * running, whatever its exit status. If a command exits by itself, a descendant that has left its
+ * group (setsid) survives until the worker host (host-main.ts) exits.
  */
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import type { Usage } from '../../../base/records/items/item.ts';
@@ -48,12 +53,16 @@ const DETACHED_WAIT_MS = 250;
  * job is stopping.
  */
 const SIGNAL_SPREAD_MS = 1000;
-/** A memory warning is not urgent, and at this pace a quick command is never sampled. */
+/**
+ * The memory sampling interval when there is only a reservation to warn about. The warning is not
+ * urgent, and quick commands are never sampled.
+ */
 const RESERVED_PAUSE_MS = 1_000;
 
 /**
- * A failure this soon after a fence may be its effect. For example, STOP makes an NFSv3 lock request that
- * waits out the grace period fail with EINTR.
+ * A failure this soon after a fence is lifted may have been caused by the fence. For example,
+ * SIGSTOP makes an NFSv3 lock request fail with EINTR if it is waiting out the server's grace
+ * period.
  */
 const AFTER_FENCE_MS = 5_000;
 /** A server that takes this long to answer may have been holding up the leftovers. */
@@ -61,20 +70,26 @@ const SLOW_ANSWER_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
-/** How often `sampleIgnoredSignals` looks at a command, which then has set up its signals. */
+/**
+ * The maximum number of samples that `sampleIgnoredSignals` takes. By then, the command is assumed
+ * to have set up its signal handling.
+ */
 const SAMPLES_MAX = 8;
 const WARNING_BITS = WARNINGS.reduce((bits, signal) => bits | signalBit(signal), 0);
 
 export interface RunOptions {
   readonly starter: Starter;
   readonly request: StartRequest;
-  /** Only this command has the mark in its environment. */
+  /** A unique ID in the command's environment, used to find its descendants. */
   readonly mark: string;
   /** The command does not start before `resume`. See `fence`. */
   readonly isFenced?: boolean;
   /** 0 means no timeout. */
   readonly timeoutMs: number;
-  /** Asked before the command or its leftovers are killed for taking too long. */
+  /**
+   * Checks for a file server outage before the command or its leftovers are killed for taking too
+   * long.
+   */
   readonly checkForOutage?: () => Promise<boolean>;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number | undefined;
@@ -120,7 +135,10 @@ export class CommandRun {
   private startError: string | null = null;
   private durationMs = 0;
   private usage: Usage | null = null;
-  /** A signal has reached other processes too, which the leader may not have waited for. */
+  /**
+   * Set if processes other than the leader were signalled. The leader may not have reaped them, so
+   * its usage figures may omit them.
+   */
   private isUsagePartial = false;
   private timeLimit: TimeLimit | undefined;
   /** Set while another master may be running the same item. */
@@ -228,16 +246,19 @@ export class CommandRun {
     });
   }
 
-  /** There is no grace, because the command would go on growing in it. */
+  /** There is no grace period, because the command would keep allocating during it. */
   private killAboveMemory(pids: readonly number[]): void {
-    // A process may have started another since the sample, and cannot once it is stopped.
+    // Stop the processes so that they cannot fork, then list them again to include children created
+    // since the sample.
     signalEach(pids, 'SIGSTOP');
     const all = treeOf(...pids);
     this.terminate(0, 'memory');
     signalEach(all, 'SIGKILL');
   }
 
-  /** Sends TERM now and KILL after the grace. A later call can only bring the KILL forward. */
+  /**
+   * Sends TERM now and KILL after the grace period. A later call can only bring the KILL forward.
+   */
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
     if (this.activeFence !== null) return this.killFenced(cause);
     const before = this.state.termination;
@@ -248,7 +269,10 @@ export class CommandRun {
     this.killTimer = this.clock.after(graceMs, () => this.kill());
   }
 
-  /** There is no TERM, because even a signal handler could damage the output of the item's new holder. */
+  /**
+   * Kills without sending TERM first, because even a signal handler could damage the output of the
+   * master that has taken over the item.
+   */
   private killFenced(cause: StopCause): void {
     const isFirst = this.state.termination === null;
     this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() });
@@ -265,7 +289,8 @@ export class CommandRun {
       processes: () => (this.pid === null ? null : this.descendants.sample()),
     });
     this.clock.pause();
-    // All groups are stopped first, because a search of /proc can itself wait for the server.
+    // Deferred until every command's process group has been stopped, because scanning /proc can
+    // itself block on the file server.
     setImmediate(() => {
       if (this.activeFence === null || this.hasEnded) return;
       if (this.state.termination !== null) this.killFenced('stop');
@@ -297,13 +322,14 @@ export class CommandRun {
   }
 
   /**
-   * Like `noteSignal`, for a warning. A command that outlives it without a handler has ignored it or
-   * not received it, so its result counts. One with a handler may exit early with any status,
-   * for as long as the warning lasts.
+   * Like `noteSignal`, for a warning signal. If the command has no handler and survives, it ignored
+   * or never received the signal, so its result is valid. If it has a handler, any exit within
+   * `lastsMs` counts as an interruption, whatever the status.
    */
   noteWarning(signal: string, catchingGroups: ReadonlySet<number>, lastsMs = Infinity): void {
     if (this.pid === null || this.state.phase !== 'running') return this.noteSignal(signal);
-    // A handler may already have replaced itself by "ignore", even before the newest sample.
+    // A handler may already have run and set the signal to SIG_IGN, possibly before the newest
+    // sample, so compare with the previous sample.
     const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
     const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
     if (isHandled && lastsMs === Infinity) return this.noteSignal(signal);
@@ -311,7 +337,10 @@ export class CommandRun {
     this.warning = { signal, at: performance.now(), lastsMs: SIGNAL_SPREAD_MS + handledMs };
   }
 
-  /** Call this at intervals, so that `noteWarning` knows what the command ignored beforehand. */
+  /**
+   * Call this periodically. It gives `noteWarning` a baseline of the signals that the command was
+   * already ignoring.
+   */
   sampleIgnoredSignals(): void {
     if (this.ignoredSamples.length < SAMPLES_MAX) this.ignoredSamples.push(this.ignoredSignals());
   }
@@ -322,16 +351,17 @@ export class CommandRun {
 
   private interrupt(signal: NodeJS.Signals): void {
     if (this.pid === null) return;
-    // The command may have ended by itself, with its end not yet reported.
+    // The command may already have exited without the exit being reported yet.
     const hasMembers = this.hasMembers();
     this.step({ kind: 'signalled', hasMembers });
     this.isUsagePartial = hasMembers && !isChildless(this.pid);
-    // The search comes first, because a process may be known only by a parent that the signal ends.
+    // Find the descendants before signalling the group, because some can be traced only through a
+    // parent that the signal will kill.
     if (this.descendants.signalOutsideGroup(signal)) this.isUsagePartial = true;
     this.signal(signal);
   }
 
-  /** Whether flockstep ends the command, and not only its leftovers. */
+  /** Whether flockstep is terminating the command itself, rather than only its leftovers. */
   private get endsDescendants(): boolean {
     const { termination } = this.state;
     return this.pid !== null && termination !== null && termination.cause !== 'leftovers';
@@ -378,8 +408,7 @@ export class CommandRun {
   private awaitLeftovers(waited: { outputMs: number; detachedMs: number }, pauseMs: number): void {
     const { request, commands } = this.options;
     const pipes = [request.stdout, request.stderr];
-    // While the receiver of the output is behind, the leftovers are blocked, so that time does not
-    // count.
+    // While output backpressure blocks the leftovers, the time does not count against them.
     const isBlocked = waited.outputMs > 0 && pipes.some((pipe) => pipe.isPaused);
     const held = isBlocked ? pipes : pipes.filter((pipe) => pipe.finish() === 'held');
     this.isOutputClosed = held.length === 0;
@@ -402,7 +431,10 @@ export class CommandRun {
     this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextMs));
   }
 
-  /** A filter that still writes the command's output may only be waiting for the server. */
+  /**
+   * Kills the leftovers, unless there is an outage: a filter that is still writing the command's
+   * output may just be blocked on the file server.
+   */
   private async killLeftovers(): Promise<void> {
     const askedAtMs = performance.now();
     const isOutage = await this.options.checkForOutage?.();
@@ -433,7 +465,7 @@ export class CommandRun {
     this.step({ kind: 'ended' });
     this.timeLimit?.cancel();
     this.clock.cancel(this.killTimer);
-    // No later `resume` reaches a process that outlives this run.
+    // Resume any surviving processes now, because nothing will resume them later.
     this.descendants.resume();
     this.activeFence?.lift();
     this.stopMemoryWatch?.();

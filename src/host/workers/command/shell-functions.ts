@@ -1,6 +1,6 @@
 /**
- * Finds the exported Bash functions (`export -f`) that a command names, and those that they name in
- * turn. They are compared like programs.
+ * Finds the exported Bash functions (`export -f`) that a command refers to, directly or through
+ * other functions. As with programs, changing one counts as a change of the command.
  */
 import { hash } from 'node:crypto';
 import type { Environment } from '../../../base/records/environment.ts';
@@ -10,11 +10,14 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { commandNames, exportedFunction } from '../../../base/template/shell/script-commands.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 
-/** With the other programs, this stays within the limit of the schema. */
+/** Keeps the total number of functions and programs within the schema's limit. */
 const FUNCTIONS_MAX = 120;
 const WORD = /[\w.:+@-]+/g;
 
-/** `name` is that of a `Program`. Undefined unless it names a function that is exported. */
+/**
+ * Returns the definition for a `Program` name, or undefined if the name does not refer to an
+ * exported function.
+ */
 export const functionDefinition = (name: string, environment: Environment): string | undefined =>
   name.startsWith(FUNCTION_PREFIX)
     ? exportedFunction(name.slice(FUNCTION_PREFIX.length), environment)
@@ -25,7 +28,10 @@ export const functionDigest = (name: string, environment: Environment): string |
   return definition === undefined ? null : hash('sha256', bytesOfText(definition));
 };
 
-/** A command that is not found is recorded as an absent function, so that exporting it is a change. */
+/**
+ * Lists the functions with their digests. An unknown command name is recorded as an absent
+ * function, so that exporting it later counts as a change.
+ */
 export const functionsOf = (command: readonly string[], environment: Environment): Program[] => {
   const [defined, missing] = [new Set<string>(), new Set<string>()];
   const commands = [command];

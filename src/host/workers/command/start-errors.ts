@@ -1,4 +1,4 @@
-/** Says why a command has not started, where the errno alone would mislead. */
+/** Explains why a command failed to start, in cases where the errno alone would be misleading. */
 import { mkdir } from 'node:fs/promises';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
@@ -22,10 +22,13 @@ export const makeWorkingDirectory = async (directory: string): Promise<void> => 
   }
 };
 
-/** The kernel reads no more of a script's first line. */
+/** The kernel reads at most this many bytes of a script's `#!` line. */
 const FIRST_LINE_BYTES = 256;
 
-/** For a program that exists, ENOENT is about what the kernel starts in its place. */
+/**
+ * If the program exists, ENOENT means that its interpreter or dynamic loader is missing. Returns
+ * the explanation, or null.
+ */
 const whatIsMissing = (file: string): string | null => {
   const head = unlessFailing(() => readHead(bytesOfText(file), FIRST_LINE_BYTES));
   if (head === null) return null;

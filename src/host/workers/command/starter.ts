@@ -23,7 +23,10 @@ export interface StartRequest {
 }
 
 export interface StartEvents {
-  /** Called again if another process takes the command over before it has begun. */
+  /**
+   * Called a second time if a persistent process (resident-starter.ts) is replaced before it runs
+   * the command.
+   */
   started(pid: number): void;
   /** Called instead of `started`, and never synchronously by `start`. */
   failed(error: unknown): void;
@@ -32,11 +35,17 @@ export interface StartEvents {
    * leader and the processes that it has waited for.
    */
   ended(exitStatus: number | null, signal: string | null, mayBeLeft: boolean, usage?: Usage): void;
-  /** Called instead of `ended` if the leader stays for the next command. Its output has been read. */
+  /**
+   * Called instead of `ended` if the process stays alive to run the next command. The output has
+   * already been read.
+   */
   returned(exitStatus: number, usage: Usage): void;
-  /** True once the command has been told to end. It may then not call `returned`. */
+  /**
+   * True once flockstep has started terminating the command. After that, the starter must not call
+   * `returned`.
+   */
   isBeingEnded(): boolean;
-  /** False stops the timeout, and true begins it anew. */
+  /** False cancels the timeout, and true restarts it from zero. */
   setTimed(isTimed: boolean): void;
 }
 
@@ -44,7 +53,10 @@ export interface Starter {
   start(request: StartRequest, events: StartEvents): void;
 }
 
-/** Node cannot pass a directory whose name is not UTF-8, so a shell changes to that. */
+/**
+ * Returns the arguments and `cwd` for spawn(). Node cannot pass a `cwd` that is not UTF-8, so in
+ * that case a shell changes directory instead.
+ */
 export const forSpawn = (
   argv: readonly string[],
   directory: string | undefined,

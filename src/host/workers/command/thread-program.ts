@@ -1,9 +1,10 @@
 /**
- * The program of a thread of thread-starter.ts. It is a string, so that it needs no bundle of its
- * own.
+ * The source code for the worker threads in thread-starter.ts. It is a string so that it needs no
+ * separate bundle.
  *
- * libuv reaps a child only in the event loop that started it. This thread therefore blocks its
- * event loop, and lets it run only while the main thread has asked it to reap a command.
+ * The main thread must read a child's wait status from /proc before the child is reaped. libuv
+ * reaps a child only in the event loop that spawned it, so each worker thread blocks its event loop
+ * until the main thread asks it to reap a command.
  */
 export const SPAWN_PROGRAM = `
 const { spawn } = require('node:child_process');

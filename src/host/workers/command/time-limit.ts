@@ -7,7 +7,9 @@ const RECHECK_MS_MIN = 250;
 interface TimeLimitOptions {
   readonly clock: Pick<RunClock, 'now' | 'after' | 'cancel'>;
   readonly timeoutMs: number;
-  /** Whether the time since the master's last heartbeat belongs to an outage. */
+  /**
+   * Checks whether the time since the master's last heartbeat should count as a file server outage.
+   */
   readonly checkForOutage: (() => Promise<boolean>) | undefined;
   readonly onExceeded: () => void;
 }

@@ -1,12 +1,12 @@
 /**
- * The states of one execution of a command (command/run.ts), as a pure state machine.
+ * A pure state machine for one execution of a command (command/run.ts). The state has two parts:
  *
- *   phase        starting -> running -> leftovers -> ended   A failed start skips `running`.
- *   termination  none -> SIGTERM -> SIGKILL                  Killed leftovers skip SIGTERM.
+ * - Phase: starting -> running -> leftovers -> ended. A failed start skips `running`.
+ * - Termination: none -> SIGTERM -> SIGKILL. Killing leftover processes skips SIGTERM.
  *
- * The two advance independently: a stop may precede the start, and KILL may follow the leader's end.
- * Guarantee: the first cause of a termination stays, its KILL is never postponed, and no event
- * changes a run that has ended.
+ * The two advance independently: a stop may be requested before the command starts, and SIGKILL may
+ * be sent after the group leader exits. Guarantee: the first cause of a termination is never
+ * overwritten, its SIGKILL is never postponed, and no event changes a run that has ended.
  */
 
 /** `leftovers`: the leader has ended, and other processes of its group may live. */
@@ -16,7 +16,9 @@ export type StopCause = 'timeout' | 'memory' | 'stop';
 
 interface Termination {
   readonly cause: StopCause | 'leftovers';
-  /** The signal that is due. A command that has not started gets it when it does. */
+  /**
+   * The signal to send. If the command has not started yet, it is signalled as soon as it starts.
+   */
   readonly signal: 'SIGTERM' | 'SIGKILL';
   readonly killAtMs: number;
   /** The termination has affected a command that was still running. */
@@ -56,7 +58,8 @@ const stepTermination = (current: Termination | null, event: RunEvent): Terminat
     case 'signalled':
       return { ...current, hasCutShort: event.hasMembers };
     case 'output-held':
-      // The group may be empty, but the stop truncates the output of a process outside it.
+      // Even if the group is empty, a stop cuts off the output of an escaped process that still
+      // holds the pipe.
       return current.cause === 'stop' ? { ...current, hasCutShort: true } : current;
     case 'grace-over':
       return { ...current, signal: 'SIGKILL' };

@@ -14,7 +14,7 @@ import { isToken, type Token } from '../../../base/records/ids.ts';
 
 /**
  * The token that a worker must echo to acknowledge its stop. `seed` is fresh for each shutdown. The
- * hashed text is that of the reference MPI system (test/unit/vectors/golden.json).
+ * hashed text must match the fixed test vectors in test/unit/vectors/golden.json.
  */
 export const shutdownToken = (seed: Token, worker: number): Token => {
   check(isToken(seed), 'a shutdown seed is 64 lowercase hex characters');
@@ -24,11 +24,11 @@ export const shutdownToken = (seed: Token, worker: number): Token => {
 
 export type WorkerPhase = 'busy' | 'stopping' | 'stopped';
 
-/** Only a `current` ACK counts. All others are quarantined. */
+/** Only a `current` ACK is accepted. All others are quarantined: counted, but otherwise ignored. */
 export type AckClass =
   /** The sender is not a worker of this pool. */
   | 'unowned'
-  /** The message is not an ACK, or names another worker than its sender. */
+  /** The message is not an ACK, or its worker number does not match its sender. */
   | 'malformed'
   /** No ACK is expected, because the worker was sent no STOP or has acknowledged already. */
   | 'missing'
@@ -59,7 +59,10 @@ export type ShutdownEvent =
   /** `ack` is null if the message was malformed. */
   | { readonly kind: 'ack'; readonly source: number; readonly ack: Ack | null }
   | { readonly kind: 'communication-error' }
-  /** The host is gone. This counts as an error, and ends the shutdown before its deadline. */
+  /**
+   * The process that hosts the workers has died. This counts as an error, and ends the shutdown
+   * before its deadline.
+   */
   | { readonly kind: 'gone' }
   /** Checks the deadline. */
   | { readonly kind: 'poll' };

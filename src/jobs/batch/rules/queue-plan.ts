@@ -1,27 +1,33 @@
 /**
- * Decides which batch jobs are given up, and which one is submitted next.
+ * Decides which batch jobs to abandon and which to submit next.
  *
- * The number of batch jobs is counted in valid tickets, never in the answer of the batch system. An
- * answer can only make a ticket void, and a batch job with a void ticket does no work. So a wrong
- * answer may cost a place in the queue, but never sets more nodes to work than are wanted.
+ * A ticket is a stored record that authorizes one batch job to run, until it is revoked ("void"). A
+ * slot is one requested node: a ticket and its replacements.
+ *
+ * Batch jobs are counted by their valid tickets, never by the batch system's queue listing. A
+ * listing can only cause a ticket to be revoked, and a batch job with a revoked ticket does no
+ * work. A wrong listing may therefore cost a place in the queue, but never puts more nodes to work
+ * than were requested.
  */
 import type { Queue } from '../../../base/records/record-kinds.ts';
 
 type BatchJob = Queue['jobs'][number];
 
 /**
- *   due   the node is asked for again as soon as the job wants it
- *   idle  the node is asked for again when items pile up
+ * When to request a released node again:
+ *
+ * - `due`: as soon as the job can use it.
+ * - `idle`: only when there is a backlog of items.
  */
 export type Return = 'due' | 'idle';
 
-/** A ticket that is valid, or whose node may be asked for again. */
+/** A ticket that is valid, or that is revoked but may still be replaced. */
 export interface OpenTicket {
   readonly number: number;
   readonly slot: number;
   readonly replaces: number;
   readonly options: string;
-  /** Null while its submitter or its batch job has recorded none. */
+  /** The batch job id. Null until the submitter or the batch job itself records it. */
   readonly id: string | null;
   readonly isVoid: boolean;
   readonly returns: Return | null;
@@ -29,11 +35,14 @@ export interface OpenTicket {
 
 export interface Tickets {
   readonly last: number;
-  /** How many slots were ever begun. */
+  /** The total number of slots ever created. */
   readonly slots: number;
   readonly open: readonly OpenTicket[];
   readonly voidIds: ReadonlySet<string>;
-  /** A batch job whose id nobody knows may be in the queue with a void ticket. */
+  /**
+   * True if the queue may contain a stray: a batch job whose ticket was revoked before its id was
+   * recorded.
+   */
   readonly mayHaveStrays: boolean;
 }
 
@@ -45,31 +54,43 @@ export interface Situation {
   readonly isPaused: boolean;
 }
 
-/** What the caller wants besides the nodes that are due. No number goes beyond the nodes wanted. */
+/**
+ * What the caller requests in addition to the `due` nodes. The total is always capped at
+ * `Situation.nodes`.
+ */
 export interface Demand {
-  /** The least number of batch jobs. Only a user gives it, because it makes up for slots that were given up. */
+  /**
+   * The minimum number of batch jobs. Set only on a user's behalf, because it also replaces slots
+   * that were permanently abandoned.
+   */
   readonly atLeast?: number;
-  /** How many nodes are asked for that were given back, or that were never asked for. */
+  /** How many more nodes to request, from those released as idle or never requested. */
   readonly recalls?: number;
-  /** The ticket of a master that leaves. It has little time, so it sees to its own slot only. */
+  /**
+   * The ticket of the calling master, if it is exiting. It has little time, so it handles only its
+   * own slot.
+   */
   readonly leaving?: number;
   readonly replacesStuck?: boolean;
 }
 
 /** What one caller has done and seen so far. */
 export interface Progress {
-  /** The tickets that it has created. */
+  /** The tickets that this caller has created. */
   readonly own: ReadonlySet<number>;
   /** The tickets of `own` that the batch system has accepted. */
   readonly accepted: ReadonlySet<number>;
   readonly recalled: number;
-  /** For how long each answer has left the ticket in doubt. */
+  /** How long the ticket's batch job has been continuously missing or ending. */
   doubtedMs(ticket: number): number;
 }
 
-/** A batch job counts as gone once the answers of this time have all left it out. */
+/** A batch job is considered gone once it has been missing from every listing for this long. */
 export const MISSING_MS = 6_000;
-/** A batch job that is ending may still return to the queue. Slurm's KillWait is 30 s. */
+/**
+ * How long to wait for a terminating batch job, which may still be requeued. Slurm's KillWait is 30
+ * s.
+ */
 export const ENDING_MS = 40_000;
 
 export interface Voiding {
@@ -87,13 +108,16 @@ type QueueState = BatchJob['state'] | 'stuck' | 'missing';
 
 export const validOf = ({ open }: Tickets): OpenTicket[] => open.filter(({ isVoid }) => !isVoid);
 
-/** The batch jobs that no ticket names. */
+/** The batch jobs whose ids are not recorded in any ticket. */
 const unnamedIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => {
   const named = new Set(tickets.open.map(({ id }) => id));
   return queue.filter(({ id }) => !named.has(id) && !tickets.voidIds.has(id));
 };
 
-/** The batch job of a submission that got no answer, if it can belong to no other valid ticket. */
+/**
+ * Matches a ticket whose submit request got no response with its batch job, if there is exactly one
+ * candidate of each.
+ */
 export const identified = (
   queue: readonly BatchJob[],
   tickets: Tickets,
@@ -119,11 +143,13 @@ const stateFinder = (
   };
 };
 
-/** A successor whose submission may not have arrived is as due as the ticket before it was. */
+/**
+ * A replacement ticket without an id may never have reached the queue, so its node is still `due`.
+ */
 export const returnOf = ({ returns, replaces, id }: OpenTicket): Return | null =>
   returns ?? (replaces > 0 && id === null ? 'due' : null);
 
-/** With too many batch jobs, those go first that lose the least. */
+/** The order in which surplus batch jobs are dropped, so that the least work is lost. */
 const SURPLUS_ORDER: readonly QueueState[] = ['missing', 'stuck', 'waiting', 'ending', 'running'];
 
 export const review = (
@@ -151,7 +177,8 @@ export const review = (
       voidings.push({ ticket, returns: 'due' });
       continue;
     }
-    // A master that leaves may have submitted this ticket in an earlier attempt, without an answer.
+    // An exiting master checks only its own slot's ticket, which it may have submitted earlier
+    // without getting a response.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
     const isOwed = isInCharge && returnOf(ticket) !== null;
     const matters = isOwn ? ticket.id === null : isShort || isOwed;
@@ -163,7 +190,10 @@ export const review = (
   return { voidings, doubts };
 };
 
-/** The waiting batch jobs that would do nothing. Those that run end by themselves. */
+/**
+ * Returns the waiting batch jobs whose tickets are revoked. Running batch jobs with revoked tickets
+ * exit by themselves.
+ */
 export const toCancel = (queue: readonly BatchJob[], tickets: Tickets): string[] => {
   const areAllNamed = validOf(tickets).every(({ id }) => id !== null);
   const strays = tickets.mayHaveStrays && areAllNamed ? unnamedIn(queue, tickets) : [];
@@ -180,7 +210,8 @@ export const nextSubmission = (
 ): OpenTicket | 'new' | null => {
   const valid = validOf(tickets).map(({ number }) => number);
   if (isPaused || valid.length >= nodes) return null;
-  // A batch job that has already ended again is not made up for.
+  // Batch jobs that this caller submitted count even if they have already ended, so that they are
+  // not replaced again.
   const isShort = new Set([...valid, ...accepted]).size < Math.min(nodes, atLeast);
   const isOurs = ({ number }: OpenTicket): boolean =>
     leaving === undefined || number === leaving || own.has(number);

@@ -1,10 +1,11 @@
 /**
  * Decides which allocations are replaced.
  *
- * Each node that `submit` asks for is a slot, named after its first ticket. A slot's starts are
- * numbered from 1, and each leaves marks. The limits apply to each slot alone, so a bad node does not
- * use up the replacements of the others. They are checked at the end of a start and again at the
- * beginning of the next, because the batch system restarts a lost allocation without asking.
+ * Each node that `submit` requests is a slot, which may go through several allocations ("starts").
+ * A slot is identified by the ticket number of its first batch job (../tickets.ts). Its starts are
+ * numbered from 1, and each records its progress in marker files. Limits apply per slot, so a bad
+ * node does not use up the replacements of the others. They are checked both when an allocation
+ * ends and when the next one starts, because the batch system restarts lost allocations on its own.
  */
 import { endsJob } from '../../../coordinator/members/rules/view-change.ts';
 import { plural } from '../../../base/strings/words.ts';
@@ -15,10 +16,12 @@ export interface Start {
 }
 
 /**
- *   began     the script has started a master
- *   worked    a command has ended there by itself
- *   idle      the master left because it had nothing to do, or because the job was paused
- *   recalled  after that, another batch job has taken its place (only without tickets)
+ * The marker files of one start:
+ *
+ * - `began`: the script has started a master.
+ * - `worked`: at least one command ran to completion.
+ * - `idle`: the master exited because it had nothing to do, or because the job was paused.
+ * - `recalled`: a new batch job has replaced the idle one (only in submissions without tickets).
  */
 export type Mark = 'began' | 'worked' | 'idle' | 'recalled';
 
@@ -31,7 +34,7 @@ const startsWith = (names: readonly string[], mark: Mark): Start[] =>
     return kind === mark ? [{ slot, number: Number(number) }] : [];
   });
 
-/** The starts that have given their node back and have no successor. */
+/** The starts that released their node as idle and have no successor. */
 export const givenBack = (names: readonly string[]): Start[] => {
   const known = new Set(names);
   const isOpen = (start: Start): boolean =>
@@ -42,9 +45,12 @@ export const givenBack = (names: readonly string[]): Start[] => {
 
 export interface History {
   readonly starts: number;
-  /** The starts that ended with work left. One more start would be this replacement. */
+  /**
+   * The number of starts that ended with work remaining. If this is N, the next start is the Nth
+   * replacement.
+   */
   readonly interrupted: number;
-  /** The latest starts in a row in which no command ended. */
+  /** The number of consecutive starts, up to the latest, in which no command finished. */
   readonly fruitless: number;
 }
 
@@ -63,8 +69,9 @@ export const historyOf = (names: readonly string[], slot: string): History => {
 const FRUITLESS_MIN = 3;
 
 /**
- * Why a slot with this history gets no further start, or ''. An item with checkpoints may need
- * `maxInterruptions` allocations, and more if it started late in the first. With 0 it may need any number.
+ * Returns why a slot with this history must not be started again, or ''. An item with checkpoints
+ * may need `maxInterruptions` allocations, or more if it started late in the first. If
+ * `maxInterruptions` is 0, it may need any number.
  */
 export const whyNoStart = (
   { interrupted, fruitless }: History,
@@ -80,10 +87,12 @@ export const whyNoStart = (
 };
 
 /**
- *   job-ended    the work is done, or has failed in a way that concerns every node
- *   idle         the node is given back
- *   interrupted  another allocation would go on
- *   unfit        another allocation would fail in the same way; the other nodes go on
+ * How an allocation ended:
+ *
+ * - `job-ended`: the work is done, or has failed in a way that affects every node.
+ * - `idle`: the node is released.
+ * - `interrupted`: a new allocation could continue the work.
+ * - `unfit`: a new allocation would fail in the same way, but the other nodes continue.
  */
 export type Ending = 'job-ended' | 'idle' | 'interrupted' | 'unfit';
 
@@ -94,7 +103,7 @@ interface Outcome {
   readonly rank: number | null;
 }
 
-/** Besides those with status 75, the errors that another allocation may not meet. */
+/** Errors that might not recur in a new allocation, in addition to those with exit status 75. */
 const PASSING: ReadonlySet<string> = new Set([
   'E_WORKERS',
   'E_STORE',
@@ -103,8 +112,9 @@ const PASSING: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `wasToLeave` says that a signal or the end of the allocation asked this master to leave. Otherwise an
- * interruption comes from a stop of the whole job, such as `--plateau`, which a replacement would undo.
+ * `wasAskedToLeave` is true if a signal or the end of the allocation made this master exit. Any
+ * other interruption means that the whole job was stopped, for example by `--plateau`, and a
+ * replacement would undo that stop.
  */
 export const endingOf = ({ exitCode, error, rank }: Outcome, wasToLeave: boolean): Ending => {
   if (error === null || ['E_FAILURES', 'E_FINDING', 'E_EXPORT'].includes(error.code))

@@ -1,6 +1,7 @@
 /**
- * The part of each batch system that every process needs: its names, and what it says about the
- * enclosing batch job. Only a command that submits or follows batch jobs loads the rest (known.ts).
+ * The lightweight part of each batch system's support, which every process loads: the system's
+ * names, and queries about the batch job that the process runs in. Only commands that submit or
+ * monitor batch jobs load the rest (known.ts).
  */
 import type { EnclosingJob, SystemName } from '../batch-system.ts';
 import { gridEngineJob } from './grid-engine-own-job.ts';
@@ -8,7 +9,7 @@ import { lsfJob } from './lsf-own-job.ts';
 import { pbsJob } from './pbs-own-job.ts';
 import { slurmJob } from './slurm-own-job.ts';
 
-/** Slurm is first, because it may bring a `qsub` and a `bsub` of its own. */
+/** Slurm comes first, because it may install its own `qsub` and `bsub` wrappers. */
 const BY_NAME: { readonly [Name in SystemName]: EnclosingJob<Name> } = {
   Slurm: slurmJob,
   'Grid Engine': gridEngineJob,

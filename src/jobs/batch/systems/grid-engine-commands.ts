@@ -1,4 +1,4 @@
-/** Runs the commands of Grid Engine, and reads their answers and their files of default options. */
+/** Runs Grid Engine's commands, and parses their output and their default option files. */
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
@@ -11,7 +11,7 @@ import { textOrEmpty } from '../../../host/process/small-file.ts';
 /** The time limit that `submit` has asked for, for hosts on which qstat is not allowed. */
 export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
 
-/** These mix messages into an answer. */
+/** These variables add debug messages to a command's output. */
 const DISTURBING = /^SGE_(DEBUG_LEVEL|ND)$/;
 /** These describe a running job. With -V, a batch job that is submitted from it would inherit them. */
 const OF_JOB = new RegExp(
@@ -66,7 +66,7 @@ export const namedIn = (xml: string, tag: string): Map<string, string> =>
     ]),
   );
 
-/** Throws unless the answer is whole, because a part of it would pass for a shorter queue. */
+/** Throws if the XML is incomplete, because a truncated listing would look like a shorter queue. */
 export const qstat = async (words: readonly string[]): Promise<string> => {
   const xml = (await ask(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
@@ -75,14 +75,20 @@ export const qstat = async (words: readonly string[]): Promise<string> => {
   );
 };
 
-/** A time of sge_types(1): seconds, or h:m:s with parts that may be empty. Null for INFINITY. */
+/**
+ * Parses a time as in sge_types(1): seconds, or h:m:s where any part may be empty. Null for
+ * INFINITY.
+ */
 export const secondsOf = (text = ''): number | null => {
   if (!/^([0-9]+(\.[0-9]*)?|([0-9]*:){2,3}[0-9]*)$/.test(text)) return null;
   const [seconds = 0, minutes = 0, hours = 0, days = 0] = text.split(':').map(Number).reverse();
   return ((days * 24 + hours) * 60 + minutes) * 60 + seconds;
 };
 
-/** A size of sge_types(1): k, m, g and t are powers of 1000, and their capitals of 1024. */
+/**
+ * Parses a size as in sge_types(1): k, m, g and t are powers of 1000, and K, M, G and T are powers
+ * of 1024.
+ */
 export const bytesOf = (text = ''): number | null => {
   const [, number, unit = ''] = /^([0-9]+(?:\.[0-9]*)?)([kmgt]?)$/i.exec(text) ?? [];
   if (number === undefined) return null;
@@ -96,12 +102,15 @@ export interface Complex {
   readonly type: string;
   readonly isExclusive: boolean;
   readonly isRequestable: boolean;
-  /** How often a request is counted. Null if the resource is not consumable. */
+  /** Whether a request is counted per slot or per job. Null if the resource is not consumable. */
   readonly per: 'slot' | 'job' | null;
   readonly fallback: string;
 }
 
-/** The site's resources, by complex(5). Later releases add columns at the end. */
+/**
+ * Lists the site's resources, as described in complex(5). Newer Grid Engine releases append extra
+ * columns.
+ */
 export const complexes = async (): Promise<Complex[]> =>
   (await ask(['qconf', '-sc'])).flatMap((line) => {
     const [name = '', shortcut = '', type = '', relation, requestable, consumable, fallback] = line
@@ -146,7 +155,10 @@ export const defaultOption = (
   return null;
 };
 
-/** No option of the command line undoes these: even `-q '*'` hides the jobs that fit no queue. */
+/**
+ * Throws if qstat's default options filter the listing. The command line cannot override such
+ * filters: even `-q '*'` hides jobs that fit no queue.
+ */
 export const requireUnfilteredQstat = (): void => {
   const found = defaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
   if (found !== null)

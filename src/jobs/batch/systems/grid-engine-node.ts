@@ -1,6 +1,7 @@
 /**
- * Asks Grid Engine for the processors, memory and GPUs of one node. It has no options for these: each
- * site names its own parallel environments (sge_pe(5)) and resources (complex(5)), so they are looked up.
+ * Builds the qsub options that request one node's CPUs, memory and GPUs. Grid Engine has no
+ * standard options for these: each site defines its own parallel environments (sge_pe(5)) and
+ * resources (complex(5)), so their names are looked up.
  */
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
@@ -23,7 +24,10 @@ const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|o
 const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;
 const MEMORY =
   /^(m_mem_free|mem_free|ram_free|virtual_free|h_vmem|h_rss|h_data|mem|memory|t?mem(_req)?)$/;
-/** A job is ended or refused memory above these. The others only steer the scheduler. */
+/**
+ * Enforced limits: a job that exceeds one is killed or denied memory. The other memory resources
+ * only affect scheduling.
+ */
 const MEMORY_LIMIT = /^(h_vmem|h_rss|h_data|m_mem_free)$/;
 const MIB = 2 ** 20;
 /** h_vmem limits the address space of each process, and Node.js reserves over 1 GiB as it starts. */
@@ -43,21 +47,27 @@ interface QueueChoice {
   readonly instances: readonly Instance[];
 }
 
-/** A request, with what the site and the user's options say. */
+/** An allocation request, combined with the site's configuration and the user's options. */
 interface Wanted {
   readonly request: AllocationRequest;
   readonly options: readonly Option[];
   /** The user's own files of default options. */
   readonly defaults: readonly Option[];
-  /** Each default is what the batch job gets without an option on the command line. */
+  /**
+   * The site's resources. Each `fallback` is the value that a batch job gets if the command line
+   * does not set it.
+   */
   readonly site: readonly Complex[];
   readonly user: string;
-  /** The least number of slots. */
+  /** The minimum number of slots. */
   readonly slots: number;
   readonly gpus: number;
 }
 
-/** qconf and qstat answer an empty list with status 1, and with `stderr` on standard error. */
+/**
+ * Returns `none` for an empty list, which qconf and qstat report with exit status 1 and a message
+ * matching `stderr`.
+ */
 const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T> =>
   answer.catch((error: FlockstepError) => {
     if (error.details.status === 1 && stderr.test(error.details.stderr ?? '')) return none;
@@ -83,7 +93,9 @@ const isGpu = ({ name, type, per }: Complex): boolean =>
 const isMemory = ({ name, per }: Complex): boolean => MEMORY.test(name) && per !== null;
 const offers = ({ name }: Complex, { resources }: Instance): boolean => resources.has(name);
 
-/** Any resource that has GPUs in its name stands for them if the user has asked for it. */
+/**
+ * Finds a resource that the user requested explicitly and whose name suggests that it counts GPUs.
+ */
 const typedGpu = (wanted: Wanted): Complex | undefined =>
   wanted.site.find(
     (each) =>
@@ -187,13 +199,15 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
 };
 
 /**
- * A range gets as many slots as are free on one host. With an exclusive resource those are all.
- * Otherwise its lower end keeps the batch job from starting on a host that is nearly full.
+ * Requests a whole node. With a slot range, Grid Engine grants all free slots of one host, which is
+ * the whole host if an exclusive resource is also requested. Otherwise, the range's lower bound
+ * keeps the batch job off nearly full hosts.
  */
 const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slots => {
   const counts = instances.map(({ slots }) => slots);
   const [min, max] = [Math.min(...counts), Math.max(...counts)];
-  // Memory and GPUs that are counted for each slot would grow with the range.
+  // Use a fixed slot count if memory or GPUs are counted per slot, because their totals would vary
+  // with the slots granted.
   const isFixed =
     min === max ||
     wanted.site.some(
@@ -261,7 +275,10 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
   return [resourceOption(gpu.name, Math.floor((1e6 * gpus) / shares) / 1e6)];
 };
 
-/** What keeps the slots at work, as far as the smallest host has it, and at least the largest need. */
+/**
+ * The memory needed to keep all slots busy, capped at what the smallest host can provide, but never
+ * less than the largest item needs.
+ */
 const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => {
   const { least, cpus = request.gpus, wantedMemoryBytes = least.memoryBytes } = request;
   const atOnce = cpus === undefined ? Math.floor(min / Math.max(1, least.cpus)) : 0;
@@ -270,7 +287,10 @@ const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => 
   return Math.max(least.memoryBytes, Math.min(wanted, HOST_SHARE_MAX * Math.min(...totals)));
 };
 
-/** Each memory resource that the site counts is raised to the need. Without one, the host must have it. */
+/**
+ * Raises each consumable memory resource to the amount needed. If the site has none, requests a
+ * host with enough total memory instead.
+ */
 const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
   const { memoryBytes } = wanted.request.least;
   const option = (name: string, bytes: number): Option =>

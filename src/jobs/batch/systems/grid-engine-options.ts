@@ -1,16 +1,25 @@
-/** The options of qsub(1), as the user has typed them and as a submission stores them. */
+/**
+ * Parses and validates Grid Engine's qsub(1) options, both from the user and from a stored
+ * submission.
+ */
 import { grouped, refuseOption, valuesOf, type Option, groupedFor } from '../native-options.ts';
 import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
 /** All but -binding are from Altair's Grid Engine. */
 const WITH_SEVERAL_VALUES = /^-(binding|adds|mods|clears)$/;
-/** These make an array, make qsub wait or queue nothing, or replace the script. */
+/**
+ * Unsupported options: they create an array job, make qsub block or queue nothing, or replace the
+ * script.
+ */
 const UNFIT = /-(t|tc|verify|help|@|C|S|(sync|now|b)\s+[yYtT1]\w*|w\s+[vp])/;
-/** The command line cannot undo these, except by -clear. */
+/** Options that are unsupported in a defaults file, because only -clear can override them. */
 const UNFIT_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
 
-/** With one value too many or too few, qsub would take another word for the script. */
+/**
+ * Checks the number of values. With too many or too few, qsub would mistake another argument for
+ * the script.
+ */
 const checkValues = ([name, ...values]: Option): void => {
   const wanted = WITHOUT_VALUE.test(name) ? 0 : name === '-pe' ? 2 : 1;
   if (values.length < wanted)
@@ -40,7 +49,7 @@ export const typedOptions = (texts: readonly string[]): Option[] => {
   return options;
 };
 
-/** Without -soft and the wishes that follow it. */
+/** Removes -soft and the soft requests that follow it. */
 export const hardOptions = (options: readonly Option[]): Option[] => {
   let isSoft = false;
   return options.filter(([name]) => {
@@ -49,7 +58,10 @@ export const hardOptions = (options: readonly Option[]): Option[] => {
   });
 };
 
-/** The hard requests of the files of sge_request(5) that qsub adds to `typed`. Later ones prevail. */
+/**
+ * The hard requests that qsub adds to the user's options from the sge_request(5) files. Later ones
+ * take precedence.
+ */
 export const defaultRequests = (typed: readonly Option[]): { site: Option[]; user: Option[] } => {
   const files = valuesOf(typed, '-clear') === undefined ? defaultFiles('sge_request') : [];
   const [site = [], ...ofUser] = files.map(({ text }) =>

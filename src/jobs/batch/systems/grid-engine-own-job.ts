@@ -1,6 +1,6 @@
 /**
- * What a process can learn about the Grid Engine job in which it runs. The files that sge_shepherd(8)
- * keeps in SGE_JOB_SPOOL_DIR come first, because many sites allow no qstat on their execution hosts.
+ * Queries about the Grid Engine job that this process runs in. The files that sge_shepherd(8) keeps
+ * in SGE_JOB_SPOOL_DIR are preferred over qstat, which many sites do not allow on execution hosts.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -41,7 +41,10 @@ const isPastSoftLimit = (environment: Environment): boolean =>
 export const isKillAnnounced = (environment: Environment): boolean =>
   isTraced(environment, /notification for delayed .* signal KILL$/m);
 
-/** The time limits count from here, so they include the site's prolog. 0 if it is unknown. */
+/**
+ * The time since the job's config file was written, or 0 if unknown. Time limits start at that
+ * point, so they include the site's prolog.
+ */
 const sinceJobBeganMs = (environment: Environment): number => {
   const config = unlessFailing(() => statSync(spoolPath(environment, 'config')));
   return config === null ? 0 : Math.max(0, Date.now() - config.mtimeMs);
@@ -64,7 +67,7 @@ const limitsIn = (xml: string, id: string): (string | undefined)[] => {
 const limitSeconds = (environment: Environment): number | null => {
   const id = jobIdIn(environment);
   const { QUEUE: queue, SGE_JOB_SPOOL_DIR: spool } = environment;
-  // Grid Engine sets these beside the id; variables that someone set by hand name no job.
+  // A real job has all three variables, so ignore a job id that was set by hand.
   if (id === undefined || queue === undefined || spool === undefined) return null;
   const host = jobSetting(environment, 'host') ?? environment['HOSTNAME'] ?? '*';
   const words = ['-xml', '-r', '-F', 'h_rt,s_rt', '-q', `${queue}@${host}`, '-s', 'rs', '-u', '*'];
@@ -81,10 +84,10 @@ const timeLeftMs = (environment: Environment, elapsedMs = (): number => 0): numb
   return 1000 * seconds - Math.max(elapsedMs(), sinceJobBeganMs(environment));
 };
 
-/** sge_execd counts in whole seconds, and may begin just before it has written the job's files. */
+/** sge_execd counts whole seconds, and may start its timer just before writing the job's files. */
 const LIMIT_TOLERANCE_MS = 2_000;
 
-/** Whether a signal that has just come is that of a time limit, and not that of qdel. */
+/** Whether the signal just received was caused by a time limit rather than by qdel. */
 export const isTimeUp = (environment: Environment): boolean =>
   isPastSoftLimit(environment) ||
   (isKillAnnounced(environment) && (timeLeftMs(environment) ?? Infinity) < LIMIT_TOLERANCE_MS);

@@ -1,4 +1,4 @@
-/** Reads the queue of Grid Engine, and finds the batch jobs that never start. */
+/** Reads Grid Engine's queue, and detects batch jobs that can never start. */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type Wait } from '../batch-system.ts';
 import {
@@ -25,7 +25,7 @@ export interface Listed {
   readonly xml: string;
 }
 
-/** -u and -s replace those of the default options. */
+/** Lists the user's batch jobs. -u and -s are passed explicitly to override any default options. */
 export const listed = async ({ user }: Pick<BatchJobs, 'user'>): Promise<Listed[]> => {
   requireUnfilteredQstat();
   const list = await qstat(['-r', '-s', 'prs', '-u', await userNamed(user)]);
@@ -55,12 +55,13 @@ const inError = async (id: string): Promise<Wait> => {
   };
 };
 
-/** Resources that are not consumable, and whose values a verification nevertheless knows. */
+/** Non-consumable resources whose values are still available to `qalter -w v`. */
 const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket|thread))$/;
 
 /**
- * `qalter -w v` tries the job on an empty cluster in which all queues are enabled. It knows no load
- * values, and so rejects every job that asks for one, such as mem_free. Such a job is not judged.
+ * Checks whether a waiting job can ever start. `qalter -w v` simulates scheduling on an empty
+ * cluster with all queues enabled. It has no load values, so it rejects every job that requests
+ * one, such as mem_free. Such jobs are never reported as stuck.
  */
 const verified = async ({ id, xml }: Listed): Promise<Wait> => {
   const unknown = { reason: 'waiting for the scheduler', isStuck: false };
@@ -84,20 +85,23 @@ const verified = async ({ id, xml }: Listed): Promise<Wait> => {
   };
 };
 
-/** Grid Engine does not say which resource keeps a parallel job from its slots. */
+/**
+ * Whether the batch job fits no queue, for any reason. Grid Engine does not report which resource
+ * blocks a parallel job.
+ */
 export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean> => {
   const job = (await listed(jobs)).find((each) => each.id === id);
   return job !== undefined && stateOf(job) === 'waiting' && (await verified(job)).isStuck;
 };
 
-/** A hold that awaits other jobs ends by itself. */
+/** A hold caused by a dependency is released automatically, so it needs no remedy. */
 const held = ({ xml }: Listed): Wait => ({
   reason: 'held',
   isStuck: false,
   ...(xml.includes('<predecessor_jobs') ? {} : { remedy: 'Release them with qrls.' }),
 });
 
-/** Batch jobs that ask for the same get the same verdict, so the qmaster is asked once for them. */
+/** A cache key for a job's resource request, so that identical requests are verified only once. */
 const requestOf = ({ xml }: Listed): string =>
   JSON.stringify(['hard_request', 'requested_pe'].map((tag) => [...namedIn(xml, tag)])) +
   elementsIn(xml, 'hard_req_queue').join();

@@ -38,9 +38,9 @@ import {
 const REQUEUE_STATUS = 99;
 
 /**
- * The empty prefix turns directives in the script off, and -V exports the environment as sbatch does.
- * The script opens its log, because a log that Grid Engine cannot open leaves the job in the queue
- * for good, in the state Eqw.
+ * The empty -C prefix disables directives in the script, and -V exports the environment as sbatch
+ * does. The script opens its own log, because if Grid Engine fails to open a log, the job stays in
+ * the queue forever in state Eqw.
  */
 const FIXED: readonly Option[] = [
   ['-S', '/bin/bash'],
@@ -55,7 +55,10 @@ const FIXED: readonly Option[] = [
   ['-o', '/dev/null'],
 ];
 
-/** -A only labels the accounting record. Shares and access go by the project, if the site has it. */
+/**
+ * -A only labels the accounting record. Fair share and access depend on the project, so also pass
+ * -P if a project of that name exists.
+ */
 const accountOptions = async (account: string | undefined): Promise<Option[]> => {
   if (account === undefined) return [];
   const isProject = (await namesOf('-sprjl')).includes(account);
@@ -78,7 +81,8 @@ const plan: BatchSystem['plan'] = async (request) => {
   const node = await nodeRequest(request, hard);
   const has = (name: string): boolean => valuesOf(typed, name) !== undefined;
   const directory = workingDirectory();
-  // Grid Engine expands variables in a path. The script changes to the directory in any case.
+  // Grid Engine expands variables in -wd, so use / if the path has special characters. The script
+  // changes directory anyway.
   const start: Option = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
   const own: Option[] = [
     ...FIXED,
@@ -88,7 +92,7 @@ const plan: BatchSystem['plan'] = async (request) => {
   const optionsWith = (ofNode: readonly Option[]): string[] =>
     [
       ...(has('-clear') ? [['-clear']] : []),
-      // A file of default options may end within -soft.
+      // A defaults file may have left -soft in effect.
       ['-hard'],
       ...own,
       ...(request.partition === undefined ? [] : [['-q', request.partition]]),
@@ -105,7 +109,10 @@ const plan: BatchSystem['plan'] = async (request) => {
   };
 };
 
-/** Memory and GPUs are left out, because only the site knows whether it counts them for each slot. */
+/**
+ * Omits memory and GPUs, because the options alone do not show whether the site counts them per
+ * slot.
+ */
 const roomOf: BatchSystem['roomOf'] = (options) => {
   const [, slots = '1'] = valuesOf(grouped(options), '-pe') ?? [];
   const most = /(?:^|-)([0-9]+)$/.exec(slots)?.[1];
@@ -135,7 +142,9 @@ const submitCommand = (
 
 /** After these errors, the qmaster may still have queued the batch job. */
 const UNANSWERED = /failed receiving|timeout|timed out|read error|unpack|no answer/i;
-/** The second says that a limit on the number of jobs is reached. */
+/**
+ * The exit statuses of a rejected qsub. 25 means that a limit on the number of jobs was reached.
+ */
 const REFUSAL_STATUSES: readonly unknown[] = [1, 25];
 
 const submit: BatchSystem['submit'] = (jobs, script, options) =>
@@ -179,7 +188,7 @@ const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
     return (await ownEntry(jobs))?.letters.includes('d') === true;
   } catch (error) {
     if (!/(no|neither) submit/.test(messageOf(error))) throw error;
-    // This host may not ask, so a KILL that is announced before the time limit counts as qdel.
+    // This host may not run qstat, so attribute a KILL announced before the time limit to qdel.
     return isKillAnnounced(process.env) && !isTimeUp(process.env);
   }
 };
@@ -187,7 +196,8 @@ const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
 const isRequeueForbidden = async (): Promise<boolean> => {
   const setting = jobSetting(process.env, 'forbid_reschedule');
   if (setting !== undefined) return setting !== '0';
-  // If this host may not ask, it may not submit a successor either.
+  // If this host may not run qconf, it cannot submit a successor either, so assume that requeueing
+  // is allowed.
   const lines = await ask(['qconf', '-sconf']).catch(onFailure([]));
   return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
 };
@@ -212,7 +222,10 @@ const requeueLine = (max: number): string =>
     `  grep -qsx forbid_reschedule=1 "$SGE_JOB_SPOOL_DIR/config" && qmod -rj "$JOB_ID"`,
   ].join('\n  ');
 
-/** PBS has a qsub too. If both are in PATH, the first qsub belongs to the one that shares its folder. */
+/**
+ * PBS also has a qsub. If both systems are in PATH, the first qsub belongs to the system whose
+ * other commands are in the same directory.
+ */
 const isInstalled = (): boolean => {
   const [qsub, qconf, pbsnodes] = ['qsub', 'qconf', 'pbsnodes'].map((name) => {
     const path = locateHere(name).file;

@@ -1,4 +1,6 @@
-/** The list of batch systems. Code outside this folder imports only this module and enclosing.ts. */
+/**
+ * The list of batch systems. Code outside this directory imports only this module and enclosing.ts.
+ */
 import type { BatchSystem, SystemName } from '../batch-system.ts';
 import { ENCLOSING_JOBS } from './enclosing.ts';
 import { gridEngine } from './grid-engine.ts';
@@ -24,6 +26,8 @@ export const chosenSystem = (flag = 'auto'): BatchSystem =>
   SYSTEMS.find((system) => system.isInstalled()) ??
   slurm;
 
-/** For the name in a status record, which may be any text. */
+/**
+ * Looks up the advice by system name. The name comes from a status record, so it may be unknown.
+ */
 export const excludeHostAdviceOf = (name: string): string | undefined =>
   SYSTEMS.find((system) => system.name === name)?.excludeHostAdvice;

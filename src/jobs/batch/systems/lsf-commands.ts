@@ -1,4 +1,4 @@
-/** Runs the commands of LSF, and reads their answers. */
+/** Runs LSF's commands and parses their output. */
 import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
@@ -6,7 +6,10 @@ import { runProgram } from '../program.ts';
 /** These change what the commands print, or keep bsub from queueing a job and returning. */
 const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
 
-/** Without LSB_NTRIES, a command waits for a server that is down, and bsub for a limit on jobs. */
+/**
+ * Sets LSB_NTRIES=1. Otherwise commands keep retrying while the server is down, as does bsub when a
+ * job limit is reached.
+ */
 export const environmentFor = (environment: Environment): NodeJS.ProcessEnv => ({
   ...withoutVariables(environment, CHANGES_ANSWERS),
   LSB_NTRIES: '1',
@@ -16,8 +19,9 @@ export const ask = (command: readonly string[], timeoutMs?: number): Promise<str
   runProgram(command, { environment: environmentFor(exactEnvironment()), timeoutMs });
 
 /**
- * The text below the last heading of this name, as bjobs and bqueues print limits: a line of headings,
- * and a line of values in the same columns. A queue's maximum follows its default.
+ * Extracts a limit from the output of bjobs or bqueues, which print a line of headings above a line
+ * of values. Uses the last matching heading, because a queue's maximum is printed after its
+ * default.
  */
 export const limitIn = (lines: readonly string[], name: RegExp): string => {
   const at = lines.findLastIndex((line) => /^[A-Z ]+$/.test(line) && name.test(line));

@@ -1,6 +1,7 @@
 /**
- * How to ask LSF for a whole node. Only some queues accept -x, and a master uses only the slots that
- * its job has got. So the request names the slots of the queue's hosts, from the fewest to the most.
+ * Builds the bsub options that request a whole node. -x is not enough: only some queues accept it,
+ * and a master uses only the slots granted to its job. The request therefore gives a slot range,
+ * from the queue's smallest host to its largest.
  */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { plural } from '../../../base/strings/words.ts';
@@ -15,14 +16,20 @@ interface Queue {
   readonly hosts: readonly string[];
 }
 
-/** LSF does not know the processors of a host that is down, and shows one slot. */
+/**
+ * Hosts in these states are ignored. LSF cannot count the CPUs of a host that is down, and reports
+ * one slot.
+ */
 const OUT_OF_USE = /^(closed_Adm|closed_LIM|unavail|unreach)$/;
 
 const answerTo = (command: string[]): Promise<string[]> => ask(command).catch(onFailure([]));
 
 const wordsOf = (text: string | undefined): string[] => text?.match(/\S+/g) ?? [];
 
-/** Drops the marks of groups and of preferences. A list with exceptions counts as all hosts. */
+/**
+ * Parses a host list, stripping the group and preference suffixes (/, +, !). A list with exclusions
+ * is treated as all hosts.
+ */
 const hostsIn = (list: string | undefined): string[] => {
   const names = wordsOf(list).map((name) => name.replace(/[/+!].*/, ''));
   return names.some((name) => /^(all|others)$|^~/.test(name)) ? [] : names;
@@ -38,7 +45,8 @@ const queueIn = (text: string): Queue => {
   const lines = text.split('\n');
   const at = lines.findIndex((line) => line.startsWith('PRIO'));
   const row = rowOf(lines[at], lines[at + 1]);
-  // The last of the least, the default and the most tasks of a job.
+  // This limit lists up to three numbers: the minimum, default and maximum tasks per job. The last
+  // one is the maximum.
   const tasks = /^[0-9 ]+/.exec(limitIn(lines, /(PROC|TASK)LIMIT/))?.[0];
   const limits = [row.get('MAX'), row.get('JL/U'), row.get('JL/H'), wordsOf(tasks).at(-1)];
   return {
@@ -52,7 +60,10 @@ const defaultQueues = async (): Promise<string | undefined> =>
   process.env['LSB_DEFAULTQUEUE'] ||
   /^Default Queues:(.*)/m.exec((await answerTo(['bparams'])).join('\n'))?.[1];
 
-/** Of several queues, LSF takes the first that accepts the job. Null without an answer. */
+/**
+ * Describes the first queue in the list, because LSF uses the first that accepts the job. Null if
+ * the query fails.
+ */
 const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
   const [name] = wordsOf(named ?? (await defaultQueues()));
   const lines = name === undefined ? [] : await answerTo(['bqueues', '-l', name]);

@@ -1,4 +1,7 @@
-/** The arguments of bsub. They go on its command line, and a submission stores them as they are. */
+/**
+ * Builds the arguments for bsub. They are passed on its command line, and stored verbatim with the
+ * submission.
+ */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { plural, shellWords, sizeText } from '../../../base/strings/words.ts';
 import type { BatchJobs, SubmitOptions, BatchSystem } from '../batch-system.ts';
@@ -14,13 +17,19 @@ import {
 import { wholeNode } from './lsf-node.ts';
 
 const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
-/** These make bsub wait or queue nothing, replace the script, or make a job of several hosts. */
+/**
+ * Unsupported options: they make bsub block or queue nothing, replace the script, or create a
+ * multi-host job.
+ */
 const UNFIT = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
 const ONE_HOST = 'span[hosts=1]';
 /** These delay the first start only. */
 const FIRST_START = /^-(b|H|w|ti)$/;
 
-/** With one value too many or too few, bsub would take another word for the command. */
+/**
+ * Rejects unsupported options and wrong numbers of values. With too many or too few values, bsub
+ * would mistake another argument for the command.
+ */
 const checkOption = ([name, ...values]: Option): void => {
   const [value = ''] = values;
   const isArray = name === '-J' && value.includes('[');
@@ -40,7 +49,9 @@ const checkOption = ([name, ...values]: Option): void => {
     refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
 };
 
-/** Some versions of bsub take only one -R, so the span joins that of the user. */
+/**
+ * Adds span[hosts=1]. Some versions of bsub accept only one -R, so it is appended to the user's -R.
+ */
 const onOneHost = (options: readonly Option[]): Option[] => {
   const requirements = options.filter(([name]) => name === '-R');
   if (requirements.some(([, text = '']) => /span *\[/.test(text))) return [...options];
@@ -49,7 +60,7 @@ const onOneHost = (options: readonly Option[]): Option[] => {
   return [...options.filter((option) => option !== last), ['-R', joined]];
 };
 
-/** Memory is left out, because only the site knows its unit, and whether it counts for each slot. */
+/** Omits memory, because its unit, and whether it is counted per slot, depend on the site. */
 export const roomOf = (words: readonly string[]): Partial<Resources> => {
   const options = grouped(words);
   const cpus = /([0-9]+)$/.exec(valuesOf(options, '-n')?.[0] ?? '')?.[1];
@@ -111,7 +122,10 @@ export const plan: BatchSystem['plan'] = async (request) => {
   };
 };
 
-/** bsub joins the words of its command for a shell, and quotes only some. It copies the first as it is. */
+/**
+ * bsub joins the command's arguments into a shell line without quoting them reliably, but copies
+ * the first verbatim. If quoting is needed, pass the whole quoted line as one argument.
+ */
 const commandOf = (words: readonly string[]): string[] => {
   const line = shellWords(words);
   return line === words.join(' ') ? [...words] : [line];

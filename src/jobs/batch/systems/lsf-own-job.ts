@@ -1,7 +1,8 @@
 /**
- * What a master asks LSF about the batch job in which it runs.
+ * Queries about the LSF batch job that this master runs in.
  *
- * LSF needs no `isEnding`: bkill sends INT and then TERM to every process, which are the two requests.
+ * LSF needs no `isEnding`: bkill sends INT and then TERM to every process, which the master already
+ * handles as a first and a second stop signal.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -9,28 +10,31 @@ import type { BatchSystem, EnclosingJob } from '../batch-system.ts';
 import { askBlocking } from '../program.ts';
 import { ask, environmentFor, limitIn } from './lsf-commands.ts';
 
-/** This question and a bsub must fit between TERM and KILL, which are 10 s apart by default. */
+/**
+ * The timeout for bhist. Both bhist and a bsub must finish between TERM and KILL, which are 10 s
+ * apart by default.
+ */
 const ENDING_TIMEOUT_MS = 4_000;
 const DAY_MS = 86_400_000;
 
 export const ownId = (): string | undefined => process.env['LSB_JOBID'];
 
 /**
- * bkill, brequeue, a preemption and a limit on memory all send the same signals, and bjobs shows no
- * difference until the job has ended. The job's history does. Without it, INT counts as bkill, unless
- * it has followed the warning of a limit.
+ * Checks the job's history for a bkill. bkill, brequeue, preemption and memory limits all send the
+ * same signals, and bjobs shows no difference until the job has ended. If the history is
+ * unavailable, INT is attributed to bkill unless a limit warning preceded it.
  */
 export const isCancelled: BatchSystem['isCancelled'] = async (_jobs, signals = new Set()) => {
   if (!signals.has('SIGINT') && !signals.has('SIGTERM')) return false;
   const lines = await ask(['bhist', '-l', ownId() ?? ''], ENDING_TIMEOUT_MS).catch(onFailure([]));
-  // bhist breaks its lines anywhere, and indents the rest.
+  // bhist wraps and indents lines at arbitrary points, so remove all whitespace.
   const history = lines.join('').replaceAll(/\s/g, '');
   if (!history.includes(`Job<${ownId()}>`)) return [...signals][0] === 'SIGINT';
   const requests = [...history.matchAll(/Signal<(KILL|REQUEUE)\w*>requestedby/g)];
   return requests.at(-1)?.[1] === 'KILL';
 };
 
-/** LSF sets the name of the job's file beside the id; a variable that someone set by hand names no job. */
+/** A real job also has LSB_JOBFILENAME, so ignore a job id that was set by hand. */
 const jobIn = (environment: Environment): string | null => {
   const { LSB_JOBID: id = '', LSB_JOBINDEX: index, LSB_JOBFILENAME: file } = environment;
   if (file === undefined || !/^[0-9]+$/.test(id)) return null;
@@ -39,7 +43,10 @@ const jobIn = (environment: Environment): string | null => {
 
 const STARTED = /^\w{3} (\w{3} +\d+) (\d\d:\d\d:\d\d)( \d{4})?: (\[\d+\] )?started/i;
 
-/** A task of blaunch may be much younger than its job. 0 if the start is unknown. */
+/**
+ * The time since the job started according to bjobs, or 0 if unknown. Process age is not enough,
+ * because blaunch may start a task much later.
+ */
 const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
   const [, day, time] = lines.map((line) => STARTED.exec(line)).findLast(Boolean) ?? [];
   if (day === undefined) return 0;
@@ -51,7 +58,10 @@ const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
   return ages.find((ms) => ms > -DAY_MS) ?? 0;
 };
 
-/** LSF scales a limit by the speed of the host, so only bjobs knows it. Without an answer, USR2 warns. */
+/**
+ * LSF scales the time limit by the host's speed, so the effective limit must come from bjobs. If
+ * that fails, the master relies on LSF's USR2 warning.
+ */
 const timeLeftMs: EnclosingJob['timeLeftMs'] = (environment, { nowUnixMs, elapsedMs }) => {
   const job = jobIn(environment);
   if (job === null) return null;

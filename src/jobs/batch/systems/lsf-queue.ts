@@ -1,4 +1,4 @@
-/** The queue of LSF. */
+/** Lists and cancels LSF batch jobs. */
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJobs, type BatchSystem, type Wait } from '../batch-system.ts';
@@ -9,7 +9,10 @@ import { batchError, REQUEST_TIMEOUT_MS, userNamed, reasonText } from '../progra
 const ENDED = /^(DONE|EXIT|ZOMBI)$/;
 const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
 
-/** Runs a command whose exit status also tells of jobs that are absent, which is no failure here. */
+/**
+ * Runs a command, ignoring a nonzero exit status if all of its error lines match `absent` (no such
+ * job).
+ */
 const askAbout = (command: string[], absent: RegExp, timeoutMs?: number): Promise<string[]> =>
   ask(command, timeoutMs).catch((error: FlockstepError) => {
     const { status = null, lines = [], stderr = '' } = error.details;
@@ -37,7 +40,10 @@ const listed = async (filter: readonly string[]): Promise<Listed[]> =>
     return id === undefined || ENDED.test(status) ? [] : [{ id, status, name }];
   });
 
-/** The reasons of the waiting jobs, by their ids. Each reason has a line, and an empty line ends them. */
+/**
+ * Maps the ids of waiting jobs to their pending reasons. bjobs prints one reason per line, followed
+ * by an empty line.
+ */
 const reasonsOf = async (filter: readonly string[]): Promise<Map<string, string>> => {
   const text = (await bjobs(['-UF', '-p', ...filter])).join('\n');
   const reasons = text.split(/^(?=Job <)/m).map((job): [string, string] => {
@@ -55,7 +61,7 @@ const waitOf = (reasons: string): Wait => {
     : { reason, isStuck: false };
 };
 
-/** At these values of SECURE_JOB_INFO_LEVEL, LSF may leave out the jobs of others, and reports no error. */
+/** With SECURE_JOB_INFO_LEVEL from 2 to 4, LSF may silently omit other users' jobs. */
 const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await ask(['bparams', '-a']).catch(onFailure([]));

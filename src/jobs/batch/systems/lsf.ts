@@ -16,10 +16,16 @@ import { plan, roomOf, submitCommand } from './lsf-options.ts';
 import { isCancelled, lsfJob, ownId } from './lsf-own-job.ts';
 import { cancel, queue, queueOfUser } from './lsf-queue.ts';
 
-/** bsub exports its environment. These describe a running job, and LSF does not set them anew. */
+/**
+ * bsub passes its environment to the new job. These variables describe the current job, and LSF
+ * would not reset them.
+ */
 const NOT_EXPORTED = new RegExp(`^(${RESTARTS_VARIABLE}|LSF_PM_TASKID)$`);
 
-/** bsub says "Job not submitted" also after these errors, when the server may have queued the job. */
+/**
+ * After these errors the server may have queued the job, even though bsub prints "Job not
+ * submitted".
+ */
 const UNANSWERED =
   /time-?out|timed out|XDR|protocol error|internal error|library call|system call|I\/O|end of file/i;
 

@@ -1,4 +1,4 @@
-/** Runs the commands of PBS, and reads their answers. */
+/** Runs PBS commands and parses their output. */
 import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import type { FlockstepError } from '../../../base/errors/errors.ts';
@@ -10,7 +10,10 @@ export type Attributes = ReadonlyMap<string, string>;
 export const serverIn = (environment: Environment): string | undefined =>
   environment['PBS_DEFAULT'] || environment['PBS_SERVER'] || undefined;
 
-/** A submission without a server of its own stays on the default one, whatever a later shell chooses. */
+/**
+ * A job submitted to the default server must keep using it, so drop any server variables that the
+ * current shell sets.
+ */
 export const environmentFor = (
   server: string | undefined,
   environment: Environment = exactEnvironment(),
@@ -61,7 +64,7 @@ export const liveJobs = async (
   if (ids.length === 0) return new Map();
   const command = ['qstat', '-f', '-w', ...ids.map((id) => addressOf(id, server))];
   const lines = await ask(command, server, timeoutMs).catch((error: FlockstepError) => {
-    // The exit status tells of the last failure only.
+    // The exit status reflects only the last failure, so check every error line too.
     const { status, lines: printed, stderr } = error.details;
     const causes = String(stderr).match(/^qstat: .*/gm) ?? [];
     if (!ENDED_STATUSES.has(status) || !causes.every((cause) => ENDED.test(cause))) throw error;

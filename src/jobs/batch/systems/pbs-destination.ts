@@ -1,20 +1,26 @@
-/** The hosts and the limits that a job meets in a queue of PBS. */
+/** Finds the hosts and resource limits that apply to a job in a PBS queue. */
 import { userInfo } from 'node:os';
 import { ask, objectsIn, type Attributes } from './pbs-commands.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface Destination {
-  /** Empty if the server does not tell. Without -v, pbsnodes adds up the vnodes of each host. */
+  /**
+   * The queue's hosts. Empty if the server does not list them. Without -v, pbsnodes sums the vnodes
+   * of each host.
+   */
   readonly hosts: readonly Attributes[];
-  /** Also those of other queues. */
+  /** All of the server's hosts, including those of other queues. */
   readonly allHosts: readonly Attributes[];
-  /** For each queue that may run the job, its limits on a resource of one job, such as `mem`. */
+  /**
+   * Returns the per-job limits on a resource such as `mem`, as one list for each queue that might
+   * run the job.
+   */
   readonly limitsOn: (resource: string) => string[][];
 }
 
 type Objects = ReadonlyMap<string, Attributes>;
 
-/** The execution queues to which a queue leads. */
+/** The execution queues that a queue routes to. */
 const routesOf = (name: string, queues: Objects): string[] => {
   const nextOf = (each: string): string[] =>
     queues.get(each)?.get('route_destinations')?.split(',') ?? [];
@@ -23,7 +29,10 @@ const routesOf = (name: string, queues: Objects): string[] => {
   return [...reached].filter((each) => nextOf(each).length === 0);
 };
 
-/** Sites also tie hosts to queues by a resource of their own, such as `Qlist`, in default_chunk. */
+/**
+ * Whether the host matches the chunk's string and boolean resources. Some sites tie hosts to queues
+ * through a custom resource, such as `Qlist`, in default_chunk.
+ */
 const offers = (host: Attributes, chunk: Attributes): boolean =>
   [...chunk].every(([resource, value]) => {
     const offered = host.get(`resources_available.${resource}`)?.toLowerCase().split(',');
@@ -47,7 +56,10 @@ const amountsFor = (user: string, limits: string): string[] => {
   );
 };
 
-/** `named` is empty for the default queue. `given` is the chunk of the user's options. */
+/**
+ * `named` is the queue name, or '' for the default queue. `given` is the chunk (the per-host
+ * resources) from the user's options.
+ */
 export const destinationOf = async (
   server: string | undefined,
   named: string,

@@ -10,7 +10,10 @@ import { ask, secondsIn, serverIn } from './pbs-commands.ts';
 import { chunkIn, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
 import { batchError } from '../program.ts';
 
-/** What the batch script is told. Not FLOCKSTEP_, because those variables are flags. */
+/**
+ * The variables that pass settings to the batch script. They avoid the prefix FLOCKSTEP_, because
+ * such variables are read as flags.
+ */
 export const VARIABLES = {
   ticket: 'flockstep_ticket',
   wholeNode: 'flockstep_whole_node',
@@ -22,15 +25,18 @@ export const VARIABLES = {
 const WITH_VALUE = /^-[aAcCejJklmMNopPqrRSuvW]$/;
 /** The items of a list, in which quotes and a backslash protect a comma. */
 const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
-/** A comma in the value of -W ends it only before the next name (parse_equal_string). */
+/**
+ * In the value of -W, a comma is a separator only if it is followed by `name=`
+ * (parse_equal_string).
+ */
 const NEXT_ATTRIBUTE = /,(?=\s*\w+\s*=)/;
 const REFUSED = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
-/** qsub refuses these beside `select`, so they are moved into the chunk. */
+/** qsub rejects these in combination with `select`, so they are moved into the `select` chunk. */
 const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
 /** These delay the first start only. */
 const FIRST_START = /^(-[ah]|-Wdepend=)/;
 
-/** One word for each option, and for each item of a list. */
+/** Splits the text into one word per option. A list is expanded into one option per element. */
 const optionsIn = (text: string): string[] => {
   const words = wordsIn(text);
   const options: string[] = [];
@@ -62,7 +68,10 @@ const walltimeText = (seconds: number): string =>
     .map((part) => String(part).padStart(2, '0'))
     .join(':');
 
-/** Torque has commands of the same names. It prints its version to standard error, in other words. */
+/**
+ * Rejects Torque, whose commands have the same names. Unlike PBS, it does not print `pbs_version`
+ * on standard output.
+ */
 const refuseTorque = async (): Promise<void> => {
   const lines = await ask(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
@@ -105,7 +114,8 @@ export const plan: BatchSystem['plan'] = async (request) => {
     '-V',
     '-S/bin/bash',
     '-joe',
-    // PBS keeps the output on the node until the batch job ends.
+    // The script opens its own log, because PBS keeps the output on the node until the batch job
+    // ends.
     '-o/dev/null',
     // Under the default of 077, nobody else could read the results.
     `-Wumask=${process.umask().toString(8).padStart(4, '0')}`,

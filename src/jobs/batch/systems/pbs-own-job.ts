@@ -1,4 +1,4 @@
-/** What a master asks PBS about the batch job in which it runs. */
+/** Queries about the PBS batch job that this master runs in. */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
@@ -10,11 +10,14 @@ import { VARIABLES } from './pbs-options.ts';
 import { deleterOf, isRerun, stateOf } from './pbs-queue.ts';
 import { processState } from '../../../host/process/process-table.ts';
 
-/** Several questions and a qsub must fit between TERM and KILL, which kill_delay puts 10 s apart by default. */
+/**
+ * The timeout per query. Several queries and a qsub must finish between TERM and KILL, which are 10
+ * s apart by default (kill_delay).
+ */
 const ENDING_TIMEOUT_MS = 3_000;
 /** How often pbs_mom measures a job by default ($max_check_poll). */
 const POLL_MS_MAX = 120_000;
-/** The time in which the other processes of a job react to the same signal. */
+/** How long to allow for the job's other processes to react to the same signal. */
 const SIGNAL_SPREAD_MS = 200;
 
 export const ownId = (): string | undefined => process.env['PBS_JOBID'];
@@ -24,15 +27,19 @@ const ownJob = async ({ cluster }: BatchJobs): Promise<Attributes | undefined> =
   return job;
 };
 
-/** The scheduler deletes a job in order to preempt it. A job that is gone was deleted by force. */
+/**
+ * Deletion by the scheduler is a preemption, not a cancellation. A job that is no longer listed was
+ * forcibly deleted.
+ */
 export const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   const job = await ownJob(jobs);
   return job === undefined || /^(?!Scheduler@)./i.test(deleterOf(job) ?? '');
 };
 
 /**
- * Only operators may use qrerun (req_rerun.c). When they or the scheduler do, the job gets TERM and
- * returns by itself. Without an answer a successor is submitted, which at worst finds nothing to do.
+ * Only operators may use qrerun (req_rerun.c), so this merely checks whether an operator or the
+ * scheduler has already requeued the job, which sends it TERM. If the query fails, a successor is
+ * submitted, which at worst finds nothing to do.
  */
 export const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
   const job = await ownJob(jobs).catch(onFailure(undefined));
@@ -40,7 +47,7 @@ export const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
   return returns ? 'requeued' : 'forbidden';
 };
 
-/** A task of pbsdsh does not get the PATH of a login shell. */
+/** Locates qstat through pbs.conf, because a pbsdsh task does not get a login shell's PATH. */
 const qstatOf = (environment: Environment): string => {
   const path = environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf';
   const settings = unlessFailing(() => readFileSync(path, 'utf8'));
@@ -49,7 +56,7 @@ const qstatOf = (environment: Environment): string => {
   return folder === undefined ? 'qstat' : `${folder}/bin/qstat`;
 };
 
-/** pbs_mom sets the cookie beside the id; a variable that someone set by hand names no job. */
+/** A real job also has PBS_JOBCOOKIE, set by pbs_mom, so ignore a job id that was set by hand. */
 const isInJob = (environment: Environment): boolean =>
   environment['PBS_JOBCOOKIE'] !== undefined && /^[0-9]/.test(environment['PBS_JOBID'] ?? '');
 
@@ -67,11 +74,15 @@ const jobIn = (lines: readonly string[]): Attributes | undefined =>
 const usedMsOf = (job: Attributes | undefined): number => {
   const measuredMs = 1000 * (secondsIn(job?.get('resources_used.walltime')) ?? 0);
   const sinceStartMs = Date.now() - Date.parse(`${job?.get('stime') ?? 'unknown'} UTC`) || 0;
-  // The start seems further back than that if the job was suspended, or if the clocks differ.
+  // Cap the estimate, because the time since the start overstates the usage if the job was
+  // suspended or the clocks differ.
   return Math.max(measuredMs, Math.min(sinceStartMs, measuredMs + POLL_MS_MAX));
 };
 
-/** Torque sets PBS_WALLTIME, which jobs/site/job-end.ts reads, and has another qstat. */
+/**
+ * Returns null under Torque, whose qstat is incompatible. Torque sets PBS_WALLTIME, which
+ * jobs/site/job-end.ts reads instead.
+ */
 export const timeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
   if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;
   const job = jobIn(askBlocking(queryOf(environment), { ...environment, TZ: 'UTC0' }));
@@ -85,11 +96,12 @@ const hasSessionEnded = (): boolean => {
 };
 
 /**
- * Whether a TERM that has just come is PBS ending the job, and not a user's. PBS signals the whole
- * session, so the job's login shell dies. A task of pbsdsh has no such shell, and asks the server.
+ * Whether the TERM just received came from PBS ending the job, rather than from a user. PBS signals
+ * the whole session, so the job's login shell dies. A pbsdsh task has no such shell, so the server
+ * is queried too.
  *
- * KILL follows after 10 s by default, and commands get no signal because they have sessions of their
- * own. So the master ends them at once.
+ * KILL follows after 10 s by default. Commands run in their own sessions and get no signal from
+ * PBS, so the master terminates them immediately.
  */
 export const isEnding = async (environment: Environment, { signal }: Term): Promise<boolean> => {
   if (!isInJob(environment)) return false;

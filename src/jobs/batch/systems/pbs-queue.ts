@@ -1,4 +1,7 @@
-/** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
+/**
+ * Lists and cancels PBS batch jobs. The ids come from qselect, because qstat's tables truncate ids
+ * and names.
+ */
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import {
   SUSPENDED,
@@ -44,7 +47,7 @@ const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
       reason: comment.replace(/^(Not Running: |Job run at .*)/, ''),
       isStuck: comment.startsWith('Can Never Run'),
     };
-  // PBS never releases a job that awaits one which was deleted before it started.
+  // PBS never releases a job whose dependency was deleted before it started.
   if (awaited.length > 0 && !awaited.some(isLive))
     return {
       reason: `held for ${awaited.join(', ')}, which has left the queue`,
@@ -88,9 +91,10 @@ export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
   if (ids.length === 0) await requireVisible(jobs);
   const live = await liveJobs(ids, jobs.cluster);
   const others = [...new Set([...live.values()].flatMap(awaitedBy))].filter((id) => !live.has(id));
-  // Each id names its own server.
+  // No server is passed, because each id includes its server's name.
   const liveOthers = await liveJobs(others, undefined).catch(onFailure(null));
-  // A job that has ended since the first answer has released those that awaited it.
+  // A dependency may have ended since the first query and released its dependents, so query them
+  // again.
   const hasEnded = liveOthers !== null && liveOthers.size < others.length;
   const now = hasEnded ? await liveJobs([...live.keys()], jobs.cluster) : live;
   const isLive = (id: string): boolean => !others.includes(id) || liveOthers?.has(id) !== false;

@@ -55,7 +55,9 @@ const extreme = (
 ): number | undefined =>
   hosts.length === 0 ? undefined : hosts.map((host) => host[resource]).reduce((a, b) => pick(a, b));
 
-/** The scheduler lets a chunk that is larger than every host wait for ever, as if the hosts were busy. */
+/**
+ * Rejects a chunk that fits no host. PBS would leave it queued forever, as if the hosts were busy.
+ */
 const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never => {
   const largest = Object.fromEntries(
     RESOURCES.map((each) => [each, extreme(hosts, each, Math.max)]),
@@ -71,14 +73,17 @@ const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never =
   throw batchError(`no PBS node has ${wanted}${most}`);
 };
 
-/** Kilobytes are exact for the memory of a host, which must not be rounded up. */
+/**
+ * Formats an amount. Memory that is not a whole number of megabytes is given in kilobytes, because
+ * rounding up a host's total would exceed it.
+ */
 const amountText = (resource: keyof Resources, amount: number): string => {
   if (resource !== 'memoryBytes') return String(amount);
   return amount % MEGABYTE === 0 ? `${amount / MEGABYTE}mb` : `${Math.ceil(amount / 1024)}kb`;
 };
 
 export interface ChunkRequest {
-  /** What the native options ask for. */
+  /** The resources requested through --batch-option. */
   readonly given: Chunk;
   readonly isWholeNode: boolean;
   readonly server: string | undefined;
@@ -86,11 +91,11 @@ export interface ChunkRequest {
 }
 
 /**
- * PBS has no word for all of a node, and its control groups confine a job to its chunk even on an
- * exclusive host. So a whole node is asked for with the size of the smallest host that fits the items.
- * Without `mem`, it would get 256 MB (pbs_cgroups.CF).
+ * Returns the chunk to request, followed by a fallback in case the site rejects that much memory.
  *
- * Resolves to the chunk, and then to the one to try if the site refuses its memory.
+ * PBS has no way to request all of a node's resources, and its cgroups confine a job to its chunk
+ * even on an exclusive host. A whole node is therefore requested with the size of the smallest host
+ * that fits the items. `mem` must be included, or the job would get only 256 MB (pbs_cgroups.CF).
  */
 export const chunksFor = async (
   request: AllocationRequest,
@@ -114,7 +119,8 @@ export const chunksFor = async (
     .map(sizeOf)
     .filter((host) => host.cpus > 0);
   const fitting = hosts.filter((host) => shortageIn(host, needs) === null);
-  // With a chunk of their own, users can ask for hosts that the server does not list yet.
+  // A chunk that the user specified is not rejected, because it may be meant for hosts that the
+  // server does not list yet.
   if (hosts.length > 0 && fitting.length === 0 && given.size === 0) refuseUnfitting(hosts, needs);
   const ofWholeNode = (resource: keyof Resources): number => {
     const limits = destination

@@ -18,7 +18,10 @@ import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
 /** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
 const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$/;
 
-/** What -V exports. It would override -v (set_job_env in qsub.c), so it lacks what -v sets. */
+/**
+ * The environment for -V to export. It omits the variables set by -v, because -V would override
+ * them (set_job_env in qsub.c).
+ */
 const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessEnv => {
   const set = new Set([
     ...Object.values(VARIABLES),
@@ -46,7 +49,10 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
   return HOST_DENIED.test(message) ? 'host-denied' : null;
 };
 
-/** The server accepts a job that awaits an unknown one, and then deletes it. */
+/**
+ * Drops dependencies that have already ended. The server would accept a job that depends on an
+ * unknown job, and then delete it.
+ */
 const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promise<string[]> => {
   const others = ids.filter((id) => id !== ownId());
   const live = await liveJobs(others, cluster).catch((error: FlockstepError) => {
@@ -83,7 +89,8 @@ export const pbs: BatchSystem<'PBS'> = {
     preamble: PREAMBLE,
     requeueLine: restartLine,
   },
-  // The dependents of a queued job stay held, and those of a held job are deleted (job_abt in job_func.c).
+  // When a queued job is cancelled, its dependents stay held. When a held job is cancelled, they
+  // are deleted (job_abt in job_func.c).
   losesDependents: true,
   // Grid Engine has no pbsnodes, and the wrappers that come with Slurm have no qselect.
   isInstalled: () =>

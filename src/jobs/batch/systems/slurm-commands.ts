@@ -1,4 +1,7 @@
-/** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
+/**
+ * Runs Slurm's commands without the user's variables that would change the target cluster or the
+ * output.
+ */
 import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
@@ -21,7 +24,7 @@ export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
   return withoutVariables(environment, ...DISTURBING, ...(isInJob ? [OF_JOB] : []));
 };
 
-/** Without a cluster, the command goes to that of this host. */
+/** If no cluster is given, the command uses this host's cluster. */
 export const onCluster = (cluster: string | undefined): string[] =>
   cluster === undefined ? [] : [`--clusters=${cluster}`];
 
@@ -30,7 +33,7 @@ export const isSeveral = (cluster = ''): boolean => cluster === 'all' || cluster
 export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
   runProgram(command, { environment: cleaned(exactEnvironment()), timeoutMs });
 
-/** One line for each object. Empty if scontrol gives no answer. */
+/** Runs `scontrol show`, which prints one line per object. Empty if it fails. */
 export const show = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>
   ask(['scontrol', ...onCluster(cluster), '--all', '--oneliner', 'show', ...what]).catch(
     onFailure([]),
@@ -49,7 +52,7 @@ export const settingOf = async (
   return value?.trim().split(',') ?? null;
 };
 
-/** Nodes of one partition that are equal in these figures. */
+/** A set of nodes in one partition that have identical properties. */
 export interface NodeGroup {
   readonly partition: string;
   readonly isDefault: boolean;
@@ -71,7 +74,7 @@ export const minutesIn = (text: string): number | null => {
   return (Number(days ?? 0) * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
 };
 
-/** Empty if sinfo gives no answer, because every caller can do without one. */
+/** Returns an empty list if sinfo fails, because the information is optional for all callers. */
 export const nodeGroups = async (cluster: string | undefined): Promise<NodeGroup[]> => {
   const words = ['--noheader', '--all', '--exact', '--format=%P|%a|%l|%c|%m|%N'];
   const lines = await ask(['sinfo', ...onCluster(cluster), ...words]).catch(onFailure([]));

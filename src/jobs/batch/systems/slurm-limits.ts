@@ -1,7 +1,8 @@
 /**
- * Compares a waiting batch job with the limits of its QOS and its account. Without DenyOnLimit, Slurm
- * accepts one that alone exceeds a limit, and gives it the same reason as one that waits for other
- * batch jobs to end (_qos_job_runnable_post_select in acct_policy.c).
+ * Compares a waiting batch job with the limits of its QOS and account, to find out whether it can
+ * ever start. Without DenyOnLimit, Slurm accepts a job that exceeds a limit by itself, and shows
+ * the same pending reason as for a job that is merely waiting for others to finish
+ * (_qos_job_runnable_post_select in acct_policy.c).
  */
 import { fieldIn, nodeGroups, show } from './slurm-commands.ts';
 
@@ -16,7 +17,10 @@ const amountsIn = (list = ''): Map<string, number> =>
     ),
   );
 
-/** Until a batch job has its whole node, Slurm shows only the processors that its options name. */
+/**
+ * Returns the job's resource request. For a pending whole-node job, Slurm shows only the CPUs named
+ * in its options, so the size of the smallest suitable node is used instead.
+ */
 const requestOf = async (
   job: string,
   cluster: string | undefined,
@@ -44,7 +48,10 @@ const qosNamesOf = async (job: string, cluster: string | undefined): Promise<str
     .map((line) => [fieldIn(job, 'QOS') ?? [], fieldIn(line, 'QoS') ?? []].flat());
 };
 
-/** The resources, such as `cpu` or `mem`, of which it asks for more than it can ever get. */
+/**
+ * Returns the resources, such as `cpu` or `mem`, for which the batch job requests more than its
+ * limits can ever allow.
+ */
 export const exceededResources = async (
   number: string,
   cluster: string | undefined,
@@ -72,7 +79,8 @@ export const exceededResources = async (
     );
     // A QOS overrides the associations. Which of two QOS prevails is not shown, so the larger limit counts.
     if (ofQos.length > 0) return Math.max(...ofQos);
-    // A user's association has inherited or replaced the account's limits for one job.
+    // Per-job limits are read only from the user's association, which already inherits or overrides
+    // the account's.
     const binding = associations.filter(
       (line) => limit === 'GrpTRES' || fieldIn(line, 'UserName') !== undefined,
     );

@@ -1,6 +1,7 @@
 /**
- * Asks Slurm for memory. --exclusive gives all processors of a node, but only the site's default
- * memory (sbatch(1)). --mem is both a minimum and a limit, so only --mem=0 suits nodes of several sizes.
+ * Builds the sbatch options that request memory. --exclusive grants all of a node's CPUs, but only
+ * the site's default memory (sbatch(1)). --mem is both a minimum and a limit, so only --mem=0 gets
+ * all the memory when nodes differ in size.
  */
 import type { AllocationRequest } from '../batch-system.ts';
 import { fieldIn, isSeveral, nodeGroups, show, type NodeGroup } from './slurm-commands.ts';
@@ -10,7 +11,10 @@ const MEGABYTE = 2 ** 20;
 
 interface LimitedGroup extends NodeGroup {
   readonly allowedMegabytes: number;
-  /** For all its processors. Undefined if the site has no default. */
+  /**
+   * The default memory for a job that uses all of the node's CPUs. Undefined if the site has no
+   * default.
+   */
   readonly defaultMegabytes: number | undefined;
 }
 
@@ -45,7 +49,10 @@ const withLimits = async (
 
 const exactly = (megabytes: number): string[] => [`--mem=${megabytes}M`];
 
-/** The amount for a node or a processor that fits all nodes and gives the most. Empty if the default is better. */
+/**
+ * Returns the largest --mem or --mem-per-cpu request that every node allows. Empty if the site's
+ * default gives at least as much.
+ */
 const largestAmount = (groups: readonly LimitedGroup[], needed: number): string[][] => {
   const perNode = Math.min(...groups.map((group) => group.allowedMegabytes));
   const perProcessor = Math.floor(
@@ -66,7 +73,10 @@ const largestAmount = (groups: readonly LimitedGroup[], needed: number): string[
   ];
 };
 
-/** The requests for all memory of the nodes that have `needed` megabytes. */
+/**
+ * Alternative option lists that request all of a node's memory, on nodes with at least `needed`
+ * megabytes.
+ */
 const forAllMemory = (
   options: readonly string[],
   usable: readonly LimitedGroup[],
@@ -74,7 +84,7 @@ const forAllMemory = (
 ): string[][] => {
   const fitting = usable.filter((group) => group.allowedMegabytes >= needed);
   const byNumber = largestAmount(fitting, needed);
-  // Slurm refuses --mem=0 above a limit.
+  // Slurm rejects --mem=0 if a node has more memory than a job is allowed.
   if (usable.some((group) => group.allowedMegabytes < group.megabytes)) return byNumber;
   const small = usable.filter((group) => !fitting.includes(group)).map(({ hosts }) => hosts);
   if (small.length === 0) return [['--mem=0'], ...byNumber];
@@ -85,7 +95,10 @@ const forAllMemory = (
   return [['--mem=0', `--exclude=${hosts.join()}`], ...byNumber];
 };
 
-/** For options that name no memory: the options to add, and then those to try if the site refuses. */
+/**
+ * Returns the memory options to add, followed by fallbacks in case the site rejects them. Used when
+ * `options` do not specify memory.
+ */
 export const memoryRequests = async (
   options: readonly string[],
   { least, wantedMemoryBytes = least.memoryBytes }: AllocationRequest,
@@ -95,14 +108,15 @@ export const memoryRequests = async (
   const wanted = Math.ceil(wantedMemoryBytes / MEGABYTE);
   if (needed === 0 && !isWholeNode(options)) return [];
   const groups = isSeveral(cluster) ? [] : await nodeGroups(cluster);
-  // 1 is the default of RealMemory. Such a site refuses every request for memory.
+  // RealMemory defaults to 1. A site that leaves it unconfigured rejects every memory request.
   if (groups.length > 0 && groups.every(({ megabytes }) => megabytes === 1)) return [];
   const named = (valueIn(options, 'partition') ?? process.env['SBATCH_PARTITION'])?.split(',');
   const chosen = groups.filter((group) => named?.includes(group.partition) ?? group.isDefault);
   const usable = await withLimits(chosen, cluster);
   if (usable.length === 0) return needed === 0 ? [['--mem=0'], []] : [exactly(wanted)];
   const most = Math.max(...usable.map((group) => group.allowedMegabytes));
-  // Slurm then says that no node fits, unless the site sends the batch job to another partition.
+  // Request it anyway. Slurm will report that no node fits, unless the site redirects the batch job
+  // to another partition.
   if (most < needed) return [exactly(needed)];
   if (!isWholeNode(options))
     return wanted < most ? [exactly(wanted)] : forAllMemory(options, usable, needed);

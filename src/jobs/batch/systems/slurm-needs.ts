@@ -1,4 +1,7 @@
-/** What options of sbatch give a batch job, and which further ones the needs of its items call for. */
+/**
+ * Computes the resources that a list of sbatch options provides, and adds options to meet the
+ * items' requirements.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
@@ -7,7 +10,7 @@ import { memoryRequests } from './slurm-memory.ts';
 import { isWholeNode, optionOf, valueIn, without } from './slurm-options.ts';
 
 const MEMORY_OPTIONS = ['mem', 'mem-per-cpu', 'mem-per-gpu'];
-/** With these, the number of processors depends on the node. */
+/** With these options, the number of CPUs depends on the node. */
 const OPEN_ENDED = ['cpus-per-gpu', 'tres-per-task', 'ntasks-per-gpu', 'ntasks-per-socket'];
 /** The variables that stand for options about memory and GPUs (sbatch/opt.c). */
 const VARIABLES = {
@@ -35,7 +38,7 @@ const bytesIn = (options: readonly string[], name: string): number | undefined =
 const tasksIn = (options: readonly string[]): number | undefined =>
   countIn(options, 'ntasks') ?? countIn(options, 'ntasks-per-node');
 
-/** The processors that a node must have for these options. */
+/** The minimum number of CPUs that these options require on a node. */
 const cpusAsked = (options: readonly string[]): number =>
   Math.max(
     (countIn(options, 'cpus-per-task') ?? 1) * (tasksIn(options) ?? 1),
@@ -75,7 +78,10 @@ export const roomOf = (options: readonly string[]): Partial<Resources> => {
   return { ...(cpus && { cpus }), ...(gpus && { gpus }), ...(memoryBytes && { memoryBytes }) };
 };
 
-/** As in sbatch, a variable counts only without its option, and the options for memory count as one. */
+/**
+ * Converts SBATCH_ variables to options. As in sbatch, an explicit option overrides its variable,
+ * and any memory option overrides all memory variables.
+ */
 const optionsOfVariables = (options: readonly string[]): Map<string, string> =>
   new Map(
     Object.entries(VARIABLES).flatMap(([variable, name]) => {
@@ -105,7 +111,10 @@ const forProcessors = (options: readonly string[], least: Resources): string[] =
   return count > cpusAsked(options) ? [`--mincpus=${count}`] : [];
 };
 
-/** Only the last --gres counts, so this one repeats the user's. "none" is for sites that manage no GPUs. */
+/**
+ * sbatch uses only the last --gres, so the added one includes the user's value. --gres=none turns
+ * this off, for sites that do not manage GPUs.
+ */
 const forGpus = (options: readonly string[], count: number): string[] => {
   const gres = valueIn(options, 'gres');
   const isStated =
@@ -116,7 +125,9 @@ const forGpus = (options: readonly string[], count: number): string[] => {
   return [`--gres=${gres === undefined ? '' : `${gres},`}gpu:${count}`];
 };
 
-/** The options, with those that the needs call for. Throws E_USAGE if the options give too little. */
+/**
+ * Adds the options that the items require. Throws E_USAGE if the given options provide too little.
+ */
 export const withNeeds = async (
   options: readonly string[],
   request: AllocationRequest,

@@ -1,9 +1,12 @@
-/** Reads options of sbatch as its getopt_long does: short ones in groups, and long ones abbreviated. */
+/**
+ * Parses sbatch options as getopt_long does: short options may be grouped, and long options
+ * abbreviated.
+ */
 import { refuseOption, wordsIn } from '../native-options.ts';
 
 /**
- * The options that matter here, from slurm_opt.c. Each has its shortest abbreviation that no other
- * option of sbatch shares, and its letter.
+ * The relevant options from slurm_opt.c, each with its shortest unambiguous abbreviation and its
+ * short form.
  */
 const KNOWN: Readonly<Record<string, readonly [shortest: string, letter?: string]>> = {
   array: ['ar', 'a'],
@@ -56,7 +59,7 @@ export interface Option {
   readonly value: string;
 }
 
-/** Reads one element of what `optionsIn` returns. */
+/** Parses one element of the result of `splitSbatchOptions`. */
 export const optionOf = (word: string): Option => {
   const [, long, letter, value = ''] = /^(?:--([^=]+)=?|-(.))(.*)$/s.exec(word) ?? [];
   const [name = ''] =
@@ -83,7 +86,10 @@ const ungrouped = (word: string): string[] => {
   return first === undefined ? [word] : [`-${first}`, ...ungrouped(`-${rest}`)];
 };
 
-/** Splits a text into options, each one argument with its value, so that none is taken for the script. */
+/**
+ * Splits a string into options. Each is joined with its value into one argument, so that sbatch
+ * cannot mistake a value for the script.
+ */
 export const optionsIn = (text: string): string[] => {
   const options: string[] = [];
   for (const word of wordsIn(text)) {

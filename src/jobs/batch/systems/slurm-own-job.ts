@@ -1,6 +1,6 @@
 /**
- * Questions and requests about the enclosing batch job. They go to the cluster of this node, which is
- * that of the batch job whatever the user's variables say.
+ * Queries and requeues the Slurm batch job that this process runs in. Commands always go to this
+ * node's cluster, regardless of the user's variables.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,15 +11,19 @@ import type { EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';
 
 /**
- * Slurm ends a job with CONT, TERM, and KILL after KillWait (30 s by default). Commands may get no signal
- * from Slurm, so the master ends them after this time. Those that end within it need not run again.
+ * Slurm ends a job with CONT, TERM, and then KILL after KillWait (30 s by default). Commands may
+ * get no signal from Slurm, so the master terminates them after this delay. Commands that finish
+ * within it do not have to run again.
  */
 export const ENDING_MS = 10_000;
-/** Less than ENDING_MS, so that the answer comes before the commands must be ended. */
+/**
+ * Shorter than SLURM_TERM_GRACE_MS, so that the query finishes before the commands must be
+ * terminated.
+ */
 const OWN_JOB_TIMEOUT_MS = 8_000;
 /**
- * Linux delivers pending signals by their numbers, so a process that has not run between Slurm's CONT
- * and TERM gets TERM first. Its CONT follows within this time.
+ * How long to wait for CONT after TERM. Linux delivers pending signals in numeric order, so a
+ * process that was not scheduled between Slurm's CONT and TERM receives TERM first.
  */
 const TERM_TO_CONT_MS = 250;
 const MEGABYTE = 2 ** 20;
@@ -34,10 +38,13 @@ const ownFields = async (): Promise<(name: string) => string> => {
 const hasPreemptTime = (field: (name: string) => string): boolean =>
   /^[0-9]/.test(field('PreemptTime'));
 
-/** True from the start of the grace time of a preemption. False without an answer. */
+/** True once a preemption's grace time has started. False if the query fails. */
 const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, onFailure(false));
 
-/** Slurm shows every job that it is ending as COMPLETING. Other fields tell the causes apart. */
+/**
+ * Slurm shows every terminating job as COMPLETING, so other fields are needed to distinguish the
+ * causes.
+ */
 export const isCancelled = async (): Promise<boolean> => {
   const field = await ownFields();
   const isRequeued = Number(field('Restarts')) > Number(process.env['SLURM_RESTART_COUNT'] ?? 0);
@@ -51,7 +58,8 @@ export const requeue = async (): Promise<Requeue> => {
     return 'requeued';
   } catch (error) {
     ignoreFailure(error);
-    // A requeue ends all processes of the job, and may reach scontrol before the answer does.
+    // A requeue signals all of the job's processes, and may kill scontrol itself before it gets a
+    // response.
     const isEnded = (error as FlockstepError).details.signal === 'SIGTERM';
     if (isEnded || /Job is pending/i.test(messageOf(error))) return 'requeued';
     if (/disabled|denied/i.test(messageOf(error))) return 'forbidden';
@@ -79,11 +87,11 @@ const ownJobIn = (
 };
 
 /**
- * The time that the enclosing job has left, by squeue. Null if it has no limit, if it is not running,
- * or without an answer.
+ * The job's remaining time according to squeue. Null if it has no limit or is not running, or if
+ * the query fails.
  */
 const askTimeLeftMs = (environment: Environment): number | null => {
-  // Slurm sets one of these beside the id; a variable that someone set by hand names no job.
+  // A real job also has one of these variables, so ignore a job id that was set by hand.
   const isOfSlurm =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
   if (!isOfSlurm || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
@@ -117,17 +125,23 @@ export const memoryBytes = (environment: Environment): number | null => {
 
 /** A job is SIGNALING while its CONT is being delivered (job_signal in job_mgr.c). */
 const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
-/** Without an answer, a TERM counts as a warning if the job's time limit is this far away. */
+/**
+ * If squeue fails, a TERM is treated as an early warning when the job's remaining time is in this
+ * range.
+ */
 const WARNING_MS = { min: 30_000, max: 15 * 60_000 };
 
-/** slurmstepd sets this variable (task.c). It does not signal a process that it has not started. */
+/**
+ * Whether slurmstepd started this process, in which case it set this variable (task.c). slurmstepd
+ * signals only processes that it started.
+ */
 const isInSlurmStep = (environment: Environment): boolean =>
   environment['SLURMD_NODENAME'] !== undefined;
 
 /**
- * Tells Slurm's early warning from the end of the job. Both are CONT followed by TERM
+ * Distinguishes Slurm's early warning from the end of the job. Both are CONT followed by TERM
  * (send_job_warn_signal in slurmctld/job_mgr.c; KillWait in slurm.conf(5)), so only the job's state
- * differs: after a warning, and in the grace time of a preemption, the job is still running.
+ * differs: after a warning, and during a preemption's grace time, the job is still running.
  *
  * Resolves within OWN_JOB_TIMEOUT_MS.
  */

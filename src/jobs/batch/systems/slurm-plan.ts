@@ -1,7 +1,8 @@
 /**
- * Turns a request into options of sbatch. They go on its command line, not into #SBATCH lines: there no
- * text needs quoting, and no SBATCH_ variable overrides them. With --requeue, Slurm itself restarts a
- * batch job after a node failure, and after a preemption unless the site has chosen to cancel.
+ * Turns an allocation request into sbatch options. They are passed on the command line rather than
+ * as #SBATCH lines, so they need no quoting and SBATCH_ variables cannot override them. With
+ * --requeue, Slurm itself restarts a batch job after a node failure, and after preemption unless
+ * the site cancels preempted jobs.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
@@ -16,7 +17,7 @@ const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
 ];
 const PROCESSORS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
 
-/** In sbatch, the option comes before SLURM_CLUSTERS, and that before SBATCH_CLUSTERS. */
+/** The order of precedence in sbatch is --clusters, SLURM_CLUSTERS, SBATCH_CLUSTERS. */
 export const chosenCluster = (options: readonly string[]): string | undefined => {
   const { SLURM_CLUSTERS: general, SBATCH_CLUSTERS: own } = process.env;
   // Slurm keeps the names of clusters in lower case.

@@ -1,6 +1,7 @@
 /**
- * The reasons for which a batch job does not start by itself. squeue prints the name of a reason
- * (job_state_reason.c), or the controller's own text where it has one (state_desc in slurmctld).
+ * Recognizes the pending reasons that mean a batch job will not start without intervention, and
+ * suggests remedies. squeue prints either the name of a reason (job_state_reason.c) or the
+ * controller's free-form text (state_desc in slurmctld).
  */
 import type { BatchJob } from '../batch-system.ts';
 import { fieldIn, minutesIn, nodeGroups, settingOf, show } from './slurm-commands.ts';
@@ -8,9 +9,11 @@ import { exceededResources } from './slurm-limits.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
- *   job        it never starts, in any partition
- *   partition  it never starts in the partition that the controller has tried last
- *   person     it starts when somebody acts, so it keeps its place in the queue
+ * What a reason implies for the batch job:
+ *
+ * - `job`: it can never start, in any partition.
+ * - `partition`: it can never start in the partition that the controller tried last.
+ * - `person`: it will start once someone intervenes, so it should stay in the queue.
  */
 type Kind = 'job' | 'partition' | 'person';
 
@@ -101,7 +104,10 @@ export interface Waiting {
   readonly number: string;
 }
 
-/** The reason is that of one partition, so each must be ruled out by what sinfo says of it. */
+/**
+ * Checks all of the job's partitions against sinfo, because the reported reason applies to only one
+ * of them.
+ */
 const fitsNoPartition = async (
   { partitions, cluster, number }: Waiting,
   kind: Kind,
@@ -118,7 +124,10 @@ const fitsNoPartition = async (
   });
 };
 
-/** Without accounting, some releases give this reason until the backfill scheduler starts the job. */
+/**
+ * Whether the site enforces accounts. If it does not, some Slurm releases still show InvalidAccount
+ * until the backfill scheduler starts the job.
+ */
 const checksAccounts = async ({ cluster }: Waiting): Promise<boolean> => {
   const enforced = await settingOf('AccountingStorageEnforce', cluster).catch(
     onFailure<string[]>([]),
@@ -126,7 +135,7 @@ const checksAccounts = async ({ cluster }: Waiting): Promise<boolean> => {
   return enforced?.includes('associations') ?? true;
 };
 
-/** The limits on the resources that several batch jobs have together. */
+/** Reasons that refer to a limit on the combined resources of several batch jobs. */
 const SHARED_LIMIT =
   /^(QOSMax|Max|QOSGrp|AssocGrp)(Cpu|Mem|Memory|Node|GRES|Billing)(PerUser|PerAccount)?(Limit)?$/;
 

@@ -1,8 +1,9 @@
 /**
  * Slurm as a BatchSystem, through sbatch, squeue, scancel and scontrol.
  *
- * Each cluster numbers its jobs by itself. So if a submission may use several clusters, an id is the
- * number, a dot and the cluster, and every command that takes a number goes to that cluster alone.
+ * Job numbers are unique only within a cluster. If a submission may use several clusters, ids
+ * therefore have the form NUMBER.CLUSTER, and each command that takes a job number is sent to that
+ * cluster only.
  */
 import { open } from 'node:fs/promises';
 import { FlockstepError } from '../../../base/errors/errors.ts';
@@ -25,7 +26,10 @@ import { chosenCluster, plan } from './slurm-plan.ts';
 import { outlookOf, type Outlook } from './slurm-reasons.ts';
 
 const OUTPUT = '--output=';
-/** Slurm's messages come last, and a requeued batch job appends to its log. */
+/**
+ * Only the end of the log is searched, because Slurm's messages come last and earlier parts may
+ * predate a requeue.
+ */
 const TAIL_BYTES = 2048;
 /**
  * The first is from OverMemoryKill (jobacct_gather.c, job_mem_limit.c). The second is from a cgroup
@@ -33,13 +37,16 @@ const TAIL_BYTES = 2048;
  */
 const OUT_OF_MEMORY = /exceeded (?:job |virtual )?memory limit|Detected \d+ oom[-_]kill event/i;
 
-/** A number of a batch job, with the cluster that has it. */
+/** A batch job's number and cluster. */
 interface JobAddress {
   readonly number: string;
   readonly cluster: string | undefined;
 }
 
-/** Version 1 records no cluster, so its options or the user's variables still choose one. */
+/**
+ * Version 1 submissions do not store a cluster, so it comes from their options or the user's
+ * variables.
+ */
 const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
   schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
 
@@ -70,7 +77,8 @@ const submitCommand = (
   const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
   const kept = without(jobs.options, 'clusters', ...firstStartOnly);
   const typed = valueIn(kept, 'dependency');
-  // Slurm takes one list, which cannot have a further condition after alternatives or a bare id.
+  // Slurm accepts only one dependency list, and it cannot be extended if it uses `?` (any of) or is
+  // a bare job id.
   const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
   // A batch job can wait only for those of its own cluster.
   const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
@@ -94,7 +102,10 @@ const addressIn = (lines: readonly string[]): JobAddress | undefined => {
   return number === undefined ? undefined : { number, cluster: cluster?.toLowerCase() };
 };
 
-/** Errors of the connection (slurm_errno.c, strerror), after which the controller may have the request. */
+/**
+ * Connection errors (slurm_errno.c, strerror), after which the controller may still have received
+ * the request.
+ */
 const UNANSWERED = new RegExp(
   'submission failed: .*(timed? ?out|zero bytes|(send|receive|shutdown) failure|message|connection|' +
     'socket|protocol|credential|header|incompatible|broken pipe|transport|interrupted|' +
@@ -103,14 +114,16 @@ const UNANSWERED = new RegExp(
 );
 
 /**
- * "Unspecified error" is the answer of a submit plugin that returns slurm.ERROR. If it comes from the
- * connection instead, the function that failed has logged its name (slurm_protocol_api.c).
+ * "Unspecified error" normally means that a submit plugin rejected the job with slurm.ERROR. If it
+ * was a connection error instead, the name of the failed function precedes it
+ * (slurm_protocol_api.c).
  */
 const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
 
 /**
- * sbatch itself fails either before it sends the request, or with "Batch job submission failed" and the
- * cause (sbatch.c). A site's wrapper may also fail after sbatch has succeeded.
+ * Whether it is certain that nothing was queued. sbatch fails either before sending the request, or
+ * with "Batch job submission failed" and the cause (sbatch.c). Other failures may come from a
+ * site's wrapper after sbatch has succeeded.
  */
 const isRefusal = ({ details }: FlockstepError): boolean => {
   const { status, stderr = '', lines = [] } = details;
@@ -131,10 +144,12 @@ const cancelOn = async (
   cluster: string | undefined,
   numbers: readonly string[],
 ): Promise<void> => {
-  // The name protects a job that has the same number on another cluster, or after a loss of state.
+  // --name avoids cancelling an unrelated job with the same number, which can exist on another
+  // cluster or after Slurm loses its state.
   const command = ['scancel', '--quiet', ...onCluster(cluster), `--name=${name}`, ...numbers];
   await ask(command, REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
-    // With a filter, scancel cancels the others and silently exits with 1 if one has ended.
+    // With a filter, scancel silently exits with status 1 if any job has already ended, but still
+    // cancels the rest.
     const { status, stderr } = error.details;
     if (status !== 1 || stderr !== '') throw error;
   });
@@ -153,7 +168,7 @@ const rowsOf = async (
       line,
       cluster: chosen,
     }));
-  // Only the headings name the clusters.
+  // Keep the headers, because they are the only place where squeue prints the cluster.
   let cluster: string | undefined;
   const rows = (await ask(['squeue', ...filter])).map((line) => {
     cluster = /^CLUSTER: ([\w.-]{1,40})$/.exec(line)?.[1]?.toLowerCase() ?? cluster;
@@ -166,7 +181,10 @@ const rowsOf = async (
   return rows;
 };
 
-/** Cancels a batch job that a site's wrapper or plugin has sent where no later command would look. */
+/**
+ * Cancels the batch job and throws if a site's wrapper or plugin redirected it to a cluster that
+ * flockstep would not query.
+ */
 const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): Promise<void> => {
   const chosen = clusterOf(jobs);
   if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
@@ -204,7 +222,7 @@ const STATES: Readonly<Record<string, BatchJob['state']>> = {
   COMPLETING: 'ending',
 };
 
-/** With PrivateData=jobs, squeue omits the jobs of other users without a word, except for root. */
+/** With PrivateData=jobs, squeue silently omits other users' jobs, unless it runs as root. */
 const checkVisible = async (
   { user }: BatchJobs,
   clusters: readonly (string | undefined)[],
@@ -261,7 +279,10 @@ const tailOf = async (path: string): Promise<string> => {
   }
 };
 
-/** Reads from the log of a batch job why Slurm has ended it. Unlike sacct, this needs no accounting. */
+/**
+ * Searches a batch job's log for Slurm's out-of-memory messages. Unlike sacct, this works without
+ * accounting.
+ */
 const logsOutOfMemory = async (options: readonly string[], number: string): Promise<boolean> => {
   const pattern = options.findLast((word) => word.startsWith(OUTPUT))?.slice(OUTPUT.length) ?? '';
   const path = pattern.replaceAll(/%[%j]/g, (found) => (found === '%j' ? number : '%'));

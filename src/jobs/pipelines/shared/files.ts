@@ -1,4 +1,7 @@
-/** The content of a file or directory that `--with` names, and whether it still has that content. */
+/**
+ * Fingerprints a `--with` file or directory, and detects changes to it. A file's stamp is the
+ * metadata, such as size and modification time, that is compared to avoid reading it.
+ */
 import { hash } from 'node:crypto';
 import { readdirSync, statSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
@@ -22,7 +25,7 @@ import { nullUnlessOutage } from '../../../host/fs/read.ts';
 import { traverse } from '../../../host/fs/traverse.ts';
 
 export interface SharedFile {
-  /** Below the shared path, which is "." itself. */
+  /** The path relative to the `--with` path, or "." for that path itself. */
   readonly name: string;
   stamp: Stamp;
   /** Absent if the file was not read. */
@@ -31,7 +34,10 @@ export interface SharedFile {
 
 const COMPANIONS_MAX = 32;
 
-/** Only an outage is thrown: a file that the user may not read is no input of a command either. */
+/**
+ * Throws only on a file server outage. Other errors yield null, because a file that the user cannot
+ * read cannot be a command's input.
+ */
 const statusAt = (path: string, statOf = statAsync): Promise<BigIntStats | null> =>
   statOf(bytesOfText(path)).catch(nullUnlessOutage('read', path));
 
@@ -53,8 +59,8 @@ const digestAt = async (
 };
 
 /**
- * The regular files in the order of their names. Follows links, except into a circle. Opens no
- * file, so the stamps may be from this host's cache.
+ * Lists the regular files, sorted by name. Follows symbolic links, but skips cycles. No file is
+ * opened, so the stamps may come from this host's cache.
  */
 export const listFiles = async (root: string): Promise<SharedFile[]> => {
   const files: SharedFile[] = [];
@@ -86,8 +92,9 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
 };
 
 /**
- * Hashes the files from the smallest up, until HASHED_BYTES_MAX bytes are read in total. The other
- * files are identified by their size and their time in whole seconds, which any copy can keep.
+ * Hashes the files, smallest first, until HASHED_BYTES_MAX bytes have been read. The rest are
+ * identified by size and modification time, in whole seconds because copies may lose finer
+ * precision.
  */
 export const readShared = async (
   root: string,
@@ -108,7 +115,7 @@ export const readShared = async (
   return { files, digest: digestOfShared(root, files) };
 };
 
-/** Lists from before 0.2.0 may have checkpoints of JupyterLab, which do not count. */
+/** Ignores JupyterLab checkpoint files, which may appear in lists stored before 0.2.0. */
 export const digestOfShared = (root: string, files: readonly SharedFile[]): string => {
   const lines = files
     .filter(({ name }) => !isCheckpoint(name))
@@ -120,11 +127,12 @@ export const digestOfShared = (root: string, files: readonly SharedFile[]): stri
 };
 
 /**
- * The status of each file at this process's last look, which shows a `cp -p` that keeps size and time.
+ * Each file's full status when this process last checked it. Comparing it detects a `cp -p` that
+ * preserves the size and modification time.
  */
 const lastSeen = new WeakMap<SharedFile, BigIntStats>();
 
-/** A file that was only touched gets its new stamp. */
+/** If only the file's metadata has changed, updates its stamp and returns false. */
 const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
   const cached = await statusAt(path);
   const isTouched = file.sha256 !== undefined && !isUnchanged(lastSeen.get(file) ?? cached, cached);
@@ -140,7 +148,7 @@ const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
   return false;
 };
 
-/** The first file that is gone or has another content. */
+/** The first file that is missing or whose content has changed. */
 export const firstChanged = async (
   root: string,
   files: readonly SharedFile[],
@@ -163,9 +171,9 @@ export const firstAdded = async (
   return (await listFiles(root)).find(({ name }) => !known.has(name))?.name ?? null;
 };
 
-/** The files `PATH.*`, in which programs look for the index of a file. */
+/** Lists the files named `PATH.*`, which is where many programs expect a file's index. */
 export const companionsOf = (path: string): string[] => {
-  // The directory may be searched but not listed.
+  // The directory may have search permission but not read permission.
   const names = unlessFailing(() => (statSync(path).isFile() ? readdirSync(dirname(path)) : []));
   return (names ?? [])
     .filter((name) => name.startsWith(`${basename(path)}.`))

@@ -1,10 +1,11 @@
 /**
- * Gives the commands of one master their `{NAME}`: the user's own path, or a directory with the
- * results of a job, which is made before the first command and removed with the master.
+ * Provides the paths that the `{NAME}` placeholders of `--with` expand to on one master. Each is
+ * either the user's own path, or a directory of another job's results, which is created before the
+ * first command and removed when the master exits.
  *
- * Guarantee: an attempt counts only if the files are checked after its end, and are still those that
- * the item's key stands for. Commands that end close together share one check, and the checks take at
- * most a tenth of the time.
+ * Guarantee: an attempt counts only if a check after it finishes shows that the files still match
+ * the version in the item's key. Commands that finish at about the same time share one check, and
+ * checks take at most a tenth of the elapsed time.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -30,7 +31,7 @@ interface Prepared {
   readonly name: string;
   readonly path: string;
   readonly edited?: readonly string[] | undefined;
-  /** Resolves to the cause of a failure. */
+  /** Checks the files. Resolves to a failure reason, or to null if they are unchanged. */
   readonly look: () => Promise<string | null>;
 }
 
@@ -71,7 +72,7 @@ export class PreparedShared {
       };
     } catch (error) {
       if (error instanceof Refusal) return { refusal: `${NOT_RUN}${error.message}` };
-      // The caller tries again after an outage.
+      // Do not cache the failure, because the caller retries after an outage.
       this.prepared = null;
       throw error;
     }
@@ -79,7 +80,7 @@ export class PreparedShared {
 
   close(): Promise<void> {
     this.isClosed = true;
-    // `gc` removes whatever stays.
+    // If this fails, `gc` removes the directory later.
     return removeGradually(this.root).catch(ignoreFailure);
   }
 
@@ -123,8 +124,8 @@ export class PreparedShared {
     ];
     let looks = 0;
     const look = async (): Promise<string | null> => {
-      // The second check follows the first command, so it shows whether the program adds files there,
-      // such as an index.
+      // The second check runs just after the first command, so use it to detect programs that add
+      // files, such as an index.
       const added = (looks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(

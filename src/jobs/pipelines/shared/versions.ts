@@ -1,8 +1,10 @@
 /**
- * Decides which version of each `--with` a selection has, and makes it a part of the items' keys.
+ * Fixes the version of each `--with` input for a selection, and includes it in the items' keys as a
+ * tag (a digest of all the versions).
  *
- * The first master to know the versions stores them, and all others take that record. So one selection
- * never has the same input twice, even if a file changes before another master joins.
+ * The first master to determine the versions stores them, and the others use that record. A
+ * selection therefore never contains the same input twice, even if a file changes before another
+ * master joins.
  */
 import { hash } from 'node:crypto';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
@@ -31,19 +33,23 @@ import { WITH_TAG_DIGITS } from '../../../base/records/items/item.ts';
 
 type Version = NonNullable<SharedLink['version']>;
 
-/** `end` covers the jobs of `--with`. One that is incomplete has no version, and then nothing runs. */
+/**
+ * `end` records the state in which the `--with` jobs were read. An incomplete job has no version,
+ * in which case no item runs.
+ */
 export interface SharedVersions extends Pick<StepRecord, 'end'> {
   readonly with?: readonly Pick<SharedLink, 'name' | 'version'>[];
 }
 
 /**
- * A version that no item has. A dry run uses it for a job that is still running, whose results will
- * differ from the present ones.
+ * A dummy version that matches no item. A dry run uses it for a job that is still running, whose
+ * results are going to change.
  */
 const FUTURE: Version = { digest: '0'.repeat(64) };
 
 /**
- * The tag of these versions, with which the key of each item ends. Null if a `--with` has no version.
+ * The tag for these versions, which is the suffix of each item's key. Null if any `--with` input
+ * has no version.
  */
 export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
   if (shared.some(({ version }) => version === undefined)) return null;
@@ -52,8 +58,8 @@ export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
 };
 
 /**
- * Gives the input a key that ends with the tag. An item of values also gets an origin, so that its
- * result supersedes its results for other versions of `--with`.
+ * Gives the input a key that ends with the tag. Items that are not files also get an origin, so
+ * that a new result supersedes those for other versions of the `--with` inputs.
  */
 export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null): FoundInput => {
   if (input.isFinished === true) return input;
@@ -67,12 +73,12 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
 };
 
 /**
- * Narrows what the job knows of its input files: an unchanged file counts as finished only if its key
- * has the present tag.
+ * Wraps the job's lookup of known input files, so that an unchanged file counts as finished only if
+ * its key has the current tag.
  *
- * A key with a tag does not show that a file was too large to be hashed, so no stored version is
- * offered for such a file, and it is identified anew. The exception is the search for the original of
- * a copied file, whose stamp has no inode.
+ * A tagged key does not show whether the file was too large to hash, so the lookup returns nothing
+ * for such files and they are identified from scratch. The exception is a lookup without an inode
+ * number, which searches for the original of a copied file.
  */
 export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
   ...job,
@@ -114,7 +120,10 @@ const earlierVersion = async (
   return null;
 };
 
-/** A version keeps its digest while its files stay, because one from before 0.2.0 may cover checkpoints. */
+/**
+ * Reuses the previous digest if the files are unchanged. A digest stored before 0.2.0 may include
+ * JupyterLab checkpoint files, so it can differ from a fresh one.
+ */
 const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Version> => {
   const { files, digest } = await readShared(shared.path);
   const list = await storeList(context.storage, files);
@@ -143,7 +152,7 @@ const versionOfJob = async (
   return { digest: id, list: from?.[0]?.list ?? (await storeList(storage, [])) };
 };
 
-/** Null if the scan was ended. */
+/** Null if the scan was aborted. */
 const findVersions = async (context: ScanContext): Promise<Required<SharedVersions> | null> => {
   const { step, storage, persist, share, warn } = context;
   const earlier = step.shared.map(({ job }) => job && new EarlierResults(job, 'origin', warn));
@@ -175,18 +184,18 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
   return { with: versions, end: { read, problems: distinct(problems) } };
 };
 
-/** Null until a master has stored them, and this host sees that. */
+/** Null until a master has stored the versions and they are visible on this host. */
 export const storedVersions = (
   { directory, epoch }: StepStorage,
   selection: number,
 ): Promise<SharedVersions | null> => {
-  // A listing clears this client's cached absence of the name below it.
+  // List each ancestor directory to invalidate this client's negative lookup cache.
   for (const folder of [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection)])
     directory.listFresh(folder);
   return readStepIn(directory, layout.sharedVersions(epoch, selection));
 };
 
-/** Waits for the jobs of `--with`. Null if the scan was ended. */
+/** Waits for the `--with` jobs to finish. Null if the scan was aborted. */
 export const agreeOnVersions = async (context: ScanContext): Promise<SharedVersions | null> => {
   const { step, storage, job, persist } = context;
   if (storage === null) return findVersions(context);

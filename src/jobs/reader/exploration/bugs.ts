@@ -1,4 +1,4 @@
-/** Reads the bugs of a job that explores from its whole coverage log. */
+/** Reconstructs an exploration's bugs by reading its whole coverage log. */
 import { entriesOf } from '../../../runner/explore/log.ts';
 import { isFixed, signalGroupOf, type Group } from '../../../runner/explore/rules/bug-table.ts';
 import type { BugState } from '../../../base/records/exploration/bugs.ts';
@@ -9,26 +9,35 @@ import type { JobReader } from '../open.ts';
 export interface Bug extends Pick<BugState, 'kind' | 'type' | 'frames' | 'isCheck'> {
   /** 16 hex digits. */
   readonly id: string;
-  /** How often it was seen: the inputs that were kept, and those that were not. */
+  /** The number of inputs that triggered the bug, including discarded ones. */
   readonly count: number;
   /** Unix milliseconds. */
   readonly foundAt: number;
-  /** When a later build ran all its inputs well; null if none has, or if it has returned. */
+  /**
+   * When a later build ran all of the bug's inputs without failing. Null if that never happened, or
+   * if the bug has come back.
+   */
   readonly fixedAt: number | null;
   /**
-   * Empty unless the bug is neither open nor fixed: no input shows it any more, but some crash or
-   * hang as the bugs with these ids.
+   * The ids of the bugs that this bug's inputs now trigger instead. Non-empty only if no input
+   * triggers this bug any more but some still crash or hang, so it is neither open nor fixed.
    */
   readonly movedTo: readonly string[];
-  /** The lines of the first frame at which its inputs crash. Each may be a fault of its own. */
+  /**
+   * The source lines in the top stack frame at which the inputs crash. Each may be a separate
+   * defect.
+   */
   readonly lines?: readonly number[];
   /** Oldest first. Never empty. */
   readonly inputs: readonly FoundInput[];
-  /** The smallest of the inputs that still show it, or of all if none does. */
+  /** The smallest input that still triggers the bug or, if none does, the smallest overall. */
   readonly smallest: FoundInput;
 }
 
-/** An input that has joined another bug has the report of that bug. */
+/**
+ * Returns the bug's report. Skips inputs that now trigger a different bug, because their reports
+ * describe that bug.
+ */
 export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
   [smallest, ...inputs].find(({ bug, reportPath }) => bug === id && reportPath !== null)
     ?.reportPath ?? null;
@@ -36,14 +45,17 @@ export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
 export interface Bugs {
   /** Oldest first. */
   readonly bugs: readonly Bug[];
-  /** The coverage build of the last run. Null if it had none, or has format 4. */
+  /** The coverage build of the last run. Null if there was none, or if the log is in format 4. */
   readonly build: CoverageBuild | null;
 }
 
 interface Collected {
   readonly foundAt: number;
   readonly inputs: Set<FoundInput>;
-  /** Stands for the state of findings that were stored in format 4. */
+  /**
+   * The fallback classification, by signal, for findings stored in format 4, which has no bug
+   * states.
+   */
   readonly bySignal: Group;
 }
 

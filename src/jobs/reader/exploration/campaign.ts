@@ -1,4 +1,4 @@
-/** Reads the whole coverage log of a job that explores: its findings, and its coverage over time. */
+/** Reads an exploration's findings and coverage history from its whole coverage log. */
 import { entriesOf } from '../../../runner/explore/log.ts';
 import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts';
 import {
@@ -17,25 +17,30 @@ export interface FoundInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' 
   readonly signature: string;
   /** Relative to the output directory. */
   readonly path: string;
-  /** The path of its report, likewise. Null if there is none. */
+  /** The path of its report, relative to the output directory. Null if there is none. */
   reportPath: string | null;
   isOfSanitizerBuild: boolean;
-  /** NAME=VALUE: the variables with which it has crashed, if it was examined. */
+  /** The environment variables (NAME=VALUE) with which it crashed, if the crash was analyzed. */
   variables?: readonly string[] | undefined;
   /** The id of its bug. */
   bug: string;
   /** Unix milliseconds. */
   readonly foundAt: number;
-  /** When a later coverage build ran it well; null if none has, or if it has failed again since. */
+  /**
+   * When a later coverage build ran it without failing. Null if that never happened, or if it has
+   * failed again since.
+   */
   fixedAt: number | null;
 }
 
-/** The findings that the entries so far add up to. A file that is found again is listed once. */
+/**
+ * Accumulates findings from coverage log entries. An input that is found again is listed only once.
+ */
 export class FoundInputs {
   /** The inputs by their paths, oldest first. */
   readonly all = new Map<string, FoundInput>();
 
-  /** Returns the finding that `input` stores or renews, or null. */
+  /** Returns the finding that `input` adds or updates, or null. */
   add(input: KeptInput, at: number): FoundInput | null {
     const { content: item, name, bytes, parent, source, finding } = input;
     for (const folder of ['crashes', 'hangs']) {
@@ -82,7 +87,7 @@ export const coverageHistory = async ({
     const isSame = totals.edges === last.edges && findings === last.crashes + last.hangs;
     last = totals;
     if (isSame) continue;
-    // The clocks of hosts differ, and the order of the log is the true one.
+    // Keep the times monotonic: host clocks differ, and the log's order is authoritative.
     columns.at.push(Math.max(at, columns.at.at(-1) ?? 0));
     columns.edges.push(totals.edges);
     columns.findings.push(findings);

@@ -1,6 +1,7 @@
 /**
- * `verify --contents` for the inputs and reports that an exploration has kept. Each is in the store,
- * and has a copy in a flat directory, from which it can be restored, or the reverse.
+ * Implements `verify --contents` for an exploration's inputs and reports. Each exists both in the
+ * content store and in a directory such as corpus/ or crashes/, so either copy can be restored from
+ * the other.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
@@ -11,7 +12,7 @@ import { faultOfContent } from '../../store/damage.ts';
 
 const NO_COPY = 'no run recreates it, so restore it from a backup';
 
-/** Each finding has its remedy. */
+/** Returns the problems found, each with advice on how to repair it. */
 export const auditKeptFiles = async (
   output: RealDirectory,
   kept: KeptFiles,
@@ -25,7 +26,8 @@ export const auditKeptFiles = async (
     for (const [path, fault] of faults) {
       if (fault === null) continue;
       const to = output.hostPath(path);
-      // `install` also makes the directory, and does not write through a hard link.
+      // `install` also creates the directory, and replaces the file instead of writing through a
+      // hard link.
       const remedy =
         whole === undefined
           ? NO_COPY
@@ -36,7 +38,10 @@ export const auditKeptFiles = async (
   return findings;
 };
 
-/** A retired job has no log, so only the names of its flat directories say what they must hold. */
+/**
+ * A retired job has no coverage log, so each file in corpus/, crashes/ and hangs/ is checked
+ * against the digest in its name.
+ */
 export const auditRetiredCopies = async (output: RealDirectory): Promise<Finding[]> => {
   const findings: Finding[] = [];
   for (const folder of ['corpus', 'crashes', 'hangs'])

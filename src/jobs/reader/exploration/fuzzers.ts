@@ -1,6 +1,6 @@
 /**
- * Reads what the AFL++ instances of a hybrid campaign say about themselves. No record names another
- * `--afl-sync` than the default, so only the instances in the output directory are seen.
+ * Reads the statistics of the AFL++ instances in a hybrid campaign. A custom `--afl-sync` directory
+ * is not recorded anywhere, so only instances in the output directory are found.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,7 +43,10 @@ export class FuzzerReader {
     this.#output = output;
   }
 
-  /** May be called at any rate: it makes requests only when they are due. */
+  /**
+   * Adds the statistics to `status`. Cheap to call often, because the files are reread only every
+   * READ_AGAIN_MS.
+   */
   async addTo(status: Status): Promise<Status> {
     if (status.campaign === undefined || this.#output === null) return status;
     if (performance.now() - this.#readAtMs >= READ_AGAIN_MS) {

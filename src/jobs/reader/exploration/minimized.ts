@@ -1,4 +1,7 @@
-/** The input that `findings --minimize` has made for a bug. No record of the job knows it. */
+/**
+ * Chooses the input that reproduces a bug, preferring the one created by `findings --minimize`.
+ * That file is not in the job's records, so it is found by its path.
+ */
 import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -28,14 +31,14 @@ export const keptPathOf = (output: string, { smallest }: Bug): string => {
   return !existsSync(copy) && existsSync(stored) ? stored : copy;
 };
 
-/** The smallest input that is known to show the bug. */
+/** The smallest input that is known to trigger the bug. */
 export const reproducerOf = (output: string, bug: Bug, build: CoverageBuild | null): Reproducer => {
   const { bytes } = bug.smallest;
   const kept = { input: keptPathOf(output, bug), bytes, isMinimized: false };
   const input = minimizedPath(output, bug, build);
   const status = unlessFailing(() => lstatSync(input));
   if (status === null) return kept;
-  // A build that has mended only some of the kept inputs may have mended this one too.
+  // If a newer build has fixed some of the bug's inputs, it may have fixed the minimized input too.
   const isDoubtful =
     bug.fixedAt === null && bug.inputs.some(({ fixedAt }) => (fixedAt ?? 0) > status.mtimeMs);
   const isBetter = status.isFile() && status.size < bytes && !isDoubtful;

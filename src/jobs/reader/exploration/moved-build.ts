@@ -9,15 +9,16 @@ const INNER_PATH = /(?<=[=:,])\/[^=:,]+|(?<=")\/[^"]+|(?<=')\/[^']+/g;
 
 const exists = (path: string): boolean => existsSync(bytesOfText(path));
 
-/** The programs and the working directory, as far as they are not on this host. */
+/** Returns whichever of the build's programs and working directory do not exist on this host. */
 export const missingPathsOf = ({ argv, sanitizerArgv, directory }: CoverageBuild): string[] =>
   [argv[0], sanitizerArgv?.[0], directory].flatMap((path) =>
     path === undefined || exists(path) ? [] : [path],
   );
 
 /**
- * If a program or the working directory is gone, each path that exists at its former position relative
- * to the output directory is replaced by that one.
+ * Relocates the build if one of its programs or its working directory is missing. Each path is
+ * resolved at the same position relative to the new output directory, and replaced if something
+ * exists there.
  */
 export const buildBeside = (build: CoverageBuild, output: string): CoverageBuild => {
   const { argv, sanitizerArgv, directory, variables, output: former } = build;

@@ -1,10 +1,10 @@
 /**
- * Follows the output of one item through its attempts. The ledger says which master has an attempt,
- * and only that master's log is read. Masters do nothing for a follower.
+ * Follows one item's output across its attempts. The ledger shows which master runs each attempt,
+ * and only that master's log is read. No cooperation from the masters is needed.
  *
- * Guarantee: each record is yielded once, and those of an attempt in order. A log may lag behind the
- * ledger, so the next attempt waits a bounded time for the end of the one before. What arrives after
- * that time is still yielded, as a continuation.
+ * Guarantee: each record is yielded once, and each attempt's records are in order. A log may lag
+ * behind the ledger, so the follower waits a bounded time for the end of one attempt before showing
+ * the next. Records that arrive later are still yielded, marked as a continuation.
  */
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -13,7 +13,10 @@ import type { Transaction } from '../../../base/records/record-kinds.ts';
 import { entryOf, headOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
 import { LogTail } from './log-tail.ts';
 
-/** A master that predates `--with` keeps its log open, and Linux writes a changed page back within 35 s. */
+/**
+ * How long output may take to reach the server. Releases that predate `--with` keep the log open,
+ * and Linux writes dirty pages back within 35 s.
+ */
 const WRITE_BACK_MS = 45_000;
 /** A master collects records for up to 1.25 s before it writes them. */
 const WRITE_MS = 3_000;
@@ -23,23 +26,23 @@ export type FollowedEntry = LogEntry & { readonly isContinued?: true };
 export interface Moment {
   readonly nowMs: number;
   readonly state: Pick<ItemState, 'phase' | 'grants' | 'owner'>;
-  /** The incarnations of the masters that are alive. */
+  /** The IDs of the masters that are alive. */
   readonly alive: ReadonlySet<string>;
-  /** No master will continue an attempt, whatever the ledger says. */
+  /** True if no master will continue any attempt, even if the ledger still shows a lease. */
   readonly isStopped: boolean;
 }
 
 interface Attempt {
   readonly token: number;
   readonly file: string;
-  /** The ledger has a result of its command, so the log should have one. */
+  /** The ledger has a result for this attempt, so the log should have one too. */
   hasRun: boolean;
-  /** It had no living master when following began, so its log is complete. */
+  /** Its master was already gone when following started, so its log is complete. */
   isPast: boolean;
   started?: { readonly record: Extract<LogRecord, { kind: 'start' }>; readonly tail: LogTail };
-  /** Since when the ledger says that it is over. */
+  /** When the ledger first showed that the attempt was over. */
   overAtMs?: number;
-  /** An 'overdue' attempt no longer holds up the others. */
+  /** The follower has stopped waiting for an 'overdue' attempt, and shows the later ones. */
   stage: 'open' | 'overdue' | 'ended';
   isShown?: true;
 }
@@ -48,15 +51,15 @@ export class AttemptFollower {
   private readonly logs: string;
   private readonly item: string;
   private readonly attempts = new Map<number, Attempt>();
-  /** The searches for the starts of attempts, by the name of the log. */
+  /** The readers that scan for the start records of attempts, by log file name. */
   private readonly searches = new Map<string, LogTail>();
   /** The last token that is accounted for. Null before the first read. */
   private grants: number | null = null;
   private files: readonly string[] = [];
-  /** The attempt whose heading came last, unless it has been closed. */
+  /** The attempt whose output is currently being shown, if any. */
   private current: Attempt | null = null;
 
-  /** `logs` is the folder of the logs on this host. */
+  /** `logs` is the path of the log directory on this host. */
   constructor(logs: string, item: string) {
     this.logs = logs;
     this.item = item;
@@ -77,7 +80,7 @@ export class AttemptFollower {
     }
   }
 
-  /** Yields what is new. `moment` must be older than this call. */
+  /** Yields the new entries. `moment` must have been captured before this call. */
   *read(moment: Moment): Iterable<FollowedEntry> {
     this.search(moment);
     const attempts = [...this.attempts.values()].sort((a, b) => a.token - b.token);
@@ -86,7 +89,8 @@ export class AttemptFollower {
       const isLast = !attempts.some(({ token, started }) => token > attempt.token && started);
       const isOverdue = this.isOverdue(attempt, moment);
       for (const entry of this.entriesOf(attempt, !isOverdue)) {
-        // A cancelled command may write for as long as its grace lasts.
+        // Extend the wait while output keeps arriving, because a cancelled command may write
+        // throughout its grace period.
         if (isLast && attempt.overAtMs !== undefined) attempt.overAtMs = moment.nowMs;
         yield entry;
       }
@@ -109,7 +113,10 @@ export class AttemptFollower {
     return attempt;
   }
 
-  /** Searches all logs only if a snapshot, or a cancellation, hides who had a token. */
+  /**
+   * Finds the start records of new attempts. Scans all logs only if a token's holder is unknown,
+   * because of a ledger snapshot or a cancellation.
+   */
   private search({ state, alive }: Moment): void {
     const isFirst = this.grants === null;
     if (['leased', 'committing', 'done'].includes(state.phase))
@@ -143,7 +150,8 @@ export class AttemptFollower {
   }
 
   private isOverdue(attempt: Attempt, { nowMs, state, alive, isStopped }: Moment): boolean {
-    // A token above the ledger's is that of an attempt which began since the ledger was read.
+    // A token higher than the ledger's belongs to an attempt that started after the ledger was
+    // read.
     const isHeld = attempt.token > state.grants || state.phase === 'leased';
     if (attempt.token >= state.grants && isHeld && !isStopped) return false;
     attempt.overAtMs ??= nowMs;

@@ -31,12 +31,12 @@ import { attemptKey } from '../../store/short-keys.ts';
 
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 
-/** The longest last line whose fields are read. */
+/** The maximum length of a last line that is parsed for JSON fields. */
 const OBJECT_BYTES_MAX = 1024 * 1024;
 
 interface End {
   readonly bytes: Uint8Array;
-  /** Nothing precedes these bytes. */
+  /** True if `bytes` is the whole stream rather than just its tail. */
   readonly isAll: boolean;
 }
 
@@ -61,7 +61,7 @@ const lastLineIn = ({ bytes, isAll }: End, isWhole: boolean): string => {
   return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
 };
 
-/** The uncut last line; null if it may have begun before `bytes`. */
+/** The complete last line; null if it may have started before `bytes`. */
 const wholeLineOf = ({ bytes, isAll }: End): string | null => {
   const text = Buffer.from(bytes).toString('utf8').trimEnd();
   return isAll || /[\r\n]/.test(text) ? lastLine(text, Infinity) : null;
@@ -70,7 +70,7 @@ const wholeLineOf = ({ bytes, isAll }: End): string | null => {
 const wholeLineOfCut = (kept: Uint8Array): string | null =>
   wholeLineOf({ bytes: tailOf(kept) ?? new Uint8Array(), isAll: false });
 
-/** The uncut last line of standard output; null if it was not kept whole, or is too long. */
+/** The complete last line of standard output; null if it was truncated or is too long. */
 const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
   const { file, sha256, truncated } = stdout;
   if (file === undefined) {
@@ -91,7 +91,7 @@ export class LastLines {
   private readonly root: string;
   private readonly readsFiles: boolean;
   private readonly readsFields: boolean;
-  /** The stream that was last found whole. */
+  /** The stream file that was most recently verified as intact, to avoid checking it again. */
   private checked: ContentName | undefined;
   private kept: Map<string, KeptLine> | undefined;
 
@@ -114,7 +114,10 @@ export class LastLines {
     return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
   }
 
-  /** What a failed command says of its failure: its last line, or its message before a backtrace. */
+  /**
+   * A failed command's error message: the message before its backtrace, if there is one, or else
+   * its last line.
+   */
   messageOf(result: Result): string {
     const stream = summaryStreamOf(result);
     const { file, sha256, truncated = false } = stream;
@@ -129,7 +132,10 @@ export class LastLines {
     return this.readsFields ? fieldsOf(this.uncutOf(result) ?? '') : [];
   }
 
-  /** What must outlast the file of a long standard output. Undefined if there is no such file. */
+  /**
+   * Returns the last line to preserve before `gc` frees the file that holds a long stdout.
+   * Undefined if there is no such file.
+   */
   toKeep(result: Result): KeptLine | undefined {
     const { file } = result.stdout;
     if (file === undefined || !this.isWhole(result, file)) return undefined;
@@ -185,7 +191,7 @@ export interface FailureMessage {
 /** The messages of failed items, by item. Omits items without output or a readable record. */
 export const failureMessages = (failures: Failures): ReadonlyMap<string, FailureMessage> => {
   const messages = new Map<string, FailureMessage>();
-  // The final report must be printed even if the messages cannot be read.
+  // Ignore read errors, because the final report must be printed even without these messages.
   unlessExpectedFailure(() => {
     const reader = new LastLines(failures.output);
     for (const record of recordsOf(failures)) {

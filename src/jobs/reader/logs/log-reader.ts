@@ -44,7 +44,7 @@ export type LogEntry =
       readonly at: number;
       readonly bytes: Buffer;
     }
-  /** Output that is stored as a file, which long-output.ts reads. */
+  /** A reference to output that is stored in a separate file; long-output.ts resolves it. */
   | ({ readonly kind: 'reference' } & Omit<Extract<LogRecord, { offset: number }>, 'kind'>)
   | ({ readonly kind: 'end' } & Pick<
       EndRecord,
@@ -69,7 +69,7 @@ interface Line {
   readonly number: number;
   /** The offset of its first byte in the file. */
   readonly offset: number;
-  /** Without its newline. */
+  /** The length, excluding the newline. */
   readonly bytes: number;
   /** Null if the line is longer than any record. */
   readonly text: string | null;
@@ -138,8 +138,8 @@ export function* extractLog(
 }
 
 /**
- * Like `extractLog`, for the last `most` of the executions that `tokens` names by item, in order of
- * their start.
+ * Like `extractLog`, but for the executions in `tokens` (a lease token for each item). Yields only
+ * the latest `most`, in order of start time.
  */
 export function* extractLatest(
   { directory, epoch }: { readonly directory: string; readonly epoch: string },
@@ -153,7 +153,10 @@ export function* extractLatest(
   );
 }
 
-/** A log without a readable index is one gap. */
+/**
+ * Reads a log's index. If the index is unreadable, the whole log is reported as one gap (an
+ * unindexed range).
+ */
 export const readIndex = (
   logPath: string,
   query: IndexQuery,
@@ -162,7 +165,10 @@ export const readIndex = (
 
 const sizeOf = (path: string): number => withStoreError('read', path, () => statSync(path).size);
 
-/** Indexes are searched for a name and then for its key. Beyond this size they are read twice. */
+/**
+ * Indexes are searched twice, first for an item's name and then for its key. They are cached up to
+ * this total size.
+ */
 const KEPT_INDEX_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
@@ -170,7 +176,7 @@ export class IndexedLogs {
   private readonly logs: string;
   private readonly keptLines = new Map<string, readonly Line[]>();
   private readBytes = 0;
-  /** The indexes for the item that was asked for last. */
+  /** The parsed indexes for the most recently requested item. */
   private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
 
   constructor(directory: string, epoch: string) {
@@ -207,7 +213,10 @@ export class IndexedLogs {
     );
   }
 
-  /** The wanted items that were started, with the masters that ran them. Null without indexes. */
+  /**
+   * The matching items that were started, with the masters that ran them. Null if the logs are not
+   * indexed.
+   */
   started(query: IndexQuery): Map<string, { name: string | null; incarnations: string[] }> | null {
     const indexes = this.read(query);
     if (!this.areIndexed(indexes)) return null;
@@ -246,7 +255,10 @@ export class IndexedLogs {
     yield* extractFrom(this.logs, (start) => start.item === item, byItemAndToken, parts);
   }
 
-  /** False if the log was changed, so that the ranges are not exactly lines of the item. */
+  /**
+   * Checks that the indexed ranges contain exactly lines of this item. False if the log was
+   * modified after it was indexed.
+   */
   private holds(file: string, ranges: readonly ByteRange[], item: string): boolean {
     let left = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
     if (left === 0) return true;

@@ -1,8 +1,9 @@
 /**
- * Reads the records of one item from a log that grows.
+ * Reads one item's records from a growing log.
  *
- * Guarantee: each complete record is yielded once, in order. Each read opens the file anew, because
- * an NFS client asks the server for the size only then, and it never asks for the size itself.
+ * Guarantee: each complete record is yielded once, in order. Each read reopens the file, because
+ * only an open makes an NFS client refresh the file's size. It then reads to end-of-file, without
+ * calling stat.
  */
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import { parseRecord, readIndex, readLines, rangesFrom } from './log-reader.ts';
@@ -23,9 +24,9 @@ export class LogTail {
   }
 
   /**
-   * Yields the new records with their offsets. The pages of a write may reach a file server in any
-   * order, and a missing one reads as NULs, which no record has. With `awaitsPages`, reading stops
-   * there until the next call.
+   * Yields the new records with their offsets. The pages of a write may reach the file server in
+   * any order, and a missing page reads as NULs, which valid records never contain. With
+   * `awaitsPages`, reading stops at such a line, and resumes there on the next call.
    */
   *read(awaitsPages: boolean): Iterable<{ readonly record: LogRecord; readonly offset: number }> {
     for (const { text, offset, bytes } of readLines(this.path, this.ranges())) {

@@ -1,6 +1,7 @@
 /**
- * Reads the output that a log only refers to. A long stream is in the stage of its attempt while the
- * command runs, and afterwards in `files/` or, if the attempt has no record, beside the log.
+ * Reads long output, for which the log stores only offsets. While the command runs, the stream is
+ * in the attempt's staging directory. Afterwards it is in `files/` or, if the attempt has no result
+ * record, next to the log.
  */
 import { join } from 'node:path';
 import { hashFile } from '../../../host/fs/content.ts';
@@ -65,7 +66,10 @@ class LongStream {
     return null;
   }
 
-  /** In the order in which a stream moves, so that no move between two reads hides it. */
+  /**
+   * Yields the stream's possible locations in the order in which it moves through them, so that a
+   * concurrent move cannot hide it.
+   */
   private async *places(): AsyncIterable<string | null> {
     const { directory, epoch, output } = this.job;
     const { item, token, stream } = this.last;
@@ -74,7 +78,7 @@ class LongStream {
       for (const stages of stageLayouts(epoch))
         yield join(output, stages.stream(item, token, stream));
     yield join(directory, layout.logs(epoch), failedStreamName(item, token, stream));
-    // Logs that are kept elsewhere outlast the output directory.
+    // The output directory may be gone if the logs are in a separate coordination directory.
     if (output !== null && existsNow(output)) yield await this.storedIn(output);
   }
 
@@ -94,7 +98,7 @@ class LongStream {
   }
 }
 
-/** Adds to each reference the output that it stands for, as far as that is still stored. */
+/** After each reference entry, yields the output that it refers to, if that is still stored. */
 export async function* withLongOutput<Entry extends LogEntry>(
   entries: Iterable<Entry> | AsyncIterable<Entry>,
   job: LoggedJob,

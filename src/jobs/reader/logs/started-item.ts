@@ -1,6 +1,6 @@
 /**
- * Resolves the query of `logs` from the indexes of the logs. The ledger is the complete source, but
- * it holds most results, so it is about as large as the logs.
+ * Resolves the item argument of `logs` from the log indexes, where possible. The ledger is
+ * authoritative but slow to read: it holds most results, so it is about as large as the logs.
  */
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -26,7 +26,8 @@ const isCurrent = async (
 ): Promise<boolean> => {
   const { selection } = await lastSelection(directory, epoch);
   if (selection === 0) return true;
-  // A selection has the number of its first view, and masters start only selected items.
+  // A selection is numbered after its first view, and masters run only selected items. The item is
+  // therefore current if a member of that view or a later one ran it.
   const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
   for (let view = selection; view <= latest; view++) {
     const opened = readRecordOnce(directory, layout.view(view), VIEW);
@@ -37,7 +38,10 @@ const isCurrent = async (
   return state !== undefined && isSelected(state, selection);
 };
 
-/** The one started item that the query means; null if only the ledger can tell. */
+/**
+ * Returns the single started item that the query refers to, or null if the ledger is needed to
+ * decide.
+ */
 export const findStarted = async (
   { directory, epoch }: { readonly directory: RealDirectory; readonly epoch: string },
   started: ReadonlyMap<string, StartedItem>,
@@ -46,7 +50,8 @@ export const findStarted = async (
   const [found, ...more] = findAmong([...started], query);
   if (found === undefined || more.length > 0) return null;
   const { item, state } = found;
-  // Origins, positions and values take precedence over the last part of a name, and no log has them.
+  // Such a query could match an input path, item number or values. Those take precedence over a
+  // base name, and are not in the logs.
   if (state.name !== query && /[/#=]/.test(query)) return null;
   if (state.name !== query && item.startsWith(query)) return /^\d+$/.test(query) ? null : item;
   try {

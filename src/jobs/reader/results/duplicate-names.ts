@@ -1,6 +1,7 @@
 /**
- * What a row says because of other rows: that its file has a later content, or that another file has
- * its name. Only rows that share a name or an origin are compared, and digests find those.
+ * Computes the properties of result rows that depend on other rows ("marks"): that an input file
+ * has a newer version, or that different files share a name. Only rows with the same name or origin
+ * (the input's full path within the job) are compared; hashes are used to find them.
  */
 import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
 import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
@@ -9,11 +10,14 @@ import type { ItemResult } from './item-result.ts';
 import type { Entry } from './sorted-rows.ts';
 
 export interface Marks {
-  /** The items whose file has a later content. */
+  /** The items whose input file has a newer version. */
   readonly superseded: readonly string[];
-  /** The items of watched files and published names that are selected, but are not the last content. */
+  /**
+   * Items that are still selected, but are not the latest version of a watched file or of a name
+   * that a program published.
+   */
   readonly rewritten: readonly string[];
-  /** The names that belong to files of different origins. */
+  /** The names that are shared by files with different origins. */
   readonly sharedNames: readonly string[];
 }
 
@@ -23,7 +27,7 @@ export interface Awaiting {
   readonly successor: string;
 }
 
-/** An item of values has a name of its own, unless it comes from another job. */
+/** Items made from values have unique names, unless they come from another job. */
 export const mayShareName = ({ name, origin, parameters }: ItemResult): boolean =>
   name !== null && (origin !== null || valuesOf(parameters).length === 0);
 
@@ -50,9 +54,9 @@ interface NamedFile extends Pick<
   readonly name: string;
   /** The origin of the file, or its name in a job that identifies files by name. */
   readonly file: string;
-  /** The last selection that named this content. */
+  /** The last selection that included this version. */
   readonly selection: number;
-  /** False for watched files and for files that commands left, which are never superseded. */
+  /** False for watched files and for files produced by commands, which are never superseded. */
   readonly isVersion: boolean;
   readonly watchedNs: bigint;
 }
@@ -71,9 +75,9 @@ const namedFileOf = ({ row, selection, watchedNs }: Entry): NamedFile => ({
 });
 
 /**
- * The content of a file that was named last supersedes the others. A content from before a move of
- * its directory is not superseded, because the supposedly moved directory may really be another
- * batch of inputs.
+ * The most recently selected version of a file supersedes the others. A version from before its
+ * input directory was moved is exempt, because the apparently moved directory may really be a
+ * different set of inputs.
  */
 const supersededAmong = (versions: readonly NamedFile[], roots: Sources['roots']): NamedFile[] => {
   const moved = roots.filter(({ moves }) => moves.length > 0);
@@ -108,7 +112,10 @@ const rewrittenAmong = (files: readonly NamedFile[], republished: Publications):
   return files.filter(isRewritten).map(({ item }) => item);
 };
 
-/** Of the contents of a file that have begun, only the last counts, because it may have overwritten files. */
+/**
+ * Finds the superseded results whose successor has not started. Only the last version that started
+ * qualifies, because it may have overwritten the output of earlier ones.
+ */
 const awaitingAmong = (
   versions: readonly NamedFile[],
   superseded: ReadonlySet<NamedFile>,
@@ -155,7 +162,10 @@ export class DuplicateNames {
     this.#digests.push(...digestsOf(row));
   }
 
-  /** `entries` are those of the noted rows. They are read only if two of them share a name. */
+  /**
+   * `entries` must be the rows that were passed to `note`. They are read only if there are possible
+   * duplicates.
+   */
   marks(
     entries: Iterable<Entry>,
     roots: Sources['roots'],

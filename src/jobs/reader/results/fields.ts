@@ -7,12 +7,16 @@ import type { ItemResult, ResultField } from './item-result.ts';
  */
 const SCALAR =
   /"[^"\\]*(?:\\.[^"\\]*)*"?|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?|[-+]?(?:nan|inf(?:inity)?)/gi;
-/** An object with a longer name stays one field, because each of its fields would repeat the name. */
+/**
+ * A nested object with a longer path is not flattened, because each of its fields would repeat the
+ * path.
+ */
 const PREFIX_CHARACTERS_MAX = 200;
 
 /**
- * A JSON value in which each string and key begins with 's', and each number is a string that
- * begins with 'n'. So `JSON.parse` keeps all digits and the order of keys, and no key is special.
+ * A JSON value in which every string and key is prefixed with 's', and every number is a string
+ * prefixed with 'n'. This makes `JSON.parse` preserve all digits and the order of keys, and
+ * neutralizes keys such as `__proto__`.
  */
 type Tagged = string | boolean | null | Tagged[] | TaggedObject;
 interface TaggedObject {
@@ -34,7 +38,7 @@ const scalarJsonOf = (value: string | boolean | null): string => {
   return /^n-?\d/.test(value) ? value.slice(1) : JSON.stringify(value.slice(1));
 };
 
-/** Not recursive, because a line may be nested deeper than the stack. */
+/** Iterative, because deeply nested input could overflow the stack. */
 const jsonOf = (whole: Tagged): string => {
   let json = '';
   const pending: (string | { readonly value: Tagged })[] = [{ value: whole }];
@@ -79,7 +83,7 @@ const collect = (object: TaggedObject, prefix: string, found: Map<string, Result
   }
 };
 
-/** Empty unless the whole line is a JSON object. Of two equal keys the last counts. */
+/** Empty unless the whole line is a JSON object. If a key is repeated, the last value wins. */
 export const fieldsOf = (line: string): ResultField[] => {
   if (!line.trimStart().startsWith('{')) return [];
   const found = new Map<string, ResultField>();
@@ -101,6 +105,8 @@ export const fieldNamesOf = (
   return [...names];
 };
 
-/** Whether the last line gave no fields, although it begins like an object or was cut. */
+/**
+ * Whether the last line yielded no fields even though it looks like a JSON object or was truncated.
+ */
 export const hasUnreadFields = ({ fields = [], lastLine, stdoutBytes }: ItemResult): boolean =>
   fields.length === 0 && stdoutBytes !== 0 && /^\s*\{\s*[^\s}]|^\u2026/.test(lastLine);

@@ -1,4 +1,7 @@
-/** Finds the items that a value of `--only` names: one item as for `cancel`, or else a glob. */
+/**
+ * Resolves an `--only` value: first as a single item, in the same way as `cancel`, and otherwise as
+ * a glob.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { closestWord } from '../../../base/strings/closest.ts';
 import { baseName } from '../../../base/strings/paths.ts';
@@ -24,7 +27,7 @@ const globExpression = (glob: string): RegExp | null => {
 
 type Candidates<T> = readonly (readonly [string, T])[];
 
-/** Empty if nothing matches. Throws E_USAGE if a name that is no glob fits several inputs. */
+/** Empty if nothing matches. Throws E_USAGE if a plain name matches several inputs. */
 export const itemsMatching = <T extends Searchable & InputFacts>(
   items: Candidates<T>,
   query: string,

@@ -1,4 +1,7 @@
-/** Finds the items that a user's query means: by name or its last part, values, position or id. */
+/**
+ * Finds the items that a user's query refers to: by name, trailing path components, values,
+ * position or id.
+ */
 import { maybeMentioning } from '../../../runner/ledger/rules/item-search.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../../../base/records/items/item.ts';
@@ -18,7 +21,10 @@ const hasValues = (query: string, values: Parameters): boolean =>
   (values.map(({ value }) => value).join(' ') === query ||
     values.map(({ name, value }) => `${name}=${value}`).join(' ') === query);
 
-/** The first values of a row, which often name it: `hang`, `hang 1` or `name=hang`. */
+/**
+ * Matches the leading values of a row, which often identify it. For a row with name=hang and
+ * size=1, `hang`, `hang 1` and `name=hang` all match.
+ */
 const hasFirstValues = (query: string, parameters: Parameters): boolean => {
   let values = '';
   let pairs = '';
@@ -55,16 +61,20 @@ const MATCHERS: readonly Matcher[] = [
     typeof name === 'string' && withoutSlash(name) === withoutSlash(query),
   (query, _item, { name }) => withoutSlash(name ?? '').endsWith(`/${withoutSlash(query)}`),
   (query, item) => isIdPrefix(query) && item.startsWith(query),
-  // An empty first or last cell leaves a blank in the name, which no listing shows.
+  // An empty first or last cell leaves a leading or trailing space in the name, which the user
+  // cannot see.
   (query, _item, { name }) => query !== '' && name?.trim() === query,
   (query, _item, { parameters = [] }) => query !== '' && hasFirstValues(query, parameters),
 ];
 
-/** Whether the query can mean this item, if it means no other item better. */
+/** Whether the query matches this item in any way, regardless of precedence. */
 export const fitsQuery = (query: string, item: string, known: Searchable): boolean =>
   MATCHERS.some((matches) => matches(query, item, known));
 
-/** A text that every item which fits the query has in its key, its name or a value. */
+/**
+ * Returns a substring that every matching item must contain in its key, name or values, for use as
+ * a prefilter.
+ */
 export const mentionOf = (query: string): string =>
   withoutSlash(query)
     .split(/[\s=#]/)
@@ -87,7 +97,10 @@ export const findAmong = <T extends Searchable>(
   return [];
 };
 
-/** The row of a done item has only its key, so no other query can fit it. */
+/**
+ * Yields the items that may match. A shard's state has no names or values for done items, so they
+ * can match only by id.
+ */
 function* candidatesIn({ items }: ShardState, query: string): Generator<[string, ItemState]> {
   yield* maybeMentioning(items, [mentionOf(query)]);
   const firstByte = Number.parseInt(query.slice(0, 2), 16);
@@ -103,7 +116,9 @@ export const findItems = (states: readonly ShardState[], query: string): readonl
   return findAmong(fitting, query);
 };
 
-/** If a query fits several results, those of the last run come first, then the latest contents. */
+/**
+ * If several results match, prefers those of the last run, and then those that are not superseded.
+ */
 export const findResults = (
   results: Iterable<ItemResult>,
   query: string,
@@ -121,7 +136,7 @@ export const findResults = (
 
 const NAMES_SHOWN = 3;
 
-/** `names` has one entry for each item that the quoted query fits. */
+/** `names` has one entry for each item that matches the quoted query. */
 export function refuseAmbiguous(quoted: string, names: readonly string[]): never {
   const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
   refuseUsage(

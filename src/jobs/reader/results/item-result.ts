@@ -6,7 +6,10 @@ import type { Measured } from './measures.ts';
 export interface ResultField {
   /** Its key. The keys of nested objects are joined by dots. */
   readonly name: string;
-  /** A string without quotes, a number as it was printed, '' for null, and otherwise JSON. */
+  /**
+   * The value as display text: strings are unquoted, numbers are exactly as printed, null is '',
+   * and anything else is JSON.
+   */
   readonly text: string;
   /** The value as JSON, with the digits that were printed. NaN and Infinity are strings. */
   readonly json: string;
@@ -14,11 +17,17 @@ export interface ResultField {
 
 /** The outcome of one item. `readResults` yields it. */
 export interface ItemResult extends Measured {
-  /** Key of the item, under which its result is published. '' while a submitted job has not listed it. */
+  /**
+   * The item's key, under which its result is published. '' if the job is submitted and has not
+   * listed its inputs yet.
+   */
   readonly item: string;
   /** SHA-256 of the content, unless the input was identified by its size and time. */
   readonly content: string;
-  /** Name of the input; null for an adopted file, or if the name was not stored. */
+  /**
+   * The name of the input. Null for a file that a command produced and that became an item, or if
+   * the name was not stored.
+   */
   readonly name: string | null;
   /**
    * Distinguishes files with identical names: the name of the input directory as the job first saw it,
@@ -30,7 +39,7 @@ export interface ItemResult extends Measured {
    * directory is gone.
    */
   readonly current: boolean;
-  /** Its file now has other content, which is a different item. */
+  /** Whether the input file has changed since. The new version is a separate item. */
   readonly superseded: boolean;
   /** The values that define the item; "#" is its position among the inputs, from 1. */
   readonly parameters: Parameters;
@@ -87,7 +96,8 @@ export interface ItemResult extends Measured {
    */
   readonly fields?: readonly ResultField[];
   /**
-   * Path of its record, or of the table that holds it; null if it left neither output nor files.
+   * The path of the result record, or of the table file that contains it. Null if the command
+   * produced neither output nor files.
    */
   readonly path: string | null;
 }
@@ -102,6 +112,6 @@ export interface ResultsOptions {
   readonly unfinished?: boolean;
   /** If false, the ends of long outputs are not read, and their `lastLine` is ''. */
   readonly lastLines?: boolean;
-  /** Also return `fields`, which costs reading the results. */
+  /** Also return `fields`. This is slower, because it reads the stored results. */
   readonly fields?: boolean;
 }

@@ -1,4 +1,8 @@
-/** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
+/**
+ * Builds a job's listing (its sorted result rows) from the ledger, or loads one that an earlier
+ * reader has cached. A "retained" result is the previous result of an item that is waiting to be
+ * rerun. An "open" item is an unfinished one.
+ */
 import { basename } from 'node:path';
 import { LedgerFollower } from '../../../runner/ledger/follower.ts';
 import { replayLedger } from '../../../runner/ledger/reader.ts';
@@ -41,43 +45,49 @@ import { prefetchTransactions, trimCache } from '../../../runner/ledger/shard/pr
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
 /**
- * The options of `readResults`, for a job that `placeOfResults` has found. A listing has at least the
- * rows that they ask for.
+ * The options of `readResults`, for a job whose directories are already resolved. A listing may
+ * contain more rows than they ask for.
  */
 export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof ResultsDirs> {
   /** The caller needs no done items. */
   readonly failedOnly?: boolean;
   /** Lists a retained result in place of its waiting or failed item. Default: `listsRetained`. */
   readonly retained?: boolean;
-  /** These retained results are listed in any case. */
+  /** Items whose retained results are listed even if `retained` is false. */
   readonly alsoRetained?: ReadonlySet<string>;
-  /** Only items with one of these texts in a name, value or key are needed, without `path`. */
+  /**
+   * The caller needs only items whose name, values or key contain one of these strings, and does
+   * not need their `path`.
+   */
   readonly mentioning?: readonly string[];
-  /** Without `unfinished`: given the ended rows, chooses open items that are needed all the same. */
+  /** Given the finished rows, selects open items to include even though `unfinished` is not set. */
   readonly alsoOpen?: (ended: Iterable<ItemResult>) => Choice;
   /** Called for each transaction after the newest snapshots. */
   readonly onTransaction?: (transaction: Transaction) => void;
   /**
-   * Makes the listing anew. A stored one has every last line, and `lastLines: false` promises empty
-   * ones.
+   * Bypasses the cached listing, which includes every last line even though `lastLines: false`
+   * promises empty ones.
    */
   readonly ignoresStored?: boolean;
   /** The caller will need the job's `ledger`, so the shards that are read stay in memory for it. */
   readonly keepsLedger?: boolean;
-  /** A listing with fewer rows is not stored. */
+  /** A listing with fewer rows than this is not cached. */
   readonly storedRowsMin?: number;
 }
 
-/** A caller that asks for the unfinished or the failed items wants to know what is left to do. */
+/**
+ * By default, retained results are not listed when the caller asks for unfinished or failed items,
+ * because it then wants to see the remaining work.
+ */
 export const listsRetained = ({ retained, unfinished, failedOnly }: ListOptions): boolean =>
   retained ?? (unfinished !== true && failedOnly !== true);
 
-/** The ledger of a smaller job is read in a second or two. */
+/** Smaller listings are not worth caching, because their ledger can be read in a second or two. */
 export const STORED_ROWS_MIN = 20_000;
 
 const ROWS_PER_BATCH = 64;
 
-/** The hosts of the live masters, by incarnation. */
+/** The hosts of the live masters, by master ID. */
 const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> => {
   const { members } = await job.members();
   const live = job.view.members.filter((_, rank) => members[rank]?.alive === true);
@@ -87,11 +97,17 @@ const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> =
 const mayHaveOpen = ({ pending, leased, setAside }: ShardState): boolean =>
   pending.size + leased.size + setAside.size > 0;
 
-/** A lease that was released unstarted leaves none of these counts. */
+/**
+ * Whether a command may have started. A lease that was released before its command started affects
+ * none of these counters.
+ */
 const hasBegun = ({ attempts, interruptions, losses }: ItemState): boolean =>
   attempts > 0 || (interruptions ?? losses) !== undefined;
 
-/** The last parts of the names and origins of files. Every file with a duplicate name has one too. */
+/**
+ * The base names of the rows' input files. Any other item that shares a name with these rows has
+ * one of them.
+ */
 const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
   const names = new Set<string>();
   for (const row of rows)
@@ -204,7 +220,7 @@ class Reading {
     noteItem('reading the job', this.builder.count, this.#total);
   }
 
-  /** Adds the open items that are asked for, and those that can change what another row says. */
+  /** Adds the requested open items, and any that may supersede or share a name with another row. */
   async addOpen(): Promise<void> {
     const { builder, states } = this;
     const { unfinished = false, mentioning, alsoOpen } = this.#options;
@@ -237,7 +253,7 @@ class Reading {
   }
 
   #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
-    // Equal rows are in the order of the ledger: by shard, and there the done items last.
+    // Ties are broken by ledger order: by shard, and within a shard with the done items last.
     const within =
       state.phase === 'done' ? 2 ** 32 + items.done.find(row.item) : this.builder.count;
     this.builder.add({
@@ -266,7 +282,8 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const needed = { roots, outline, output, fields, unfinished: needsOpen };
   const corrected = await readCorrectedValues({ directory: job.directory, epoch: job.view.epoch });
   const republished = await readRepublished(job.directory, job.view.epoch);
-  // A stored listing would not notice these, because they change without a transaction.
+  // Corrected values and republished names can change without a ledger transaction, so a cached
+  // listing could be stale.
   const isStorable = corrected.size + republished.size === 0;
   const usesStored = isStorable && options.ignoresStored !== true;
   // The stored listing is a cache, so failing to read or write it is not an error.
@@ -277,7 +294,8 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
       await replayLedger({ ...(await readJob(job.ports, job.view.epoch)), applied }, job.ports);
     return stored;
   }
-  // The columns of fields come from all items.
+  // With `fields`, done items cannot be skipped, because every item contributes to the set of
+  // columns.
   const skipsDone = options.failedOnly === true && !fields && !needsOpen;
   const reading = skipsDone
     ? await readFailed(job, { ...options, corrected })
@@ -292,13 +310,14 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     lacksOpen: !unfinished && states.length > 0,
   });
   const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
-  // Without a new transaction, a record can still be published, and a running item can lose its master.
+  // Do not cache rows that can change without a new transaction: a record may still be published,
+  // or a running item's master may die.
   const isFinal =
     !rows.omitted.has('record') &&
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));
   const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
-  // The row of an item that retains a result depends on the options.
+  // Do not cache a listing with retained results, because their rows depend on the options.
   const retains = reading.hasRetained || builder.hasAwaiting;
   if (isStorable && isWhole && isFinal && isLarge && !retains && outline === outlineOf(output))
     await storeListing(job, listing, {

@@ -1,5 +1,5 @@
 /**
- * The rows of a job in the order of its inputs. They are stored compactly, and can be read many times.
+ * A job's result rows, in input order. They are stored compactly, and can be iterated repeatedly.
  */
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
@@ -22,15 +22,21 @@ export interface ListingParts {
   readonly runs: readonly Run[];
   readonly marks: Marks;
   readonly hasFields: boolean;
-  /** Absent if they can only be found by reading the rows. */
+  /**
+   * Representative rows that determine a table's columns (samples.ts). If absent, they are computed
+   * from the rows on demand.
+   */
   readonly samples?: readonly ItemResult[] | undefined;
-  /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
+  /**
+   * Digests of the ledger that the rows were read from. Absent unless the rows include every
+   * finished item.
+   */
   readonly digests?: LedgerDigests;
   /** The job may have waiting or running items that have no row. */
   readonly lacksOpen?: boolean;
-  /** The items whose rows are retained results. */
+  /** The items whose rows show a previous result while they wait for a rerun. */
   readonly retained?: ReadonlyMap<string, RetainedState>;
-  /** Applied to each row last. */
+  /** A final transformation, applied to each row. */
   readonly revise?: (row: ItemResult) => ItemResult;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
@@ -63,7 +69,10 @@ export class Listing {
     }
   }
 
-  /** Drops superseded contents, and replaces a name that several files share by the file's origin. */
+  /**
+   * Omits superseded rows. If several files share a name, each is named by its origin (its full
+   * input path) instead.
+   */
   *latest(statuses = EVERY_STATUS): Generator<ItemResult> {
     const shared = new Set<string | null>(this.parts.marks.sharedNames);
     for (const row of this.rows(statuses))
@@ -86,7 +95,7 @@ export class ListingBuilder {
   readonly #duplicateNames = new DuplicateNames();
   readonly #retained = new Map<string, RetainedState>();
 
-  /** Whether an item that is not added yet can change what a row says. */
+  /** Whether an item that is added later could supersede or share a name with an existing row. */
   get mayShareName(): boolean {
     return !this.#duplicateNames.isEmpty;
   }
@@ -105,7 +114,7 @@ export class ListingBuilder {
     this.#duplicateNames.begun.add(item);
   }
 
-  /** The rows so far, unmarked. */
+  /** The rows so far, before superseded ones have been marked. */
   *rows(): Generator<ItemResult> {
     for (const { row } of mergeRuns(this.#sorter.runs())) yield row;
   }
@@ -120,7 +129,7 @@ export class ListingBuilder {
     const { awaiting, ...marks } = this.#duplicateNames.marks(mergeRuns(runs), roots, republished);
     this.hasAwaiting = awaiting.length > 0;
     const superseded = new Set(marks.superseded);
-    // Such a result is listed in place of its successor.
+    // A superseded result whose successor has not started is listed in the successor's place.
     for (const { item, successor } of listsRetained ? awaiting : []) {
       superseded.delete(item);
       superseded.add(successor);
@@ -129,7 +138,8 @@ export class ListingBuilder {
     return new Listing({
       runs,
       hasFields,
-      // A mark changes the traits of a row after it was sampled.
+      // Marking a row changes it after it was sampled, so the samples are valid only if there are
+      // no marks.
       samples: Object.values(marks).flat().length === 0 ? this.#sampler.samples() : undefined,
       ...(this.#retained.size > 0 && { retained: this.#retained }),
       marks: { ...marks, superseded: [...superseded] },
@@ -137,7 +147,7 @@ export class ListingBuilder {
   }
 }
 
-/** With `areMarked`, the rows already say whether they are superseded. */
+/** `areMarked` means that the rows' `superseded` flags are already set. */
 export const listingOf = (
   rows: Iterable<ItemResult>,
   { fields = false, areMarked }: { readonly fields?: boolean; readonly areMarked: boolean },

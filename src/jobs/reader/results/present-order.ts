@@ -4,8 +4,8 @@ import type { ItemResult } from './item-result.ts';
 import { mergeRuns, RowSorter } from './sorted-rows.ts';
 
 /**
- * A row without a position stays where it is. The others get their position as their only parameter.
- * Reads `rows` twice.
+ * Rows without a position keep their place. The others are reordered, and their parameters are
+ * replaced by their position. Iterates `rows` twice.
  */
 export function* inPresentOrder(
   rows: Iterable<ItemResult>,

@@ -1,12 +1,12 @@
 /**
- * The outcome of every item of a job, from the ledger and the output directory. Writes only
- * derived data, takes no lock, and works while the job runs. If the coordination directory is gone,
- * the output directory alone is used.
+ * Reads the outcome of every item of a job, from the ledger and the output directory. Writes only
+ * caches, takes no lock, and works while the job runs. If the coordination directory is gone, the
+ * output directory alone is used.
  *
  * Limits:
- * - If a master of format 1, which kept no endings, has retired an item's log segment, only the item's key and
- *   the path of its result are known.
- * - Without the coordination directory, items that left neither output nor files are missing.
+ * - Format 1 stored no completion records. If a master of that format has compacted an item's part
+ *   of the ledger, only the item's key and the path of its result are known.
+ * - Without the coordination directory, items that produced neither output nor files are missing.
  */
 import { openForReading } from '../../../host/fs/open.ts';
 import { attemptIn } from '../../../base/records/result.ts';
@@ -25,7 +25,10 @@ import { plural } from '../../../base/strings/words.ts';
 import { listStore } from '../../store/store-names.ts';
 import type { ShortKeys } from '../../store/short-keys.ts';
 
-/** The latest attempt of each item, from `results/` and `failures/` and the note of a retirement. */
+/**
+ * Lists each item's latest attempt without a ledger, from `results/`, `failures/` and the summary
+ * that `gc --retire` leaves.
+ */
 const readOutput = async (options: ListOptions): Promise<Listing> => {
   const output = openForReading(options.output);
   const lastLines = new LastLines(options.output, options.lastLines, options.fields);
@@ -40,7 +43,7 @@ const readOutput = async (options: ListOptions): Promise<Listing> => {
     const about = { ...(reason === undefined ? {} : { reason }), last: lastLines.of(result) };
     const status = reason === undefined ? 'done' : 'failed';
     const ending = { result: attemptIn(result), ...about };
-    // Jobs that were retired before have left their results here too.
+    // The directory may also contain results from jobs that were retired earlier.
     const isOfLastJob = retired === null || epoch === retired.epoch;
     const row = {
       ...resultOf(item, { status, path, ending, fields: lastLines.fieldsOf(result) }),
@@ -61,8 +64,8 @@ const readOutput = async (options: ListOptions): Promise<Listing> => {
     builder.add({ row, rank: builder.count, selection: wasCurrent ? 1 : 0, watchedNs: null });
   }
   const { parts } = builder.finish(options.fields ?? false);
-  // By names alone, another batch of inputs would pass for a later content. The record of the
-  // retirement says which results of its job were superseded.
+  // Comparing names alone would mistake a different set of inputs for newer versions. For the
+  // retired job, rely on its summary, which lists the superseded results.
   const isUnnoted = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
   const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isUnnoted) };
   const gap =

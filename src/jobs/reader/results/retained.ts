@@ -1,4 +1,7 @@
-/** The results that are listed although their items wait for a rerun (runner/ledger/rules/retained.ts). */
+/**
+ * Retained results: previous results that are still listed while their items wait for a rerun
+ * (runner/ledger/rules/retained.ts).
+ */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { endingsBetween, type Ending } from '../../../runner/ledger/endings.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
@@ -7,13 +10,16 @@ import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { ItemResult } from './item-result.ts';
 
-/** The state of such a result, unless a reader finds a more exact one. */
+/** The default state of a retained result, used unless a more specific reason is found. */
 export const AWAITS_RERUN = { state: 'outdated', stateReason: 'its rerun has not begun' } as const;
 export const RERUN_FAILED = {
   state: 'outdated',
   stateReason: 'its rerun has failed before the command started',
 } as const;
-/** The result for an earlier content of an input stands for the item of the present one (duplicate-names.ts). */
+/**
+ * The state of a result for an older version of an input, which is listed in place of the new
+ * version's item (duplicate-names.ts).
+ */
 export const AWAITS_NEW_CONTENT = {
   state: 'outdated',
   stateReason: 'its input has changed',

@@ -1,6 +1,7 @@
 /**
- * Makes the row of `readResults` for one item, and reads its record only if the ledger says too
- * little.
+ * Builds one item's row for `readResults`. The item's result record is read only if the ledger
+ * lacks the information. A record is either a separate file or a line in a table file shared by
+ * many results.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,13 +30,19 @@ interface ItemFacts {
   readonly fields?: readonly ResultField[];
 }
 
-/** For an item that has failed without a command: its next value of memory fitted no host. */
+/**
+ * Whether the item failed without running, because no host has the memory that its next attempt
+ * needs.
+ */
 const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
   state?.phase === 'failed' &&
   state.exhausted?.memory !== undefined &&
   (state.cancelled ?? state.losses ?? state.unseenBy) === undefined;
 
-/** Why the command of a done item was ended or did not run, or ''. Only an exploration has no `--memory-per-item`. */
+/**
+ * Why a done item's command was terminated or never ran, or ''. A memory kill without `memoryBytes`
+ * occurs only in explorations, which use --memory-limit.
+ */
 const limitTextOf = ({ cause, resources = {} }: Ending['result']): string => {
   const { timeoutMs = 0, memoryBytes } = resources;
   if (cause === ADOPTED) return 'adopted by --touch';
@@ -85,11 +92,11 @@ export const resultOf = (
   };
 };
 
-/** What the ledger alone says of an item. `path` is null. */
+/** Builds a row from the ledger alone. `path` is null. */
 export const endedResult = ({ item, status, state, ending, isCurrent }: EndedItem): ItemResult =>
   resultOf(item, { status, state, ending, path: null, selection: isCurrent ? 0 : Infinity });
 
-/** A line of a table that exists only to supersede older lines. */
+/** Whether the record is an empty table line, written only to supersede the item's older lines. */
 const isEmpty = (record: Result | null): boolean =>
   record !== null &&
   record.stdout.bytes + record.files.length === 0 &&
@@ -103,7 +110,10 @@ const lacksLastLine = ({ status, ending }: EndedItem): boolean => {
     : stdout.bytes + stderr.bytes > 0;
 };
 
-/** The ledger's line is cut, but its beginning often shows that the record need not be read. */
+/**
+ * The ledger's copy of the last line is truncated, but if it does not start with `{`, the record
+ * need not be read.
+ */
 const mayHaveFields = ({ status, ending }: EndedItem): boolean => {
   const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
   return !isText && ending?.result.stdout.bytes !== 0;
@@ -117,7 +127,10 @@ interface Source {
 
 export class ResultRows {
   readonly records: ResultRecords;
-  /** What some row lacks: because an option was off, or because a file was not visible. */
+  /**
+   * The kinds of data that are missing from at least one row, because an option was off or a file
+   * was not visible.
+   */
   readonly omitted = new Set<'lastLines' | 'fields' | 'record'>();
   readonly #options: ResultsOptions;
   readonly #lastLines: LastLines;
@@ -128,13 +141,13 @@ export class ResultRows {
     this.#lastLines = new LastLines(options.output, options.lastLines, options.fields);
   }
 
-  /** For an item that may have ended since the last call. */
+  /** Builds the row of an item that may have finished since the tables were last read. */
   of(ended: EndedItem): ItemResult {
     if (this.records.linesOf(ended, ended.status).length === 0) this.records.expireTables();
     return this.#rowOf(ended, true);
   }
 
-  /** For an item that had ended before the last `records.expireTables()`. */
+  /** Builds the row of an item that finished before the last `records.expireTables()`. */
   ofIndexed(ended: EndedItem): ItemResult {
     return this.#rowOf(ended, ended.state.phase === 'committing');
   }
@@ -179,15 +192,16 @@ export class ResultRows {
     // If the item failed because its masters died, it has a record although no attempt has ended.
     if (ending === undefined) return (lossesAlone(state) ?? 0) > 0 ? failure : null;
     if (stdout?.bytes !== 0 || stderr?.bytes !== 0) return failure;
-    // The ledger does not say whether a failed command has left files.
+    // The ledger does not record whether a failed command produced files.
     const hasFiles =
       table === undefined ? existsSync(join(this.#options.output, failure)) : !isEmpty(read());
     return hasFiles ? failure : null;
   }
 
   /**
-   * Prefers the record's line for a failure. The ledger has the program's message, which may stand
-   * before a backtrace, and formats 1 and 2 took it from the beginning of a truncated output.
+   * For a failure, prefers the last line from the record. The ledger stores the error message
+   * instead, which may precede a backtrace, and which formats 1 and 2 took from the start of
+   * truncated output.
    */
   #lastLineOf(ended: EndedItem, { table, read }: Source): string {
     const noted = ended.ending?.last;

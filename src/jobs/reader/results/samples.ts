@@ -1,8 +1,8 @@
 /**
- * The few rows that decide how a long table begins: its columns and their order, and whether CSV needs
- * a byte order mark. A sample is the first row with some trait, such as a parameter or a text that is
- * not ASCII. Samples are taken separately for each status, and for current and earlier rows, so that
- * after a filter by these two the samples still have all traits of the rows.
+ * Picks the few rows (samples) that determine a table's header: its columns, their order, and
+ * whether CSV needs a byte order mark. A sample is the first row with a given trait, such as a
+ * particular parameter or non-ASCII text. Samples are taken separately for each status, and for
+ * current and non-current rows, so they stay representative when the rows are filtered by either.
  */
 import { hasUnreadFields } from './fields.ts';
 import type { ItemResult } from './item-result.ts';

@@ -1,9 +1,10 @@
 /**
- * Sorts rows of results by their position among the inputs, in about 70 bytes of memory for each.
+ * Sorts result rows by input position, using about 70 bytes of memory per row.
  *
- * Rows of one status are collected into sorted runs, and a run is kept as compressed blocks. Reading
- * merges the runs of the wanted statuses, and decodes one block of each at a time. Most values repeat
- * from row to row, so a row stores only those that differ from the template of its run.
+ * This is a merge sort: rows with the same status are collected into sorted runs, each stored as
+ * compressed blocks. Reading merges the runs of the requested statuses, decoding one block per run
+ * at a time. Most values repeat from row to row, so a row stores only those that differ from its
+ * run's template.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { numberIn } from '../../../base/records/items/values.ts';
@@ -18,7 +19,10 @@ export interface Entry {
   readonly row: ItemResult;
   /** Orders rows of equal position and name. */
   readonly rank: number;
-  /** The last selection that named the item. Null if the row is already marked as superseded or not. */
+  /**
+   * The last selection that included the item. Null if the row's `superseded` flag is already
+   * final.
+   */
   readonly selection: number | null;
   readonly watchedNs: string | null;
 }
@@ -47,10 +51,10 @@ type Encoded = [
   watchedNs: Entry['watchedNs'],
   /** Null if it is the item's key, as for most items. */
   content: string | null,
-  /** A string is the value of a parameter that has its name from the template. */
+  /** A plain string is a parameter value whose name is the same as in the template. */
   parameters: (string | Parameter)[],
   fields: ItemResult['fields'] | null,
-  /** An index in PLAIN_KEYS, then the value of that key, and so on. */
+  /** Alternating indexes into PLAIN_KEYS and their values. */
   differences: unknown[],
 ];
 type Parameter = ItemResult['parameters'][number];
@@ -83,7 +87,7 @@ const encode = ({ row, rank, selection, watchedNs }: Entry, template: Template):
   return JSON.stringify(encoded);
 };
 
-/** The row gets its fields only if the template has that key. */
+/** The row gets a `fields` property only if the template has one. */
 const decode = (encoded: Encoded, template: Template): Entry => {
   const [rank, selection, watchedNs, content, parameters, fields, differences] = encoded;
   const row: Record<string, unknown> = { ...template };
@@ -124,7 +128,8 @@ const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
     blocks.push(deflateRawSync(`${text}]`, { level: constants.Z_BEST_SPEED }));
     text = '';
   }
-  // Copied, because zlib returns each as a part of a larger buffer.
+  // Copy the blocks into one buffer, because each is a slice that would keep a larger zlib buffer
+  // alive.
   const all = Buffer.concat(blocks);
   let offset = 0;
   return blocks.map(({ length }) => all.subarray(offset, (offset += length)));
@@ -170,7 +175,7 @@ function* entriesOf(run: Run, hasFields: boolean): Generator<Keyed<Entry>, void>
 }
 
 export function* mergeRuns(runs: readonly Run[], hasFields = false): Generator<Entry> {
-  /** The next entry of each run, with the first in order at the end. */
+  /** The next entry of each run, in descending order so that the smallest can be popped. */
   const heads: { readonly next: Keyed<Entry>; readonly rest: ReturnType<typeof entriesOf> }[] = [];
   const advance = (rest: ReturnType<typeof entriesOf>): void => {
     const next = rest.next().value;

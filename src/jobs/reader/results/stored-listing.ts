@@ -1,13 +1,16 @@
 /**
- * Keeps the listing of a large job in `derived/`, so that the next reader need not read the endings.
+ * Caches a large job's listing (its sorted result rows) in `derived/`, so that the next reader need
+ * not read every completion record. The file consists of:
  *
- *   header line   flockstep-listing-v1, sealed; names the last transaction of each shard
- *   contents      compressed JSON: the marks, the samples, and each run's template and block sizes
- *   blocks        of all runs, as sorted-rows.ts makes them
+ * - A header line (flockstep-listing-v1, with a digest), which identifies the last transaction of
+ *   each shard.
+ * - Compressed JSON: the marks (duplicate-names.ts), the samples (samples.ts), and each sorted
+ *   run's template and block sizes.
+ * - The blocks of all runs (sorted-rows.ts).
  *
- * The file is used only while the log has these transactions, the items have the same states
- * (runner/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes
- * fit their digest. So it outlasts a run that has nothing to do.
+ * The cache is valid only if the ledger still contains those transactions, the item states are
+ * unchanged (runner/ledger/rules/state-digest.ts), the output directory has the same file names,
+ * and the file matches its digest. It therefore survives a run that has nothing to do.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -52,7 +55,7 @@ interface Contents extends Pick<ListingParts, 'marks'> {
   }[];
 }
 
-/** What a listing holds, or what a reader needs of it. */
+/** Describes either the contents of a cached listing or a reader's requirements. */
 export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
   readonly roots: Sources['roots'];
   readonly outline: string;
@@ -73,7 +76,10 @@ export const outlineOf = (output: string): string => {
   return JSON.stringify([outputLayout.results, outputLayout.failures].map(entriesOf));
 };
 
-/** Changes when a single record or file is removed or put back. It costs a listing of each folder. */
+/**
+ * A digest that changes when any record or stored file is removed or restored. Computing it lists
+ * every subdirectory.
+ */
 const namesDigest = (output: string): string => {
   const digest = createHash('sha256');
   for (const folder of [outputLayout.results, outputLayout.failures, outputLayout.files])
@@ -88,12 +94,16 @@ const basisOf = ({ roots, outline, output }: Scope, { items }: LedgerDigests): s
     Buffer.from(JSON.stringify([ENCODING, items, roots, outline, namesDigest(output)])),
   );
 
-/** False also if the log was put back from a copy, where the same attempts may have ended otherwise. */
+/**
+ * Whether the ledger still contains these transactions. This also detects a ledger restored from a
+ * backup, in which the same attempts may have had different outcomes.
+ */
 const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number, last }, shard) => {
     const folder = layout.segment(view.epoch, shard, segment);
     if (directory.listFresh(folder) === null) return false;
-    // The name of a segment is random, so it identifies the transaction before it.
+    // The transaction is the last one before this ledger segment. Segment names are random, so the
+    // segment's existence is enough to identify it.
     if (number < segmentStart(segment)) return true;
     const bytes = directory.readFresh(`${folder}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;
@@ -119,12 +129,15 @@ const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<Ledge
 };
 
 /**
- * The file is read in parts of this size. They reuse the memory that reading the shards has freed,
- * which one large buffer could not.
+ * The file is read in chunks of this size. Unlike one large buffer, they can reuse the memory freed
+ * after reading the shards.
  */
 const PART_BYTES = 1024 * 1024;
 
-/** Returns a function that gives the next bytes, or null if the bytes do not fit their digest. */
+/**
+ * Verifies the body against its digest, and returns a function that reads it sequentially. Null if
+ * the digest does not match.
+ */
 const readBody = (
   { directory }: JobReader,
   path: string,
@@ -151,7 +164,7 @@ const readBody = (
   };
 };
 
-/** Null unless a listing is stored that is whole, up to date and has what is needed. */
+/** Null unless there is a cached listing that is intact, up to date and covers `needed`. */
 export const readStoredListing = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const { directory, view } = job;
   const path = layout.listing(view.epoch);
@@ -199,7 +212,9 @@ const replaceWith = async (
   }
 };
 
-/** `listing` must hold every item that had ended at `shards`. */
+/**
+ * `listing` must include every item that had finished as of the ledger positions in `about.shards`.
+ */
 export const storeListing = async (
   job: JobReader,
   listing: Listing,
@@ -207,7 +222,8 @@ export const storeListing = async (
 ): Promise<void> => {
   const { directory, view } = job;
   const { shards } = about;
-  // The owner of the job may be unable to remove what another user creates in it.
+  // Only the job's owner writes the cache, because the owner might be unable to remove another
+  // user's files.
   const isOwn = statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
   if (!isOwn || !isLatest(job, shards)) return;
   const { runs, marks } = listing.parts;
@@ -232,7 +248,8 @@ export const storeListing = async (
     contentsBytes: packed.length,
     sha256: sum.digest('hex'),
   });
-  // Making the samples takes seconds, and a job that was removed meanwhile must not reappear.
+  // Check again: computing the samples takes seconds, and a job that was deleted in the meantime
+  // must not be recreated.
   if (!isLatest(job, shards)) return;
   await directory.makeDirectory(dirname(layout.listing(view.epoch)));
   await replaceWith(job, layout.listing(view.epoch), [[header], ...groups]);

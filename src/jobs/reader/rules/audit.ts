@@ -21,7 +21,7 @@ import { isRetirement, viewFault } from '../../../coordinator/members/rules/view
 import type { Finding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
 
-/** Checks the views up to `latest`, from the first one after the last retirement. */
+/** Checks the views up to `latest`, starting after the last `gc --retire`. */
 export const auditViews = (
   latest: number,
   /** Returns the view, the reason why it is invalid, or null if it is absent. */
@@ -68,7 +68,7 @@ export const auditViews = (
     }
     for (const { incarnation } of view.members) {
       const earlier = lastViews.get(incarnation);
-      // A dropped master never returns under the same incarnation.
+      // A dropped master always rejoins with a new incarnation (master ID).
       if (earlier !== undefined && earlier < number - 1)
         report(`names incarnation ${incarnation}, which was a member of view ${earlier}`);
       lastViews.set(incarnation, number);
@@ -105,8 +105,8 @@ export interface ShardFiles {
 }
 
 /**
- * Replays what remains of a shard's log and compares each snapshot with the replayed state. Stops
- * at the first invalid transaction, because later ones cannot be judged.
+ * Replays what remains of a shard's log, and compares each snapshot with the replayed state. Stops
+ * at the first invalid transaction, because later ones cannot be checked.
  */
 export class ShardAudit {
   readonly findings: Finding[] = [];
@@ -125,9 +125,9 @@ export class ShardAudit {
   }
 
   /**
-   * Jumps to the next readable snapshot; returns false if there is none. Reports `fault` for the
-   * skipped transactions, unless a later snapshot also covers them: they may then have been retired
-   * by a compaction that was interrupted before it removed the older snapshot.
+   * Jumps to the next readable snapshot; returns false if there is none. Reports `problem` for the
+   * skipped transactions, unless a later snapshot also covers them. In that case a compaction may
+   * have removed them, and been interrupted before it removed the older snapshot.
    */
   private skipToSnapshot(fault: string | null): boolean {
     for (const number of this.files.snapshots) {
@@ -174,7 +174,7 @@ export class ShardAudit {
   }
 
   walk(): void {
-    // The first segment may have been retired.
+    // Compaction may have removed the log's first segment.
     if (this.files.highest(this.state.segment) === 0) this.skipToSnapshot(null);
     do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
     while (

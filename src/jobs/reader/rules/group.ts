@@ -1,8 +1,8 @@
 /**
- * Derives from the members' published states who waits for whom, and whether the waits form a circle.
+ * Builds a group's wait-for graph from its members' published states, and detects cycles in it.
  *
- * Not guaranteed: that a circle is a deadlock. The states are not of one moment, and a program that seems
- * idle may wait for a timer, a child process or a deadline.
+ * Not guaranteed: that a cycle is a deadlock. The states are not a consistent snapshot, and a
+ * program that seems idle may be waiting for a timer, a child process or a deadline.
  */
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
@@ -32,7 +32,10 @@ const stateOf = (member: ObservedMember): Member['state'] => {
   return member.isAlive ? (member.state?.program ?? 'unknown') : 'silent';
 };
 
-/** The ids by rank. A program goes on using the ranks of its communicator after members have left. */
+/**
+ * Returns the member IDs by rank. Prefers the programs' own numbering, because a communicator keeps
+ * its ranks after members leave.
+ */
 const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
   const current = observed.map(({ incarnation }) => incarnation);
   const known = observed.flatMap(({ state }) => (state?.ranks === undefined ? [] : [state.ranks]));
@@ -40,13 +43,19 @@ const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
   return longest.find((ids) => current.every((id) => ids.includes(id))) ?? current;
 };
 
-/** The members for which a round waits. Root decides each round, so a silent member counts anyway. */
+/**
+ * The members that a collective or `recover` is waiting for. A silent member is included even if it
+ * has made the call, because it may be the root master, which must complete the operation.
+ */
 const missingFrom = (observed: readonly ObservedMember[], type: Wait['type']): string[] =>
   observed
     .filter(({ isAlive, state }) => !isAlive || !state?.waits.some((wait) => wait.type === type))
     .map(({ incarnation }) => incarnation);
 
-/** The holder of each lock. The states are not of one moment, so the highest token counts. */
+/**
+ * The holder of each lock. The states are not a consistent snapshot, so if several members report a
+ * lock, the highest token wins.
+ */
 const holdersOf = (observed: readonly ObservedMember[]): Map<string, string> => {
   const holdings = observed
     .filter((member) => !hasEnded(member))
@@ -103,7 +112,10 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[]
 
 const hasClaim = ({ waits }: Member): boolean => waits.some(({ type }) => type === 'claim');
 
-/** The members that could end this wait. An open claim ends once all members have one. */
+/**
+ * The members that could end this wait. A wait to claim an item also ends once every member is
+ * waiting to claim one.
+ */
 const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): number[] => {
   if (wait.ranks.length > 0 || isRound(wait) || wait.type === 'lock') return wait.ranks;
   return members
@@ -111,7 +123,7 @@ const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): num
     .map(({ rank }) => rank);
 };
 
-/** The members that only wait, and whose waits no other member can end. */
+/** The members that are doing nothing but waiting, and that no other member can unblock. */
 const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
   const stuck = new Map(
     members.filter(({ state }) => state === 'waits').map((it) => [it.rank, it]),
@@ -130,7 +142,7 @@ const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
   return stuck;
 };
 
-/** The ranks of one circle, each of which waits for the next. Empty if every wait may end. */
+/** The ranks in one cycle, each waiting for the next. Empty if no member is stuck. */
 const circleAmong = (members: readonly Member[]): number[] => {
   const stuck = stuckAmong(members);
   const path: number[] = [];
@@ -152,8 +164,8 @@ export const groupOf = (observed: readonly ObservedMember[], nowMs: number): Gro
 };
 
 /**
- * The members of an interrupted group, from the states that they have left. Views change while members
- * die, so each state is read with the ranks that its own program knew.
+ * Reconstructs an interrupted group from its members' last states. Views change as members die, so
+ * each state is interpreted with the ranks that its own program was using.
  */
 export const interruptedGroupOf = (states: ReadonlyMap<string, MemberState | null>): Group => {
   const members = [...states].flatMap(([incarnation, state]): Member[] => {

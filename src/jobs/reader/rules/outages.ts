@@ -1,4 +1,4 @@
-/** Combines the notes of all masters into the outages of a job. */
+/** Merges the file server outages that individual masters have logged into one list for the job. */
 import type { Note } from '../../../base/records/generated/note.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
@@ -19,7 +19,10 @@ const outagesOfMaster = (notes: readonly Note[]): JobOutage[] =>
     return kind === 'outage' ? [{ beganAt: at, endedAt, hosts: [host], call: text }] : [];
   });
 
-/** Takes the notes of each master. Overlapping outages count as one. Oldest first. */
+/**
+ * `notes` has one list of log entries per master. Overlapping outages are merged, and the result is
+ * oldest first.
+ */
 export const mergeOutages = (notes: readonly (readonly Note[])[]): JobOutage[] => {
   const merged: JobOutage[] = [];
   for (const outage of notes.flatMap(outagesOfMaster).sort((a, b) => a.beganAt - b.beganAt)) {

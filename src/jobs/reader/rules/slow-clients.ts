@@ -1,4 +1,7 @@
-/** Finds the clients that have become slow, from the delays that root has measured in its proofs. */
+/**
+ * Finds the file system clients that have become slow, from the read delays that the root master
+ * measures during lock proofs.
+ */
 import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
 
 export type MeasuredDelays = Pick<ProofDelays, 'renewalDeadlineMs' | 'pollMs' | 'delays'>;
@@ -6,24 +9,28 @@ export type MeasuredDelays = Pick<ProofDelays, 'renewalDeadlineMs' | 'pollMs' | 
 export interface SlowClient {
   /** The rank of the master that represents it. */
   readonly rank: number;
-  /** Its delay in the last proof in which it had to read. */
+  /** Its most recently measured delay. */
   readonly ms: number;
-  /** The last of its earlier delays that was not slow, or null. */
+  /** Its most recent delay from before it became slow, or null. */
   readonly beforeMs: number | null;
 }
 
 export interface SlowClients {
   /** Slowest first. */
   readonly clients: readonly SlowClient[];
-  /** True if no client but root's is quick. Root, which measures, may then be the slow one. */
+  /**
+   * True if every client other than the root master's is slow. The root master takes the
+   * measurements, so it may be the real cause.
+   */
   readonly areAll: boolean;
   readonly deadlineMs: number;
 }
 
 /**
- * A client is slow if its delay exceeds this many sleeps between polls. Polling alone explains up to
- * three: one of the reader, and two of root. By default a sleep is a hundredth of a renewal's
- * deadline, so its nine exchanges miss the deadline at about eleven sleeps each.
+ * A client is slow if its delay exceeds this many polling intervals. Polling alone accounts for up
+ * to three: one on the client and two on the root master. For comparison, the default interval is
+ * 1/100 of a renewal's deadline and a renewal has nine exchanges, so it times out at about eleven
+ * intervals per exchange.
  */
 const SLOW_SLEEPS = 4;
 const SLOW_MS_MIN = 250;

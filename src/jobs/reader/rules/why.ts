@@ -1,7 +1,9 @@
 /**
- * Derives from the gathered facts why a job is stuck or slow.
+ * Determines why a job is stuck or slow, for `flockstep why`. The facts come from ../why/facts.ts,
+ * and include each master's register (its state and heartbeat file) and notes (its log of notable
+ * events).
  *
- * Guarantee: each cause rests on an observed fact and claims no more than that fact shows.
+ * Guarantee: each cause is based on an observed fact, and claims no more than that fact shows.
  *
  * Not guaranteed: that the list is complete. Causes that cannot be observed from outside are
  * missing.
@@ -21,11 +23,11 @@ export interface MasterFacts {
   readonly rank: number;
   readonly host: string;
   readonly pid: number;
-  /** It gave a sign of life while it was watched. */
+  /** Whether a heartbeat was observed. */
   readonly isAlive: boolean;
-  /** From its latest frame. */
+  /** The lifecycle state in its register. */
   readonly lifecycle: string | null;
-  /** Time since its last sign of life. */
+  /** The time since its last heartbeat. */
   readonly silentMs: number;
   /** Number of items that it has leased. */
   readonly held: number;
@@ -43,13 +45,13 @@ export interface MasterFacts {
   readonly failure: { readonly code: string; readonly text: string } | null;
 }
 
-/** A master that the run lacks. */
+/** A master that was dropped from the run, or rejected when it tried to join. */
 export interface AbsentHost {
   readonly host: string;
   readonly pid: number;
   readonly cause: 'lost' | 'refused';
   readonly agoMs: number;
-  /** The message of a refused master. */
+  /** The error message of a rejected master. */
   readonly said: string;
 }
 
@@ -79,14 +81,20 @@ export interface DelayedItem {
   readonly word: string;
   readonly reason: string;
   readonly delayMs: number;
-  /** Null if the attempt failed on another host, whose clock says nothing here. */
+  /**
+   * The remaining delay. Null if the attempt failed on another host, whose clock cannot be compared
+   * with this one.
+   */
   readonly leftMs: number | null;
 }
 
 export interface ProofFacts {
   readonly elapsedMs: number;
   readonly clients: number;
-  /** The proof is the first of its view. Only renewals recur, so only they can slow the job down now. */
+  /**
+   * Whether this is the first proof of its view. A slow first proof is a one-time cost; only
+   * renewals can keep slowing the job.
+   */
   readonly isFirst?: boolean;
 }
 
@@ -110,13 +118,13 @@ export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
   /** Present if the masters are the members of a group. */
   readonly group?: Group;
-  /** Items have failed, but no command has. */
+  /** Items have failed, but none because of its command, so there are no logs to suggest. */
   readonly lacksLogs?: boolean;
   /** The last stored round of a computation that has not finished. */
   readonly storedRound?: number | undefined;
   /** The number of rounds of the last computation, if it finished. */
   readonly rounds?: number | undefined;
-  /** Says which member has ended that computation, and with which exception. */
+  /** Describes the exception that ended the last computation, and which member raised it. */
   readonly exception?: string | undefined;
   /** Newest first. */
   readonly absent?: readonly AbsentHost[];
@@ -126,14 +134,16 @@ export interface JobDiagnosis {
   readonly isImporting: boolean;
   readonly isWatching: boolean;
   readonly isPaused?: boolean;
-  /** As of its latest frame, root had neither listed all inputs nor ended normally. */
+  /**
+   * According to its register, the root master had neither listed all inputs nor exited normally.
+   */
   readonly isCutShort: boolean;
   readonly memberTtlMs: number | null;
   /** Items that ended in the last minute or less. */
   readonly recent: { readonly ended: number; readonly ms: number } | null;
   /** Running commands, longest first. */
   readonly running: readonly RunningItem[];
-  /** One of the `items.delayed`, the earliest of its shard. */
+  /** An example from `items.delayed`: the first delayed item in one shard. */
   readonly delayed?: DelayedItem | undefined;
   /** Median duration of recent commands; null if none has ended. */
   readonly usualMs: number | null;
@@ -142,7 +152,7 @@ export interface JobDiagnosis {
   /** Oldest first. */
   readonly outages?: readonly PastOutage[];
   readonly proof: ProofFacts | null;
-  /** Of the recent proofs of the latest view, newest first. */
+  /** The delays measured in the latest view's recent proofs, newest first. */
   readonly delays?: readonly MeasuredDelays[];
   /** Present if the last proof of the latest view has failed. */
   readonly failedProof?: FailedProof | undefined;
@@ -180,10 +190,10 @@ export type Cause =
       readonly left: number;
       readonly code: string;
       readonly said: string;
-      /** Masters whose process is gone although their register does not say that they ended. */
+      /** Masters whose process died without recording its exit. */
       readonly gone: readonly MasterFacts[];
       readonly isCutShort: boolean;
-      /** The ledger has no item at all, as that of a group whose programs only communicate. */
+      /** The ledger has no items at all, as in a group whose programs only communicate. */
       readonly hasNoItems?: boolean;
       readonly isRetired?: boolean;
       readonly storedRound?: number | undefined;
@@ -250,14 +260,18 @@ export const needsAction = (kind: Cause['kind']): boolean => !HARMLESS.has(kind)
 
 /** A disk with less free space than this cannot hold a few results and a transaction. */
 const BYTES_MIN = 64 * 1024;
-/** A job may have no rate before this time. */
+/** A job younger than this may not have a completion rate yet. */
 const RECENT_MS = 60_000;
 /**
- * A master repeats these notes while the problem lasts: for a file call after two heartbeats at the
- * latest, and for a lock at each transaction. An older note is of a problem that is over.
+ * How long a note stays valid. While the problem lasts, a master repeats the note: at least every
+ * two heartbeats for a slow file operation, and on every transaction for a held lock. An older note
+ * means that the problem is over.
  */
 const NOTE_VALID_MS = { 'late-call': 12_000, 'lock-held': 5_000 };
-/** A rate over less time shows a burst, as when results have waited for a proof. */
+/**
+ * The minimum period for computing a rate. A shorter one could reflect a burst, such as results
+ * released after a proof.
+ */
 const RATE_MS_MIN = 5_000;
 const SLOW_READ_MS = 50;
 /** A command is long if it has run for `LONG_MS` and for `LONG_TIMES` the median duration. */
@@ -301,7 +315,7 @@ const KINDS = {
   unknown: 'silent-master',
 } as const;
 
-/** Masters that give no sign of life although they have not ended. */
+/** Masters that have stopped sending heartbeats without recording an exit. */
 const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): Cause[] =>
   masters
     .filter((master) => !master.isAlive && !hasEnded(master))
@@ -314,7 +328,9 @@ const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): Cause[] =>
 
 const NEVER_STARTED = { left: 0, code: '', said: '', gone: [], isCutShort: false };
 
-/** Whether an error ends a run with 70. Running again does not remove its cause. */
+/**
+ * Whether the error ends a run with exit status 70. Simply running again does not fix such errors.
+ */
 export const isFatal = (code: string): boolean =>
   code !== '' && ERRORS[knownCode(code)].exitCode === ERRORS.E_CONTROL.exitCode;
 
@@ -322,8 +338,8 @@ export const isFatal = (code: string): boolean =>
 const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
 
 /**
- * Whether a run has failed although no item is open. The programs of a group may have no items, or
- * more to do than those, so only their abort record shows it.
+ * Whether a run has failed even though no item is unfinished. A group's programs may have no items,
+ * or work besides their items, so only the abort record shows their failure.
  */
 export const hasRunFailed = (
   abort: { readonly code: string } | null,
@@ -395,7 +411,7 @@ const longItems = ({ running, usualMs, items }: JobDiagnosis): Cause[] => {
   return isLong ? [{ kind: 'long-item', item, others: items.leased - 1, usualMs }] : [];
 };
 
-/** Waits hold up the job only if no other item is pending. */
+/** Retry delays hold up the job only if no other item is pending. */
 const retryDelays = ({ delayed: item, items }: JobDiagnosis): Cause[] =>
   item !== undefined && items !== null && items.delayed === items.pending
     ? [{ kind: 'retry-delay', item, count: items.pending }]
@@ -442,7 +458,10 @@ const absences = ({ absent = [] }: JobDiagnosis): Cause[] =>
 const hasOperationsOpen = ({ members }: Group): boolean =>
   members.some(({ waits }) => waits.some(({ type }) => type !== 'claim'));
 
-/** A silent member alone has a cause of its own, which says more. */
+/**
+ * A silent member is reported here only if a group operation is pending. Otherwise `silentMasters`
+ * gives a more specific cause.
+ */
 const stuckGroups = ({ group }: JobDiagnosis): Cause[] => {
   if (group === undefined) return [];
   if (group.deadlock !== undefined) return [{ kind: 'deadlock', group }];
@@ -453,7 +472,10 @@ const stuckGroups = ({ group }: JobDiagnosis): Cause[] => {
 
 const hasOpenItems = ({ items }: JobDiagnosis): boolean => items !== null && openCount(items) > 0;
 
-/** Members that only process items are explained by the items. */
+/**
+ * Omits the group if its members are only processing items, because the items' progress already
+ * describes that.
+ */
 const workingGroups = (job: JobDiagnosis): Cause[] => {
   const { group } = job;
   if (group === undefined || stuckGroups(job).length > 0) return [];
@@ -472,7 +494,7 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): Cause[] =>
     ...silent.filter(isSure),
     ...proof,
     ...lateCalls(job.notes),
-    // These come after the late calls, which may explain the silence.
+    // These come after the slow file operations, which may explain the silence.
     ...silent.filter((cause) => !isSure(cause)),
     // A slow client explains a slow proof. Otherwise it does not hold up the job, and comes later.
     ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),
@@ -506,7 +528,7 @@ const presentCauses = (facts: WhyFacts): readonly Cause[] => {
   }
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
   if (first.length > 0) return [...first, ...asleep];
-  // A master whose process is still there can go on, so a new run is not the remedy.
+  // A master whose process still exists may resume, so do not advise a new run.
   const mayGoOn = masters.some(
     (it) => !hasEnded(it) && !['absent', 'unknown'].includes(it.process),
   );

@@ -1,4 +1,7 @@
-/** `verify --contents`: reads every stored file that a result or failure names, once. */
+/**
+ * Implements `verify --contents`: reads every stored file that a result or failure refers to, once
+ * each.
+ */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
@@ -25,7 +28,7 @@ interface Content {
   readonly items: string[];
 }
 
-/** Omits missing files, which the audit of the records judges. */
+/** Skips missing files, which the audit of the records (../audit.ts) handles. */
 export const auditContents = async (
   output: RealDirectory,
 ): Promise<{ readonly files: number; readonly findings: ResultFinding[] }> => {

@@ -18,12 +18,12 @@ export interface StoredItem {
   readonly shard: ShardState;
 }
 
-/** The visits that overlap, because each may wait for a file server. */
+/** The number of concurrent visits. Each may wait for the file server. */
 const BATCH = 128;
 
 /**
- * Visits the finished items of the selection, and the open ones that `includesOpen` accepts. `visit` may
- * get an item twice.
+ * Visits the selection's finished items, and the unfinished ones that `includesOpen` accepts. An
+ * item may be visited twice.
  */
 export const visitCurrent = async (
   job: JobReader,
@@ -50,8 +50,9 @@ export const visitCurrent = async (
 };
 
 /**
- * Finds the results outside the selection that a run would reuse for inputs with these keys. It leaves out
- * those whose undeclared output a later version may have overwritten.
+ * Finds the results outside the selection that a run would reuse for inputs with these keys.
+ * Excludes results with undeclared output, which a run on a later version of the input may have
+ * overwritten.
  */
 export const findReusable = async (
   job: JobReader,
@@ -59,7 +60,8 @@ export const findReusable = async (
   keyOf: (stored: Pick<StoredItem, 'item' | 'input'>) => string,
 ): Promise<Map<string, string>> => {
   const reusable = new Map<string, string>();
-  // The input of a result does not show with which version of `--with` it was computed.
+  // Skip jobs that use `--with`, because a result's recorded input does not show which `--with`
+  // version it used.
   if (keys.size === 0 || (await readStep(job.directory))?.with !== undefined) return reusable;
   for (const shard of (await job.ledger()).states.filter(({ earlier }) => earlier > 0))
     await visitEnded(job.ports, [shard], ({ ending: { item, result }, state }) => {

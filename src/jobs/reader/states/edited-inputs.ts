@@ -1,6 +1,7 @@
 /**
- * Finds the finished items whose file of `--input` now has different content. As in a run, a file is not
- * read while it has the stamp that its item recorded (host/inputs/files/identifier.ts).
+ * Finds the finished items whose `--input` file has changed. As in a run, a file need not be read
+ * if its stamp (size, timestamp and inode) matches the one that its item recorded
+ * (host/inputs/files/identifier.ts).
  */
 import { dirname, resolve } from 'node:path';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
@@ -33,7 +34,10 @@ import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import { visitCurrent, findReusable, type StoredItem } from './current-items.ts';
 
-/** Items that share a file usually finish close together. */
+/**
+ * The size of the digest cache. It can be small, because items that share a file usually finish
+ * close together.
+ */
 const FILES_REMEMBERED = 1024;
 
 /** Null if the job has no input files. */
@@ -61,7 +65,10 @@ const hasStamp = ({ item, state, shard: { items } }: StoredItem, now: SizeAndTim
     ? isMarkedWith(items.done.mark(items.done.find(item)), now)
     : state.bytes === now.bytes && state.modifiedNs === now.modifiedNs && state.inode === now.inode;
 
-/** If its directory is missing too, the file may only be out of this host's reach. */
+/**
+ * A file counts as deleted only if its directory exists. Otherwise it may just be inaccessible from
+ * this host.
+ */
 const isDeleted = async (path: string): Promise<boolean> =>
   (await freshStatusAsync(unescapeName(path))) === null &&
   (await freshStatusAsync(unescapeName(dirname(path)))) !== null;
@@ -78,7 +85,7 @@ export class EditedInputs {
     this.bytesLeft = readBytesMax;
   }
 
-  /** `open` are the unfinished items that are compared too. */
+  /** The unfinished items in `open` are checked too. */
   async find(open: ReadonlyMap<string, unknown>): Promise<Map<string, InputChange>> {
     const { job } = this;
     const origins = await originsOf(job);
@@ -114,7 +121,8 @@ export class EditedInputs {
     await visitCurrent(job, (current) => void missing.delete(storedVersion(current)));
     const reusable = await findReusable(job, missing, storedVersion);
     for (const [item, { name, version, hasValues }] of edits) {
-      // One version of a file has several results if `:::` multiplies it.
+      // With `:::`, one version of a file has several results, so no single result can be
+      // identified for reuse.
       const returnsTo = hasValues || !isNamed ? undefined : reusable.get(version);
       if (missing.has(version))
         changes.set(item, {
@@ -125,7 +133,10 @@ export class EditedInputs {
     return changes;
   }
 
-  /** Null if it is unknown. A file that is gone is no edit, because its item could only fail. */
+  /**
+   * The file's current content ID, or null if unknown. A missing file does not count as edited,
+   * because rerunning its item could only fail.
+   */
   private async contentNow(
     current: StoredItem,
     origin: string,
@@ -142,7 +153,7 @@ export class EditedInputs {
     if (small.kind !== 'too-large' || status === undefined) return null;
     const { bytes, modifiedNs, changedNs, inode } = status;
     if (isUnhashedContent(origin, recorded)) {
-      // A copy, such as one by tar, may keep only the whole seconds of a file's time.
+      // Copying, for example with tar, may truncate the modification time to whole seconds.
       const isCopy =
         cutToSeconds(modifiedNs) === modifiedNs &&
         hasStamp(current, { bytes, modifiedNs: String(modifiedNs) });

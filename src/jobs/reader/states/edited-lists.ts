@@ -1,4 +1,7 @@
-/** Finds the lists and tables that were edited since the last run, and the items whose rows they lack. */
+/**
+ * Finds the input lists and tables that were edited since the last run, and the items whose rows
+ * were changed or deleted.
+ */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -26,7 +29,10 @@ export interface EditedLists extends Lists {
 const pathOf = ({ directory }: JobReader, relative: string): string =>
   resolve(realpathSync(directory.root), relative);
 
-/** Up to release 0.3.0, only a step recorded its tables. */
+/**
+ * Falls back to the step record, because up to release 0.3.0 only pipeline steps recorded their
+ * tables.
+ */
 const readLists = async ({ directory, view }: JobReader): Promise<Lists> => {
   const stored = readHint(directory, layout.inputLists(view.epoch), INPUT_LISTS);
   const { selection } = await lastSelection(directory, view.epoch);
@@ -44,14 +50,14 @@ const compareLists = async (job: JobReader): Promise<EditedLists> => {
 
 const compared = new WeakMap<JobReader, Promise<EditedLists>>();
 
-/** Hashes the lists once for each reader, which also reads the ledger only once. */
+/** The result is cached per `JobReader`, like the ledger, so the lists are hashed only once. */
 export const editedLists = (job: JobReader): Promise<EditedLists> => {
   const lists = compared.get(job) ?? compareLists(job);
   compared.set(job, lists);
   return lists;
 };
 
-/** The order of the columns does not count. */
+/** A key for a row that does not depend on the order of its columns. */
 const keyOf = (cells: Parameters): string =>
   JSON.stringify(cells.map(({ name, value }) => JSON.stringify([name, value])).toSorted());
 
@@ -59,19 +65,21 @@ interface Rows {
   readonly byKey: ReadonlyMap<string, InputFacts>;
   /** An input file or an earlier step contributes the first values of each item. */
   readonly isCombined: boolean;
-  /** Whether a row is refused or repeated, so that `byKey` does not represent it. */
+  /** Whether any row is invalid or a duplicate, and is therefore missing from `byKey`. */
   readonly hasOtherRows: boolean;
   /** The key of the row from which an item with these values was made. */
   readonly keyOfItem: (cells: Parameters) => string;
 }
 
-/** The rows that the files have now. Null if they cannot be read as before. */
+/**
+ * Reads the files' current rows. Null if they cannot be read in the same way as in the last run.
+ */
 const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows | null> => {
   if (values === undefined) return null;
   const { filesOf, load, withFiles } = await import('../../../host/inputs/values/load.ts');
   const { spec, placeholders } = JSON.parse(values) as ValuesReading;
   const paths = new Map(files.map(({ given, relative }) => [given, pathOf(job, relative)]));
-  // A pipe can be read only once.
+  // Give up if a source was not a recorded file: a pipe cannot be read again.
   if (!filesOf(spec).every((given) => paths.has(given))) return null;
   const moved = withFiles(spec, (given) => paths.get(given) ?? given);
   const loaded = await load(moved, placeholders, {}).catch(onFailure(null));
@@ -100,15 +108,18 @@ const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows 
 
 export interface EditedRows {
   readonly changes: ReadonlyMap<string, InputChange>;
-  /** The edit has also added or deleted rows, or has changed none. */
+  /**
+   * True if `changes` does not fully describe the edit: rows were added or deleted, or no item's
+   * row changed.
+   */
   readonly hasOtherEdits: boolean;
   /** The number of new rows. */
   readonly added: number;
 }
 
 /**
- * The items whose rows were edited or deleted. A row without a recognisable successor counts as edited
- * if it has no `--name` and another row is new.
+ * Finds the items whose rows were edited or deleted. If a missing row cannot be matched to a new
+ * one, it is still treated as edited when the job has no `--name` and some row is new.
  */
 export const editedRows = async (job: JobReader, lists: EditedLists): Promise<EditedRows> => {
   const changes = new Map<string, InputChange>();

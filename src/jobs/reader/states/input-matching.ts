@@ -18,9 +18,9 @@ export interface Mismatch {
 export interface Matching {
   /** The items whose input is no longer listed as it was. */
   readonly mismatches: readonly Mismatch[];
-  /** For each input that takes no item's place: the done item that it will reuse, or null. */
+  /** For each new input that replaces no item: the done item that it will reuse, or null. */
   readonly added: readonly (string | null)[];
-  /** The key of each input that has an item, by that item. */
+  /** Maps each matched item to the key of its input. */
   readonly keys: ReadonlyMap<string, string>;
 }
 
@@ -30,7 +30,10 @@ const firstCellOf = ({ parameters }: InputFacts): string | null => {
   return first === undefined ? null : `${first.name}\0${first.value}`;
 };
 
-/** `present` has the inputs by key. `keyOf` gives the key of the input from which an item was made. */
+/**
+ * `present` holds the current inputs, by key. `keyOf` returns the key of the input from which an
+ * item was created.
+ */
 export const matchInputs = async (
   job: JobReader,
   present: ReadonlyMap<string, InputFacts>,

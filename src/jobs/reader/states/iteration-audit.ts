@@ -20,7 +20,10 @@ interface StateFile {
   readonly sha256: string;
 }
 
-/** The damaged records, and the files of the states from which a computation could go on. */
+/**
+ * Returns findings for the damaged records, and the state files from which a computation could
+ * resume.
+ */
 const readRecords = (directory: RealDirectory, epoch: string) => {
   const findings: Finding[] = [];
   const files: StateFile[] = [];
@@ -61,7 +64,8 @@ export const auditIterations = async (
   for (const file of files) {
     const { path, round } = file;
     const fault = await faultOf(directory.hostPath(path), file, isRead);
-    // A running computation removes a state once it has stored newer ones.
+    // Recheck that the state is still needed, because a running computation removes old states as
+    // it stores new ones.
     if (fault !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))
       findings.push({ path, text: `the state of round ${round} ${fault}` });
   }

@@ -1,4 +1,8 @@
-/** Collects the facts for the plan of a job, as a reader outside the job. */
+/**
+ * Collects the facts needed to decide which of a job's results are outdated or lost (its plan,
+ * runner/plan), without joining the job. A "retained" result is the previous result of an item
+ * whose rerun has not started.
+ */
 import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
@@ -19,18 +23,21 @@ import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
 import type { LostAttempts } from '../../../base/ports/store.ts';
 
 export interface ComparedJob {
-  /** Its ledger has the results that an interrupted rerun retains, as the next run will. */
+  /**
+   * A reader whose in-memory ledger has the retained results restored, as the next run would
+   * restore them.
+   */
   readonly job: JobReader;
   readonly facts: PlanFacts & { readonly inputs: Map<string, InputChange> };
-  /** The retained results that count as up to date unless the plan has a reason against them. */
+  /** The retained results that count as up to date unless the plan finds a change. */
   readonly undone: ReadonlySet<string>;
   /** The lists and tables that were edited since the last run. */
   readonly lists: readonly string[];
-  /** `lists`, unless the edited rows account for all changes. */
+  /** Equal to `lists`, or empty if the changes to individual items fully describe the edits. */
   readonly otherLists: readonly string[];
   /** The number of inputs that the next run is known to add. */
   readonly unlisted: number;
-  /** False if `inputBytesMax` has kept an input file from being compared. */
+  /** False if an input file was skipped because of `inputBytesMax`. */
   readonly isComplete: boolean;
 }
 
@@ -40,13 +47,15 @@ const lossSearchOf = (
   revisions: LossSearch['revisions'],
   { pathOf, extendsIndex = false }: { pathOf: PathOf; extendsIndex?: boolean },
 ): LossSearch => {
-  // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
+  // Check `--makes` paths only if the job's working directory is known. With a wrong guess, they
+  // would all appear to be missing.
   const seesDeclared =
     revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
   return {
     epoch: job.view.epoch,
     revisions,
-    // This host may not see all that the masters see.
+    // Do not treat missing files as deleted, because this host may not see everything that the
+    // masters see.
     files: { ...new PathComparison(pathOf).port, isGone: undefined },
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: seesDeclared
@@ -64,10 +73,13 @@ export const readLosses = async (job: JobReader, output: string | null): Promise
 };
 
 export interface FactOptions {
-  /** Counts if the job has not stored its own. */
+  /** Used only if the job has not recorded its own working directory. */
   readonly workingDirectory?: string;
   readonly extendsIndex?: boolean;
-  /** The most that is read of input files that were touched. With 0, no input file is compared. */
+  /**
+   * The maximum number of bytes to read from input files whose metadata has changed. With 0, no
+   * input file is compared.
+   */
   readonly inputBytesMax?: number | undefined;
   /** Where exported functions are looked up. Default: this process. */
   readonly shell?: Environment;
@@ -77,8 +89,9 @@ export const isAnyMasterAlive = async (job: JobReader): Promise<boolean> =>
   (await job.members()).members.some(({ alive }) => alive);
 
 /**
- * Whether a retained result in which a reader finds no change is up to date. `--rerun all` needs no
- * change, only a run sees that of a setup, and a live master replaces the result anyway.
+ * Whether a retained result can be considered up to date if no change is found. It cannot after
+ * `--rerun all`, which does not depend on changes; with --setup, whose changes only a run can
+ * detect; or while a master is alive, because it will replace the result anyway.
  */
 const mayBeUndone = async (job: JobReader): Promise<boolean> => {
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
@@ -87,7 +100,7 @@ const mayBeUndone = async (job: JobReader): Promise<boolean> => {
   return !(await isAnyMasterAlive(job));
 };
 
-/** The job must have a ledger. Without `output`, only a declared path can be lost. */
+/** The job must have a ledger. If `output` is null, only `--makes` paths are checked for losses. */
 export const readJobFacts = async (
   reader: JobReader,
   output: string | null,

@@ -1,7 +1,8 @@
 /**
- * A job's last line as it is today, for a reader outside the job. It looks for files from the directory
- * in which the job ran. Programs in PATH count as unchanged, because this host or shell may have other
- * ones than the job. So do functions that this shell does not export.
+ * Re-evaluates a job's last command against the current files, without joining the job. Paths are
+ * resolved from the directory in which the job ran. Programs in PATH are assumed to be unchanged,
+ * because this host or shell may have different ones than the job did. So are functions that this
+ * shell does not export.
  */
 import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
 import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
@@ -29,7 +30,8 @@ const programNow = async (program: Program, path: string, shell: Environment): P
   if (ofFunction !== null) return { name, sha256: ofFunction };
   const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await sha256OfFile(path);
   if (sha256 === null || sha256 === program.sha256) return program;
-  // A word such as `test` may name both a program in PATH and a file, which is then compared as a path.
+  // A word such as `test` may name both a program in PATH and a local file. If the program in PATH
+  // matches, it is unchanged, and the file is compared separately as an ordinary path.
   const inPath = name.includes('/') ? null : locateProgram(name, exactEnvironment()['PATH']).file;
   return inPath !== null && (await sha256OfFile(inPath)) === program.sha256
     ? program
@@ -42,14 +44,18 @@ export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
   return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
 };
 
-/** The revisions of the job, and a last one with the programs and the functions of `shell` as they are now. */
+/**
+ * Returns the job's revisions (the stored versions of its command), followed by one that reflects
+ * the current programs and the functions in `shell`.
+ */
 export const revisionsNow = async (
   job: JobReader,
   pathOf: PathOf,
   shell: Environment = exactEnvironment(),
 ): Promise<RevisionRequest[]> => {
   const recorded = await readAllRevisions(job.ports, job.view.epoch);
-  // A call does not depend on its worker's command, which changes with a move or an upgrade.
+  // A Python executor's results do not depend on the worker command, which changes when the project
+  // is moved or flockstep is upgraded.
   const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
   const last = stored.at(-1);
   const programs = await Promise.all(
@@ -58,7 +64,10 @@ export const revisionsNow = async (
   return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
 };
 
-/** False if no result can be outdated, and no declared path lost. It does not read the ledger. */
+/**
+ * A quick check that does not read the ledger. False means that no result can be outdated and no
+ * `--makes` path can be lost.
+ */
 export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
   const { ports, view } = job;
   if (await isMarked(ports, view.epoch)) return true;

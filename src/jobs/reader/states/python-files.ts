@@ -1,6 +1,8 @@
 /**
- * Compares the files that Python calls have used (python/flockstep/_inference/used_files.py) with the present
- * ones. As for a command, an input that this host does not see counts as unchanged.
+ * Checks whether the files that Python executor calls used
+ * (python/flockstep/_inference/used_files.py) have changed. Each file is recorded with a stamp (its
+ * size and modification time) and possibly a digest. As for commands, an input that is not visible
+ * on this host is assumed to be unchanged.
  */
 import { hash } from 'node:crypto';
 import { realpathSync, type BigIntStats } from 'node:fs';
@@ -44,7 +46,10 @@ import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
-/** Small files are written within one tick of the clock, so two of them can have one stamp. */
+/**
+ * Files up to this size are always hashed. They can be rewritten within one clock tick, so two
+ * versions can have the same stamp.
+ */
 const ALWAYS_READ_BYTES = 64 * 1024;
 /** The outcomes and files of this many calls are read together. */
 export const CALLS_AT_ONCE = 256;
@@ -62,13 +67,13 @@ interface DoneCall {
 }
 
 interface Difference {
-  /** As the call has named it. */
+  /** The path as the call spelled it. */
   readonly name: string;
   readonly path: string;
   readonly isGone: boolean;
 }
 
-/** A file that calls wrote, and that no longer has the content that any of them left. */
+/** A file whose content no longer matches what any of the calls wrote to it. */
 export interface EditedOutput {
   readonly path: string;
   readonly bytes: number;
@@ -76,15 +81,18 @@ export interface EditedOutput {
   readonly writers: readonly string[];
 }
 
-/** What differs now from the record of a call. */
+/** The differences between a call's recorded files and the current ones. */
 export interface Differences {
-  /** The names of the files, folders and links that the call has read. */
+  /** The names of the changed files, directories and links that the call read. */
   readonly inputs: readonly string[];
-  /** Other calls may have written these too, which `changedOutputs` considers. */
+  /**
+   * The changed outputs. Other calls may also write them, which `changedOutputs` takes into
+   * account.
+   */
   readonly outputs: readonly Difference[];
 }
 
-/** Null if the content decides. */
+/** Null if the stamp is inconclusive and the content must be compared. */
 const compareStamp = ([, stamp, , digest]: UsedFile, now: NamedFile): Comparison | null => {
   const stored = parseStamp(stamp);
   if (stored?.bytes !== now.bytes) return 'changed';
@@ -111,7 +119,10 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   return content.kind === 'content' && shortDigest(content.sha256) === digest ? 'same' : 'changed';
 };
 
-/** Unlike `compareFile`, it trusts the stamp of a large file only if nobody can have set its time since. */
+/**
+ * Stricter than `compareFile`: trusts a large file's stamp only if its mtime equals its ctime,
+ * which shows that the mtime was not reset after a write.
+ */
 const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): Promise<boolean> => {
   const [, , , digest] = file;
   const { modifiedMs, changedMs } = timesOf(status);
@@ -120,7 +131,7 @@ const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): P
 };
 
 const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
-  // The last name of the path may be a pattern with one `*`.
+  // The last path component may be a pattern with one `*`.
   const [start = '', end] = Buffer.from(bytesOfText(basename(path)))
     .toString('latin1')
     .split('*');
@@ -136,7 +147,8 @@ const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Compar
 };
 
 const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
-  // An NFS client forgets a replaced link when it sees that the directory has changed.
+  // Refresh the parent directory, because an NFS client discards its cached link only when it sees
+  // that the directory has changed.
   await freshStatusAsync(bytesOfText(dirname(path)));
   return pooledInputCalls.readlink(bytesOfText(path)).then(
     (target) => (hash('sha256', target).startsWith(digest) ? 'same' : 'changed'),
@@ -147,7 +159,10 @@ const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparis
   );
 };
 
-/** The stamp is "absent", "empty", or the two digests that a command's directory has. */
+/**
+ * A directory's stamp is "absent", "empty", or the same two digests that are recorded for a
+ * directory in a command.
+ */
 const compareDirectory = (now: PathState | null, [, stamp]: UsedFile): Comparison => {
   if (now?.listing === undefined) return 'absent';
   if (now.listing === null || stamp === 'absent') return 'changed';
@@ -166,7 +181,10 @@ const COMPARE = {
 const outputsIn = (fields: OutcomeFields): UsedFile[] =>
   OUTPUTS.flatMap((kind) => fields[kind] ?? []);
 
-/** For a row of `filled`: the directory was absent or empty, so it holds no input of the call. */
+/**
+ * For an entry of `filled` (the directories that a call wrote into): whether the directory was
+ * absent or empty beforehand, and so contains none of the call's inputs.
+ */
 const isMade = ([, stamp]: UsedFile): boolean => stamp === 'absent';
 
 function* entriesOf(
@@ -195,10 +213,12 @@ export class PythonFiles {
   private writers: Map<string, Set<string>> | undefined;
   /** The ended calls that have written files. */
   private writingCalls: Map<string, DoneCall> | undefined;
-  /** The outputs of the calls that the present run has made so far. */
+  /** The paths written by the current run's calls so far. */
   private readonly writtenInRun = new Set<string>();
 
-  /** During a run, `states` have that run's selection, and `lastSelection` gives that of the run before. */
+  /**
+   * During a run, `states` reflect that run's selection, and `lastSelection` is the previous run's.
+   */
   constructor(output: string, states: () => readonly ShardState[], lastSelection?: number) {
     this.lastSelection = lastSelection;
     this.output = output;
@@ -206,7 +226,7 @@ export class PythonFiles {
     this.states = states;
   }
 
-  /** Makes the next comparison look at the files again. */
+  /** Clears the caches, so that the next comparison checks the files again. */
   expire(): void {
     this.compared.clear();
     this.directories.clear();
@@ -224,14 +244,20 @@ export class PythonFiles {
     return { inputs, outputs: withOutputs ? await find(OUTPUTS) : [] };
   }
 
-  /** The names of the outputs that are gone, or that have changed and are this call's alone. */
+  /**
+   * The names of the outputs that are missing, or that have changed and are written only by this
+   * call.
+   */
   changedOutputs(item: string, { outputs }: Differences): string[] {
     return outputs
       .filter(({ path, isGone }) => isGone || !this.isShared(item, path))
       .map(({ name }) => name);
   }
 
-  /** For each call of the present run, which the ledger shows as selected only later. */
+  /**
+   * Call this for each call in the current run, because the ledger does not show it as selected
+   * until later.
+   */
   noteOutputs(fields: OutcomeFields): void {
     for (const file of outputsIn(fields)) this.writtenInRun.add(this.pathNow(file, fields));
   }
@@ -250,8 +276,9 @@ export class PythonFiles {
   }
 
   /**
-   * `started` are the calls that may have run since the last search. Leaves out the files that several calls
-   * of one run write, because no outcome has their final state.
+   * Finds outputs that were modified after their calls wrote them. `started` lists the calls that
+   * may have run since the last search. Skips files that several calls write in one run, because no
+   * single call records their final state.
    */
   async editedOutputs(started: readonly string[]): Promise<EditedOutput[]> {
     const written = new Map<string, { file: UsedFile; identity: string; selection: number }[]>();
@@ -312,8 +339,9 @@ export class PythonFiles {
     if (here === 'changed' || isGone) return difference;
     const isInput = kind !== 'written' && kind !== 'filled';
     if (!isInput || path === recordedPath) return null;
-    // The project was copied or moved. An input that the call has named by a relative path, and that
-    // is here too, is the one here. Any other may be the original, so a change of that one counts too.
+    // The project was copied or moved. If the call used a relative path and the file exists in the
+    // new location, only that copy matters. Otherwise the call may still read the original, so
+    // check that too.
     if (relative && here === 'same') return null;
     return (await this.compare(kind, recordedPath, file)) === 'changed' ? difference : null;
   }
@@ -336,9 +364,9 @@ export class PythonFiles {
   }
 
   /**
-   * Whether a change of this output is no reason to repeat the call. That holds for a path that
-   * several calls of one run write, such as a database. It also holds for a directory that an earlier
-   * result of this call has made, because others may add files to it.
+   * Whether changes to this output should not trigger a rerun. This applies to a path that several
+   * calls write in one run, such as a database. It also applies to a directory that an earlier
+   * execution of this call created, because others may add files to it.
    */
   private isShared(item: string, path: string): boolean {
     if (this.writtenInRun.has(path)) return true;
@@ -346,8 +374,9 @@ export class PythonFiles {
     if (writers.get(`made ${path}`)?.has(identityIn(item)) === true) return true;
     const states = this.states();
     const shard = states[shardOf(item, states.length)];
-    // The writers are counted for each run: the one that last selected this call, the present one and
-    // the one before. If a run has only one writer, that call has replaced the output.
+    // Count the writers separately for three runs: the one that last selected this call, the
+    // current one, and the previous one. A run with a single writer has replaced the output rather
+    // than shared it.
     return [shard?.items.get(item)?.selection, shard?.selection, this.lastSelection].some(
       (selection) => (writers.get(`${selection} ${path}`)?.size ?? 0) > 1,
     );
@@ -367,7 +396,10 @@ export class PythonFiles {
 
 export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_FOLDER));
 
-/** The done calls whose files have changed. Only their script can tell whether their code has. */
+/**
+ * Finds the done calls whose files have changed. Changes to their code can be detected only by
+ * running the script.
+ */
 export const readCallVerdicts = async (
   output: string | null,
   states: readonly ShardState[],

@@ -1,4 +1,4 @@
-/** Builds the commands that readers suggest, from the command line that the job has stored. */
+/** Builds the commands that messages suggest to the user, from the job's stored command line. */
 import type { Loss } from '../../../base/ports/store.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
@@ -10,7 +10,7 @@ import { JobReader } from '../open.ts';
 import { readStoredLine } from '../stored-line.ts';
 import { hasCalls } from './python-files.ts';
 
-/** With more, the advice would not fit into the reason of a failure. */
+/** A longer command would not fit in an item's failure reason. */
 const REMAKE_CHARACTERS_MAX = 300;
 const COMMAND_CHARACTERS_MAX = 2000;
 
@@ -37,13 +37,16 @@ export class SuggestedCommands {
   private readonly isOfCalls: boolean;
   private readonly explores: boolean;
   private readonly command: string;
-  /** The quoted words before the user's command, and from there on. */
+  /** The quoted arguments before `--`. `operands` holds the rest. */
   private readonly options: readonly string[];
   private readonly operands: readonly string[];
-  /** Null unless the stored line can be repeated as it is. */
+  /**
+   * The directory in which to run the command. Null unless the stored command line can be repeated
+   * verbatim.
+   */
   private readonly directory: string | null;
 
-  /** `name` is what the user calls the job, if it is not the one that they asked about. */
+  /** `name` is the job's name in messages, or null if it is the job that the user asked about. */
   constructor(job: JobReader, name: string | null) {
     const { directory, view } = job;
     const { line, repeatable } = readStoredLine(directory, view.epoch) ?? {};
@@ -56,25 +59,25 @@ export class SuggestedCommands {
     this.command = command;
     this.options = words.slice(0, end).filter((word) => word !== '--retry-failed');
     this.operands = words.slice(end);
-    // The line of a copied job would run the original.
+    // In a copied job, the stored command line would run the original, so it cannot be suggested.
     this.directory =
       repeatable !== undefined && line?.job === directory.root ? line.directory : null;
   }
 
-  /** Whether the job takes `--only` and `--touch`. */
+  /** Whether the job supports `--only` and `--touch`. */
   get mayName(): boolean {
     const isOpenEnded = this.options.some((word) => word === '--watch' || word === '--feedback');
     return !this.isOfCalls && !this.explores && !isOpenEnded;
   }
 
-  /** A shell command, or else a description of one. */
+  /** Returns a shell command or, if none can be given, a description of what to run. */
   commandFor(advice: Advice): string {
     if (this.isOfCalls) return this.scriptText('changed');
     const typed = { isSubmitted: this.command === 'submit', hasRerun: false };
     return this.shellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
   }
 
-  /** Continues "to remake it, ". */
+  /** Returns the text that follows "to remake it, " in a message. */
   remakeText(rerun: 'all' | 'changed'): string {
     if (this.isOfCalls) return this.scriptText(rerun);
     const line = this.shellCommand(
@@ -109,7 +112,10 @@ export class SuggestedCommands {
   }
 }
 
-/** Continues "to remake it, ". `name` is what the user calls the job. */
+/**
+ * Returns the text that follows "to remake it, " in a message. `name` is the job's name as the user
+ * gave it.
+ */
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string =>
   job === null
     ? `rerun ${name} from scratch`

@@ -1,6 +1,6 @@
 /**
- * What only the ledger knew about the results, which `gc --retire` leaves beside them. The next run
- * removes it.
+ * The summary that `gc --retire` writes to the output directory. It records which results were
+ * current, which is otherwise known only from the ledger. The next run removes it.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
@@ -13,7 +13,7 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import { TABLE_BYTES_MAX } from '../../../base/records/result.ts';
 import type { ItemResult } from '../results/item-result.ts';
 
-/** Null if no item has a record. */
+/** Encodes the summary. Null if no item has a result record. */
 export const retiredBytes = (epoch: string, rows: Iterable<ItemResult>): Uint8Array | null => {
   const [superseded, earlier]: [string[], string[]] = [[], []];
   let current = 0;

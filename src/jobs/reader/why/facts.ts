@@ -1,8 +1,9 @@
 /**
- * Gathers the facts for `why`: the job's state, plus the masters' processes, notes and logs, free
- * space and read latency. Takes no lock. The facts are not from a single moment.
+ * Gathers the facts for `why`: the job's state, the masters' processes, event logs ("notes") and
+ * command logs, free space and read latency. Takes no lock, so the facts are not a consistent
+ * snapshot.
  *
- * Guarantee: `onStep` is called before each step begins, so the caller can name a step that hangs.
+ * Guarantee: `onStep` is called before each step starts, so the caller can report which step hangs.
  */
 import { hostname } from 'node:os';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
@@ -40,7 +41,10 @@ const READS = 9;
 /** The logs of at most this many masters are read, starting with those that hold the most items. */
 const LOGS_MAX = 64;
 const NOTES_KEPT = 200;
-/** Above 64 clients they take turns, so a client's last delay may be several proofs old. */
+/**
+ * With more than 64 clients, the clients take turns in the lock proof, so a client's last measured
+ * delay may be several proofs old.
+ */
 const PROOFS_READ = 16;
 
 export interface Diagnosis {
@@ -162,7 +166,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
   const lastFailure = (each: string): string => logs.commands.get(each)?.lastFailure ?? '';
   const masters = masterFacts(directory, state, watched, lastFailure);
-  // These facts show a silent master sooner than the state does.
+  // Use the liveness from `masters`, which detects a silent master sooner than `state` does.
   const group = groupIn({
     ...state,
     masters: state.masters.map((master, rank) => {
@@ -200,7 +204,10 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   };
 };
 
-/** `onJob` gets the job's reader, which has read the ledger by the time that this resolves. */
+/**
+ * `onJob` receives the job's reader, whose ledger is already loaded when the returned promise
+ * resolves.
+ */
 export const gatherFacts = async (
   dirs: JobDirs,
   onStep: OnStep,

@@ -1,5 +1,6 @@
 /**
- * Reads the end of a master's notes and log for `why`: running commands, and how recent ones ended.
+ * Reads the tail of a master's event log ("notes") and command log for `why`, to find the running
+ * commands and the outcomes of recent ones.
  */
 import { lastLinesOf } from '../../../host/fs/tail.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -20,7 +21,10 @@ type End = Extract<LogRecord, { kind: 'end' }>;
 export interface RunningCommand {
   readonly item: string;
   readonly token: number;
-  /** Null if the start lies before the part that was read; `atLeastMs` then bounds the run time. */
+  /**
+   * Null if the start record precedes the part of the log that was read. `atLeastMs` is then a
+   * lower bound on the running time.
+   */
   readonly startedAt: number | null;
   readonly atLeastMs: number;
 }

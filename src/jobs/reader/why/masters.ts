@@ -1,4 +1,8 @@
-/** The facts about masters that `why` needs: which are alive, and what blocks the others. */
+/**
+ * Collects the facts about masters that `why` needs: which are alive, and what is blocking the
+ * others. They come from each master's register (its state and heartbeat file), the root master's
+ * overview (a periodic summary) and this host's process table.
+ */
 import { readdirSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { lockedBy, processFacts, type ProcessFacts } from '../../../host/process/process-facts.ts';
@@ -21,7 +25,7 @@ import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-/** How long a master that waits to join is watched for a sign of life. */
+/** How long to wait for a heartbeat from a master that is trying to join. */
 const SILENT_MS = 1_500;
 const BEATS_WATCHED = 1.5;
 const ARRIVED_MAX = 256;
@@ -39,14 +43,17 @@ const isGone = (process: ProcessFacts | undefined): boolean =>
 
 const isHere = ({ host }: View['members'][number]): boolean => host === hostname();
 
-/** Unlike the default of `JobReader`, this also covers a stopped process. */
+/**
+ * Whether the member's process is on this host and is dead or stopped. The default check in
+ * `JobReader` covers only dead processes.
+ */
 export const isGoneHere = (member: View['members'][number]): boolean =>
   isHere(member) && isGone(processFacts(member.pid));
 
 /**
- * Combines root's overview with this host's process table, which shows a dead master sooner. The
- * pids may belong to another container, though. So if none of them is found, the registers are
- * watched, and one that still changes overrules the process table.
+ * Combines the overview with this host's process table, which reveals a dead master sooner.
+ * However, the pids may belong to another container. If none of them is found, the registers are
+ * therefore watched, and a heartbeat overrides the process table.
  */
 export const watchMembers = async (job: JobReader): Promise<Watched> => {
   const { directory, clock } = job.ports;
@@ -79,7 +86,7 @@ const lockFiles = (directory: RealDirectory, epoch: string): string[] => {
 const isFailing = (frames: readonly (Frame | null)[], rank: number): boolean =>
   frames[rank]?.work?.failing === true || frames[0]?.work?.all?.failing.includes(rank) === true;
 
-/** `lastFailure` says how the last command of a master failed. */
+/** `lastFailure` returns a description of how a master's last command failed. */
 export const masterFacts = (
   directory: RealDirectory,
   { view, masters }: JobState,

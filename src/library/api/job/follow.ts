@@ -1,4 +1,7 @@
-/** `Job.follow`: yields each ending of a selected item once, when its output and files can be read. */
+/**
+ * Implements `Job.follow`. Each time a selected item finishes, its result is yielded once, as soon
+ * as its output and files are readable.
+ */
 import { readFile } from 'node:fs/promises';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
@@ -23,13 +26,16 @@ const QUEUED_POLL_MS = 2_000;
 /** After the last poll of the ledger, a result may take this long to appear on this host. */
 const UNSEEN_MS_MAX = 10_000;
 
-/** Turns the changes of the ledger into results, and keeps back those that are not due yet. */
+/**
+ * Converts ledger changes into results. A result is held back while its item is not selected or its
+ * files are not yet visible.
+ */
 class Endings {
-  /** Selected items whose record or files this host does not see yet. */
+  /** Selected items whose record or files are not yet visible on this host. */
   readonly unseen = new Map<string, EndedItem>();
   corrected: CorrectedValues = new Map();
   readonly #unselected = new Map<string, EndedItem>();
-  /** The token of each item's last ending that was yielded. */
+  /** For each item, the lease token of the last result that was yielded. */
   readonly #yielded = new Map<string, number>();
   readonly #rows: ResultRows;
 
@@ -47,14 +53,18 @@ class Endings {
       yield* this.#offer({ ...kept, isCurrent: change.isCurrent }, false);
   }
 
-  /** A master that has died after a commit leaves the files in their stage until the next run. */
+  /**
+   * Retries the results that were not yet visible. `acceptsStaged` also accepts files in the
+   * staging area, where they remain until the next run if a master dies just after committing.
+   */
   *retry(acceptsStaged: boolean): Generator<EndedResult> {
     for (const ended of this.unseen.values()) yield* this.#offer(ended, acceptsStaged);
   }
 
   *#offer(ended: EndedItem, acceptsStaged: boolean): Generator<EndedResult> {
     const { item, token, isCurrent } = ended;
-    // After the return to a retained result, the tokens that followed it are granted again.
+    // When an item reverts to an earlier result, its token goes back too, and the higher tokens
+    // will be reused.
     if (token < (this.#yielded.get(item) ?? 0)) this.#yielded.delete(item);
     if (this.#yielded.get(item) === token) return;
     const result = isCurrent ? this.#read(ended, acceptsStaged) : null;
@@ -102,7 +112,10 @@ class Endings {
   }
 }
 
-/** Yields what is still unseen after the last poll of the ledger. Throws E_RECORD if it stays so. */
+/**
+ * Waits for and yields the results that are still not visible after the last poll of the ledger.
+ * Throws E_RECORD if one never appears.
+ */
 async function* lateResults(
   endings: Endings,
   clock: Clock,
@@ -123,7 +136,10 @@ async function* lateResults(
   );
 }
 
-/** Yields the results until `over` aborts, and those of one more poll. */
+/**
+ * Returns a generator function that yields results until `over` is aborted, and then polls one last
+ * time.
+ */
 const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: FollowOptions) => {
   const directory = openCoordinationForReading(dir);
   const ports = portsOf(directory);
@@ -131,15 +147,17 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
   const follower = new LedgerFollower(ports);
   const endings = new Endings(new ResultRows({ output, fields }));
   return async function* (over: AbortSignal): AsyncGenerator<EndedResult> {
-    // Until a master of a new submission lists its inputs, the ledger selects those of the run before.
+    // Wait while the job is queued. Until a master of the new submission lists its inputs, the
+    // ledger still has the previous run's selection.
     while (!over.aborted && (await QueuedJob.open(directory)) !== null)
       await clock.sleep(QUEUED_POLL_MS, over);
     for (let isLast = false; !isLast; await clock.sleep(POLL_MS, over)) {
       isLast = over.aborted;
       let readAt: number | undefined;
       for await (const change of follower.changes()) {
-        // A step stores corrected values before it selects their items, so each shard that has been
-        // read further may need newer ones.
+        // Reload the corrected column values whenever more of the ledger has been read. A pipeline
+        // step stores these values before it selects their items, so newly read changes may depend
+        // on newer values.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
         if (position !== readAt)
           endings.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
@@ -152,7 +170,10 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
   };
 };
 
-/** `requests` counts the program's requests. One that it makes within the loop may revive the job. */
+/**
+ * `requests` returns how many requests, such as `add`, the program has made. A request made inside
+ * the loop may restart a finished job, so following continues if the count has changed.
+ */
 export async function* followResults(
   dirs: Dirs,
   options: FollowOptions,

@@ -1,4 +1,7 @@
-/** Checks the inputs that a program gives to `add` or `submit`, and writes its values as a list. */
+/**
+ * Validates the inputs that a program passes to `add` or `submit`, and serializes in-memory
+ * `values` or `rows` as an input list.
+ */
 import { resolve } from 'node:path';
 import type { ValuesSpec } from '../../../host/inputs/values/load.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
@@ -11,11 +14,14 @@ export const INPUT_OPTIONS = [...KINDS, 'include', 'exclude', 'retryFailed'] as 
 export interface GivenSources {
   readonly paths: readonly string[];
   readonly values: Exclude<ValuesSpec, { kind: 'combinations' }> | null;
-  /** The content of the file '-'. */
+  /** The serialized `values` or `rows`, which stand in for standard input (the file '-'). */
   readonly list: Buffer;
 }
 
-/** No compiler checks a JavaScript caller, whose misspelled option would silently do nothing. */
+/**
+ * Rejects unknown options. JavaScript callers have no type checking, so a misspelled option would
+ * otherwise be silently ignored.
+ */
 export const checkOptionNames = (options: object, known: readonly string[]): void => {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
     refuseUsage(`pass an object with some of the options ${known.join(', ')}`);
@@ -45,7 +51,10 @@ const lineOfRow = (row: unknown, at: number): string => {
   return `${JSON.stringify(Object.fromEntries(cells))}\n`;
 };
 
-/** The standard input of the program is not the library's to read. */
+/**
+ * Treats '-' as an ordinary file name, because the library must not read the program's standard
+ * input.
+ */
 const fileOf = (path: string): string => (path === '-' ? resolve(path) : path);
 
 const valuesOf = ({ eachLine, table, values, rows }: JobInputs): GivenSources['values'] => {
@@ -55,7 +64,7 @@ const valuesOf = ({ eachLine, table, values, rows }: JobInputs): GivenSources['v
   return (values ?? rows) === undefined ? null : { kind: 'lines', file: '-', endsWithNul: true };
 };
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if the inputs are invalid. */
 export const sourcesOf = (inputs: JobInputs): GivenSources => {
   const given = KINDS.filter((kind) => inputs[kind] !== undefined);
   if (given.length > 1) refuseUsage(`${given.join(' and ')} are mutually exclusive: choose one`);

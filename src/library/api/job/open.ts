@@ -1,4 +1,7 @@
-/** `openJob`: gives a program the functions behind `status`, `wait` and the steering commands. */
+/**
+ * Implements `openJob`, which gives a program the equivalents of `status`, `wait`, `add`, `cancel`,
+ * `pause`, `resume` and `stop`.
+ */
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
@@ -42,7 +45,10 @@ const waitingFor =
     }
   };
 
-/** Root would leave files that the owner cannot use, and a library must not change the user. */
+/**
+ * Rejects requests by the `root` user on another user's job. They would create files that the owner
+ * cannot use, and unlike the CLI, a library must not switch the process's user.
+ */
 const checkOwner = ({ dir }: JobDirs): void => {
   if (process.geteuid?.() !== 0) return;
   const uid = statSync(join(dir, layout.marker), { throwIfNoEntry: false })?.uid ?? 0;
@@ -53,7 +59,7 @@ const checkOwner = ({ dir }: JobDirs): void => {
     );
 };
 
-/** Null if no inputs are named. */
+/** Returns null if only `retryFailed` is given, without any inputs. */
 const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
   const { paths, values, list } = sourcesOf(inputs);

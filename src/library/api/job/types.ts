@@ -8,7 +8,7 @@ import type { Steering } from '../../../base/records/generated/steering.ts';
 export interface OpenJobOptions {
   /** The coordination directory, if several jobs share the output directory. */
   readonly dir?: string;
-  /** The file with the key, for requests to a job that has one. */
+  /** The path of the cluster key file, required for requests to a job that uses one. */
   readonly clusterKey?: string;
   /** How long a request waits for the masters. Default: two minutes. */
   readonly answerTimeoutMs?: number;
@@ -44,7 +44,7 @@ export interface JobInputs {
  * `table`, `values` and `rows`.
  */
 export interface SubmitOptions extends JobInputs, OpenJobOptions {
-  /** The program and its arguments, with placeholders. No shell reads them. */
+  /** The program and its arguments, with placeholders. They are not interpreted by a shell. */
   readonly command: readonly string[];
   /** The output directory, which every node must see. */
   readonly output: string;
@@ -73,8 +73,8 @@ export interface EndedResult extends ItemResult {
   /** Reads the standard output. */
   stdout(): Promise<Buffer>;
   /**
-   * Reads the standard error. If a done item has neither standard output nor files, only `flockstep
-   * logs` has it.
+   * Reads the standard error. For a done item with no standard output and no files, it is available
+   * only through `flockstep logs`.
    */
   stderr(): Promise<Buffer>;
 }
@@ -146,7 +146,7 @@ export interface Job {
    *   if (status === 'failed') console.log(name, reason);
    */
   follow(options?: FollowOptions): AsyncGenerator<EndedResult, void, void>;
-  /** Resolves when no master is alive and no batch job will start one. */
+  /** Resolves when no master is alive and no batch job remains that could start one. */
   wait(options?: Abortable & { readonly onStatus?: (status: Status) => void }): Promise<JobEnd>;
   /**
    * Adds items to the job. A submitted job gets a node for them, even if it had ended. If any other job

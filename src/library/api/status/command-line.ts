@@ -1,6 +1,7 @@
 /**
- * Keeps the command line of a job for readers. A run stores it in the epoch, and `submit` in the
- * submission, because a queued job has no epoch. No decision rests on it, so errors are ignored.
+ * Stores a job's command line, so that commands such as `status` can show it. A run stores it in
+ * the epoch's directory. `submit` stores it in the submission's directory, because a queued job has
+ * no epoch yet. The line is only informational, so errors are ignored.
  */
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
@@ -24,12 +25,18 @@ import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 
 type Line = CommandLine['line'];
 
-/** Standard input, or a process substitution, which the line alone does not repeat. */
+/**
+ * Matches input from standard input or a process substitution, which rerunning the command line
+ * would not reproduce.
+ */
 const PIPE = / (?:- |-$|\/dev\/(?:stdin|fd\/)|\/proc\/self\/fd\/)/;
 
 export const readsPipe = (line: string): boolean => PIPE.test(line);
 
-/** A line with `--only` would not finish the job, and what it restricts must not apply to all items. */
+/**
+ * Removes `--only`, so that the stored line finishes the whole job. `--rerun` and `--retry-failed`
+ * are removed with it, because they would otherwise apply to all items.
+ */
 const forAllItems = (parsed: Parsed): Parsed => {
   if (parsed.flags.only === undefined) return parsed;
   return {
@@ -40,7 +47,8 @@ const forAllItems = (parsed: Parsed): Parsed => {
 
 const textOf = ({ command, flags, typed, operands }: Parsed): string => {
   const options = namesOf(flags)
-    // An inherited --notify may hold a secret address, and the job resumes without it.
+    // Omit a --notify that came from the environment. It may contain a secret URL, and is not
+    // needed to resume the job.
     .filter((name) => name !== 'notify' || typed.has(name))
     .flatMap((name) =>
       flags[name] === true
@@ -50,14 +58,15 @@ const textOf = ({ command, flags, typed, operands }: Parsed): string => {
   return shellLine(['flockstep', command.name, ...options, '--', ...operands]);
 };
 
-/** Call this once the job has accepted the line. */
+/** Call this after the command line has been validated against the job. */
 export const storeCommandLine = (
   typed: Parsed,
   { dir, master }: Settings,
   { epoch, folder }: { readonly epoch: string | null; readonly folder: string },
 ): void => {
   const parsed = forAllItems(typed);
-  // A Python executor makes its line up, and only its script resumes the job.
+  // Skip the command lines that the Python executor generates. Such a job can be resumed only by
+  // rerunning its script.
   if (parsed.operands.includes(RESIDENT_MARK)) return;
   try {
     const directory = openForReading(dir);
@@ -85,12 +94,12 @@ export const storeCommandLine = (
     });
     writeHint(directory.hostPath(layout.commandLine(folder)), Buffer.from(record).toString());
   } catch (error) {
-    // The job meets the same error in its other files.
+    // A real storage problem will also affect the job's other files, and is reported there.
     ignoreFailure(error);
   }
 };
 
-/** `submission` is the number of the last one, or 0. */
+/** `submission` is the number of the latest submission, or 0 if there is none. */
 export const readCommand = async (
   directory: RealDirectory,
   epoch: string | null,

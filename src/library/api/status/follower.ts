@@ -1,4 +1,7 @@
-/** Keeps the status of a job current, with its allocations, from before its first master until its end. */
+/**
+ * Polls the status of a job and its allocations, from before the first master starts until the job
+ * ends.
+ */
 import { allocationsOf } from '../../../jobs/batch/queue.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { lastSubmissionNumber, StoredSubmission } from '../../../jobs/batch/submission.ts';
@@ -19,22 +22,25 @@ import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
 
-/** While no master is alive, the follower looks for one, and for the submission, at this interval. */
+/** How often to check for a new master or submission while no master is alive. */
 const IDLE_POLL_MS = 2_000;
-/** The pause between two questions to the batch system doubles within these bounds. */
+/** The interval between queries to the batch system doubles from the minimum up to the maximum. */
 const ASK_MS_MIN = 2_000;
 const ASK_MS_MAX = 60_000;
 const STEPS_POLL_MS = 5_000;
 
 export class StatusFollower {
   readonly directory: RealDirectory;
-  /** The latest submission, open or closed. */
+  /** The latest submission (one invocation of `submit`), even if it has ended. */
   submission: StoredSubmission | null = null;
   private job: JobFollower | null = null;
   private allocations: Allocations | null = null;
-  /** Whether a pause is stored. It is used only until the job has begun. */
+  /** Whether a pause request is stored. Used only until the job starts. */
   private isPaused = false;
-  /** The items of a queued job, and the submission and request that they are for. */
+  /**
+   * The cached item counts of a queued job. `of` is the cache key, which identifies the submission
+   * and the latest request.
+   */
   private queued: { readonly of: string; readonly counts: Status['items'] } | null = null;
   private readonly isStep: boolean;
   private steps: EarlierSteps | null = null;
@@ -42,7 +48,10 @@ export class StatusFollower {
   private lookedAtMs = Number.NEGATIVE_INFINITY;
   private askAtMs = 0;
   private askPauseMs = ASK_MS_MIN;
-  /** What the batch system was last asked about. A change is a reason to ask soon. */
+  /**
+   * The submission number and running state at the last query to the batch system. A change resets
+   * the backoff.
+   */
   private situation = '';
 
   constructor(dir: string) {
@@ -60,7 +69,7 @@ export class StatusFollower {
     return this.job?.isSuspended === true;
   }
 
-  /** May be called at any rate: it makes requests only when they are due. */
+  /** Safe to call at any rate, because the underlying reads and queries are rate-limited. */
   async poll(): Promise<void> {
     await this.job?.poll();
     if (this.job?.state.phase === 'running') this.queued = null;
@@ -78,7 +87,7 @@ export class StatusFollower {
     }
   }
 
-  /** Makes the next poll ask the batch system. */
+  /** Resets the backoff, so that the batch system is queried again at the next check. */
   askAgain(): void {
     this.situation = '';
   }

@@ -1,4 +1,7 @@
-/** Presents the plan of a job for `why`, `status` and the report. */
+/**
+ * Describes a job's outdated and lost results for `why`, `status` and the report. The information
+ * comes from the job's plan, which compares the stored results with the current command and files.
+ */
 import { PlanReader, type JobPlan, type PlanOptions } from '../../../jobs/pipelines/job-plan.ts';
 import {
   messageLines,
@@ -18,10 +21,12 @@ import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts
 import { jobCause } from '../../../display/text/allocations.ts';
 import { readsPipe } from './command-line.ts';
 
-/** The limit of the schema. */
+/** The maximum length that the JSON schema of `why` allows. */
 const CAUSE_CHARACTERS_MAX = 4096;
 
-/** Leaves out the doubts, which make no result outdated. */
+/**
+ * Excludes messages of the kind `doubt`, which are only advisory and mark no result as outdated.
+ */
 const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
   (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt');
 
@@ -44,7 +49,10 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   return [jobCause('adopted-results', text)];
 };
 
-/** Sentences about what the plan does not cover, and about work that runs no command. */
+/**
+ * Remarks for a finished job: inputs that could not be compared, and updates that need another run
+ * even though no command would be executed.
+ */
 const remarksOn = (plan: JobPlan): string[] => {
   const { directory, view } = plan.job;
   const line = readStoredLine(directory, view.epoch)?.line;
@@ -58,7 +66,7 @@ const remarksOn = (plan: JobPlan): string[] => {
   ];
 };
 
-/** Also names the adopted items. */
+/** Adds causes for outdated and lost results, and for items that `--touch` adopted. */
 export const whyWithPlan = async (
   why: Why,
   job: JobReader,

@@ -19,9 +19,9 @@ export const statusWithQueued = (status: Status, counts: LedgerCounts | null): S
 
 export interface QueuedFacts {
   readonly counts: LedgerCounts;
-  /** An input directory that no longer exists, or ''. */
+  /** The path of an input directory that no longer exists, or ''. */
   readonly missing: string;
-  /** How the last batch job ended before it had listed the inputs, or ''. */
+  /** The error of the last batch job, if it failed before listing the inputs; otherwise ''. */
   readonly failure: string;
 }
 
@@ -41,7 +41,8 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   const counts = await queued.counts();
   if (submission.isClosed) return { counts, missing: '', failure: '' };
   const end = await submission.lastEndOfStart();
-  // A refused node has its own cause, and an interrupted one is replaced.
+  // Ignore two kinds of exit: a rejected node is reported as a separate cause, and an interrupted
+  // batch job is replaced.
   const isOwn = end !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(end.code);
   return {
     counts,

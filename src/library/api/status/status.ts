@@ -21,10 +21,13 @@ import { readCommand } from './command-line.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 
-/** Watching the register of a dead master takes time. An NFS client may cache a file's time this long. */
+/**
+ * Masters whose heartbeat file (register) is older than this are ignored, because confirming that
+ * they are dead would be slow. An NFS client may cache a file's modification time for this long.
+ */
 const REGISTER_AGE_MS_MAX = 60_000;
 
-/** Null unless masters wait to begin a new run. */
+/** Describes the masters that are waiting to start a new run, or returns null if there are none. */
 const joiningText = async (
   directory: RealDirectory,
   job: JobReader | null,
@@ -37,7 +40,10 @@ const joiningText = async (
     : 'a new run is waiting to start: all its masters have arrived';
 };
 
-/** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
+/**
+ * Returns null if the job was submitted but has not started. Throws E_DIRECTORY if there is no job
+ * at all.
+ */
 export const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
   const job = await findJob(directory);
   const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
@@ -50,7 +56,10 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   return requireJob(job, directory.root, 'status');
 };
 
-/** In a larger job that depends on no file, `status` does not search the store for lost results. */
+/**
+ * Jobs up to this size are always checked for lost results. `status` skips the check for a larger
+ * job whose results depend on no files.
+ */
 const ALWAYS_PLANNED_ITEMS_MAX = 100;
 
 const outdatedIn = async (

@@ -1,4 +1,7 @@
-/** Waits until no master of a job is alive and no allocation will bring one, and gives its exit status. */
+/**
+ * Implements `wait`: waits until a job has no live master and no batch job that could start one,
+ * and determines its exit status. A submission is the stored record of one `submit`.
+ */
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { storedArguments } from '../../../jobs/batch/arguments.ts';
 import { allocationsOf } from '../../../jobs/batch/queue.ts';
@@ -27,8 +30,8 @@ import { resumeText } from '../../../display/text/why.ts';
 
 const POLL_MS = 500;
 /**
- * A job that seems unable to go on is looked at again after this time: a `submit` or a `run` may just
- * be beginning, or root may be about to record the end.
+ * A job that appears unable to continue is checked again after this delay. A `submit` or `run` may
+ * be starting, or the root master may be about to record the outcome.
  */
 const CONFIRM_MS = 3_000;
 
@@ -37,13 +40,16 @@ const ASKS_AGAIN = '`flockstep resume` asks for nodes';
 interface WaitOutcome {
   readonly exitCode: number;
   readonly error: FlockstepError | null;
-  /** True if no master or `submit` that is just starting can change this outcome. */
+  /** True if the outcome cannot be changed by a master or `submit` that is just starting. */
   readonly isFinal: boolean;
-  /** For how long it must hold otherwise, if that is longer than usual. */
+  /** How long a non-final outcome must persist before it is accepted, if longer than CONFIRM_MS. */
   readonly confirmMs?: number;
   /** The submission had `--only`, so the other items do not count. */
   readonly isRestricted?: true;
-  /** Continues "the job" if it has refused an input, which counts as a failed item. */
+  /**
+   * Present if the job rejected an input, which counts as a failed item. The text completes a
+   * sentence that starts with "the job".
+   */
   readonly refusal?: string;
 }
 
@@ -76,7 +82,7 @@ const withResumeAdvice = (
   });
 };
 
-/** Whether work has come after a submission had done all of its own. */
+/** Whether new work was added after the submission had finished. */
 const hasWorkAfter = async (
   { record, directory }: StoredSubmission,
   { batchJob }: AllocationEnd,
@@ -84,7 +90,8 @@ const hasWorkAfter = async (
 ): Promise<boolean> => {
   if (state === 'done' || epoch === null) return false;
   if (batchJob !== '') return true;
-  // A `submit` with nothing to run has no masters, so the job still counts the items of its last run.
+  // A `submit` with nothing to run starts no masters, so the status still reflects the previous
+  // run. Check the request log instead.
   const { lastOnItems } = (await readLogEnd(portsOf(directory), epoch)).state;
   return lastOnItems > (record.request ?? Infinity);
 };
@@ -97,7 +104,7 @@ const hasOnly = (submission: StoredSubmission): boolean => {
 const stuckStepOf = ({ from }: Status): string | undefined =>
   from?.steps.find(({ state }) => state === 'stuck')?.name;
 
-/** Null while root's batch job may still be exporting. */
+/** Returns null while the root master's batch job may still be exporting results. */
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
@@ -114,7 +121,8 @@ const outcomeOfSubmission = async (
   const end = await submission.readEnd();
   if (end !== null) {
     const hasRunSince = view > end.view || (end.epoch !== '' && end.epoch !== status.epoch);
-    // An exploration without items may have been waiting for its fuzzers.
+    // A stop that arrives after all items are done is ignored, except in an exploration, which may
+    // have been waiting for inputs from its fuzzers.
     const wasStoppedTooLate =
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
@@ -138,7 +146,8 @@ const outcomeOfSubmission = async (
   if (stuck !== undefined)
     return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} never start`);
   const { lastEnd } = allocations;
-  // Root closes the submission, and records the end a moment later unless it dies.
+  // The outcome is not final yet: the root master first closes the submission and then, unless it
+  // dies, records how it ended.
   if (isDone && (lastEnd !== undefined || submission.isClosed))
     return { ...outcomeOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
@@ -156,7 +165,10 @@ const outcomeOfSubmission = async (
   return isUnexplained ? { ...outcome, confirmMs: MISSING_MS } : outcome;
 };
 
-/** Reads everything afresh, because the follower's state may be some seconds old. Null if the job goes on. */
+/**
+ * Determines the job's outcome, or returns null if the job is still in progress. Rereads
+ * everything, because the follower's state may be several seconds old.
+ */
 const judge = async (
   { directory, submission }: StatusFollower,
   areMastersOver: (job: JobReader) => boolean,
@@ -171,7 +183,8 @@ const judge = async (
   const outcome =
     submission === null ? outcomeOfJob(status) : await outcomeOfSubmission(submission, status);
   if (outcome === null) return null;
-  // A silent master may go on within its TTL, unless the batch system says that its allocation is gone.
+  // A silent master may resume within its TTL, unless the batch system reports that its allocation
+  // has ended.
   const restsOnSilence =
     !outcome.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
   if (restsOnSilence && job !== null && !areMastersOver(job)) return null;
@@ -196,7 +209,7 @@ const judge = async (
   };
 };
 
-/** False if the follower alone shows that the job goes on. */
+/** False if the follower's cached status already shows that the job is in progress. */
 const mayHaveEnded = ({ state, allocations, paused }: Status): boolean => {
   if (paused === true && state !== 'done' && allocations !== undefined) return false;
   if (state === 'running' || allocations?.trouble !== undefined) return false;
@@ -204,19 +217,21 @@ const mayHaveEnded = ({ state, allocations, paused }: Status): boolean => {
 };
 
 interface Waiter {
-  /** Called about twice a second while the job goes on. */
+  /** Called about twice a second while the job is in progress. */
   readonly onStatus?: ((status: Status) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `dir` is the coordination directory. Rejects with the reason of the signal. */
+/** `dir` is the coordination directory. If the signal is aborted, rejects with its reason. */
 export const awaitEnd = async (
   dir: string,
   { onStatus, signal }: Waiter,
 ): Promise<WaitOutcome & { status: Status }> => {
   const follower = new StatusFollower(dir);
   const clock = new RealClock();
-  /** A verdict that is not final yet: when it was first reached, and for which submission. */
+  /**
+   * Tracks an outcome that awaits confirmation: when it was first seen, and for which submission.
+   */
   let doubtful = null as { readonly sinceMs: number; readonly submission: unknown } | null;
   let watch: MemberWatch | undefined;
   const areMastersOver = ({ ports, view }: JobReader): boolean =>

@@ -35,7 +35,10 @@ import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { inputFileOf } from '../../../base/records/items/values.ts';
 import { readSpec } from '../../options/parse.ts';
 
-/** New items are numbered after the known ones, so the job's own list would repeat their numbers. */
+/**
+ * Rejects an `add` if the command uses {#} and the job has not listed all its own inputs. Added
+ * items are numbered after the known ones, so inputs listed later would get the same numbers.
+ */
 const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw new FlockstepError(
@@ -71,7 +74,10 @@ const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Targe
   return { ports, ...queued, isLocal: false, selector: null };
 };
 
-/** Values without a file, or a file without values, would take each other's place in the command. */
+/**
+ * If the job combines each file with `:::` values, added items must have both. Otherwise, a value
+ * would be substituted where the command expects a file, or vice versa.
+ */
 const checkFilesWithValues = async (
   { directory }: Steerable,
   { items }: AddedInputs,
@@ -87,7 +93,11 @@ const checkFilesWithValues = async (
     refuseUsage('this job runs each file with values: pass both --input and :::');
 };
 
-/** Refuses items that the flags of the submission, or else of the last run, could not read or run. */
+/**
+ * Stores the `add` request. Rejects items whose resource columns are invalid or exceed the batch
+ * jobs' resources. The columns are those that the active submission names or, if there is none, the
+ * last run.
+ */
 const storeInputs = async (
   { ports, directory, job, say }: Steerable,
   { epoch, selector }: TargetJob,
@@ -123,7 +133,7 @@ const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string
   return `${NO_MASTER}: the next run with the same input options, or none, runs them`;
 };
 
-/** `host` names the inputs. If it is null, all failed items run again. */
+/** `host` specifies the inputs to add. If it is null, all failed items are retried instead. */
 export const addItems = async (
   steerable: Steerable,
   host: HostOptions | null,

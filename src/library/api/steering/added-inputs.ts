@@ -1,6 +1,6 @@
 /**
- * Finds the inputs of `add` on this host, as a run would. Files that the masters may not see are
- * copied into the job.
+ * Finds the inputs of `add` on this host, as a run would. Files that may be inaccessible to the
+ * masters are copied into the job.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { FoundInput } from '../../../base/ports/inputs.ts';
@@ -17,11 +17,11 @@ import { masterOptionsOf } from '../defaults.ts';
 import { corpusOptions } from '../master.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 
-/** The job that the inputs are for. */
+/** The job to which the inputs are added. */
 export interface TargetJob {
   readonly ports: LedgerPorts;
   readonly epoch: string;
-  /** A text that holds the job's command. */
+  /** Text that contains the job's command, used to check which placeholders it has. */
   readonly command: string;
   /** All masters run on this host. */
   readonly isLocal: boolean;
@@ -51,7 +51,10 @@ const openCorpus = async (
   });
 };
 
-/** A column that the items lack would reach the command as the placeholder's text. */
+/**
+ * Rejects items that lack a column that the command uses, because its placeholder would be passed
+ * to the command unexpanded.
+ */
 const checkColumns = (
   items: readonly NewItem[],
   columns: readonly string[],
@@ -68,7 +71,7 @@ const checkColumns = (
     );
 };
 
-/** Added items queue behind those that the job has, whatever their place in this list. */
+/** Drops the position, so that added items are queued after the job's existing items. */
 const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => input;
 
 export const findInputs = async (

@@ -1,4 +1,7 @@
-/** `cancel`: resolves all names first, so that a wrong one changes nothing, then fails the items. */
+/**
+ * Implements `cancel`, which marks items as failed. All names are resolved first, so an invalid
+ * name leaves the job unchanged.
+ */
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -42,10 +45,10 @@ const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
 
 const OF_DEAD_HOLDER = 'is cancelled; its master had died or stopped responding';
 
-/** Resolves to at least the rows that these queries can mean. */
+/** Resolves to a superset of the result rows that match the queries. */
 type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
 
-/** In the order of the inputs. */
+/** Returns the rows that match any query, in input order. */
 const rowsFitting = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
   const fitting: ItemResult[] = [];
   for (const row of rows)
@@ -68,7 +71,10 @@ const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemR
   return refuseAmbiguous(quoted, names);
 };
 
-/** A query that fits no item may be the path of an input. */
+/**
+ * Resolves each query to one item. A query that matches no item is tried as the path of an input
+ * file.
+ */
 const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<ItemResult[]> => {
   const rows = await rowsFor(queries);
   const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
@@ -80,7 +86,7 @@ const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<It
   const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);
   for (const [query, content] of contents) fitting.set(query, findResults(rowsOfFiles, content));
   const items = Array.from(fitting, ([query, found]) => itemOf(found, query));
-  // An item of a queued job has an empty key.
+  // Remove duplicates. The items of a queued job have no key yet, so compare their rows instead.
   return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
 };
 
@@ -90,7 +96,10 @@ const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
   return reason === CANCELLED ? 'cancelled-before' : 'failed';
 };
 
-/** The request names each item, so no other item that waits may have its name. */
+/**
+ * For a queued job, the request identifies items by name, so each name must be unique among the
+ * waiting items.
+ */
 const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>): void => {
   const seen = new Map<string, ItemResult>();
   for (const result of results) {
@@ -128,7 +137,8 @@ const cancelInQueue = async (
     { items, names: [...names] },
     (await queued.job?.ledger())?.states[0]?.applied,
   );
-  // A master reads these requests once, when it begins to list.
+  // A master reads these requests only once, when it starts listing inputs. If one has started in
+  // the meantime, it may have missed this request.
   const hasBegun = (await QueuedJob.open(steerable.directory)) === null;
   const confirmation = await confirm(steerable, record);
   const trouble = hasBegun ? BEGUN : confirmation.trouble;
@@ -166,7 +176,8 @@ export const cancelItems = async (
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);
-    // The holder of a lease in a stored job is dead.
+    // If no master is alive, the lease belongs to a dead master, so there is no command to
+    // terminate.
     const isStale = reported === 'cancelled-running' && !isLive;
     const outcome = isStale ? ('cancelled-waiting' as const) : reported;
     const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[reported]}`;

@@ -1,4 +1,4 @@
-/** The part of `pause`, `resume` and `add` that concerns the batch jobs of `submit`. */
+/** Submits or cancels the batch jobs of a submitted job after `pause`, `resume` or `add`. */
 import { accessSync, constants } from 'node:fs';
 import { followUp, mayBeContinued } from '../../../jobs/batch/follow-up.ts';
 import { forgetQueue } from '../../../jobs/batch/queue.ts';
@@ -17,7 +17,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 export interface NodeChange {
-  /** What was done, or what could not be done. */
+  /** Messages for the user about what was done or failed. */
   readonly lines: readonly string[];
   readonly isPartial: boolean;
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
@@ -37,7 +37,8 @@ const change = async (
 ): Promise<NodeChange> => {
   if (submission.record.user !== process.getuid?.())
     return failure('the batch jobs are unchanged, because they belong to another user');
-  // Batch jobs are submitted from the directory of `submit`, so it must still be there.
+  // Batch jobs are submitted from the original working directory of `submit`, so it must still
+  // exist.
   if (!(await submission.isPaused()))
     accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
   const held = (await submission.isPaused()) ? await holdLaterSteps(submission.directory) : null;
@@ -56,14 +57,20 @@ const change = async (
   return { lines, isPartial: trouble !== null, fields };
 };
 
-/** Null unless the job has a submission that knows how many nodes it wants. */
+/**
+ * Returns the job's submission, or null if there is none, it was stopped, or it records no node
+ * count.
+ */
 const steeredSubmission = async (directory: RealDirectory): Promise<StoredSubmission | null> => {
   const submission = await StoredSubmission.open(directory);
   if (submission?.record.nodes === undefined) return null;
   return (await isStopped(submission)) ? null : submission;
 };
 
-/** Why one of these items fits no batch job that would run it; null if all may fit. */
+/**
+ * Returns an error message if an item needs more resources than the job's batch jobs provide, and
+ * null otherwise.
+ */
 export const whyTooLarge = async (
   directory: RealDirectory,
   needs: ItemNeeds,
@@ -83,7 +90,7 @@ export const whyTooLarge = async (
   return null;
 };
 
-/** Infinity if their number is unknown. */
+/** Counts the unfinished items. Returns Infinity if the number is unknown. */
 const openItems = async (directory: RealDirectory): Promise<number> => {
   const job = await findJob(directory);
   if (job?.hasLedger() !== true) return Infinity;
@@ -103,12 +110,14 @@ const askUnguarded = async (
   const last = await steeredSubmission(directory);
   if (last === null) return null;
   if (last.hasMoved) return null;
-  // A live root asks for more nodes by itself when items pile up.
+  // A live root master requests more nodes itself when there is a backlog.
   if (!last.isClosed && isLive) return change(last, {});
   if (last.isClosed && !(await mayBeContinued(last))) return null;
-  // The nodes that a pause has taken come back, but no new one runs a command that is outdated.
+  // A later run has superseded this submission. Restore the nodes that a pause released, but add
+  // none, because they would run an outdated command.
   if (!last.isClosed && (await last.isOvertaken())) return onlyIfChanged(await change(last, {}));
-  // Before its first master, the ledger has the items of an earlier run.
+  // Until the submission's first master starts, the ledger holds an earlier run's items, so its
+  // counts do not apply.
   const isUnlisted =
     !last.isClosed && last.record.continues === undefined && last.foundedViews.length === 0;
   const atLeast = isUnlisted ? Infinity : await openItems(directory);
@@ -117,19 +126,22 @@ const askUnguarded = async (
   return next && change(next, { atLeast });
 };
 
-/** The request is stored already, so a failure here leaves it done in part. */
+/** The request is already stored, so a failure here is reported as partial success. */
 const inPart = (error: unknown): NodeChange => {
   ignoreFailure(error);
   return failure(`the batch jobs are unchanged: ${messageOf(error)}`);
 };
 
-/** After `resume` or `add`. Null if no submission is responsible for the work. */
+/**
+ * Requests nodes after `resume` or `add`. Returns null if no submission is responsible for the
+ * work.
+ */
 export const askForNodes = (
   directory: RealDirectory,
   isLive: boolean,
 ): Promise<NodeChange | null> => askUnguarded(directory, isLive).catch(inPart);
 
-/** After `pause`. Null if no submission is open. */
+/** Releases nodes after `pause`. Returns null if there is no active submission. */
 export const giveBackNodes = (directory: RealDirectory): Promise<NodeChange | null> =>
   steeredSubmission(directory)
     .then((submission) => (submission?.isClosed === false ? change(submission, {}) : null))

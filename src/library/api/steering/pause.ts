@@ -1,4 +1,4 @@
-/** `pause` and `resume`. */
+/** Implements `pause` and `resume`. */
 import { storePause } from '../../../runner/steering/store.ts';
 import { askForNodes, giveBackNodes } from './nodes.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
@@ -17,7 +17,10 @@ interface Situation {
   readonly changed: boolean;
   readonly isLive: boolean;
   readonly isQueued: boolean;
-  /** The batch jobs of `submit` follow the pause. */
+  /**
+   * Whether the job has batch jobs from `submit`, which are released on pause and requested again
+   * on resume.
+   */
   readonly hasNodes: boolean;
 }
 

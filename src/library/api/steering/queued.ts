@@ -1,6 +1,7 @@
 /**
- * A submitted job that no master has opened yet. Its id follows from the submission, so requests can
- * be stored for it already.
+ * Supports requests to a queued job: one that has been submitted, but that no master has opened
+ * yet. The job's ID (epoch) is derived from the submission, so requests can already be stored for
+ * it.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { readLogEnd } from '../../../runner/steering/log.ts';
@@ -31,7 +32,10 @@ export const openSubmission = async (
 export const specOf = (submission: StoredSubmission): JobSpec =>
   fromArguments('master', storedArguments(submission));
 
-/** Null if no such job exists, or if the submission names another id or a key, which only masters can check. */
+/**
+ * Returns null if the job is not queued, or if it was submitted with `--epoch` or `--cluster-key`,
+ * which only masters can validate.
+ */
 export const queuedJob = async (directory: RealDirectory): Promise<QueuedCommand | null> => {
   const job = await findJob(directory);
   const submission = job?.hasLedger() === true ? null : await openSubmission(directory);
@@ -42,8 +46,9 @@ export const queuedJob = async (directory: RealDirectory): Promise<QueuedCommand
 };
 
 /**
- * The ledger lacks the items of a queued job, so it takes each of them for new. Resolves to a function
- * that corrects the counts of an `add`. `items` is null for a retry of all failed items.
+ * Resolves to a function that corrects the counts that `add` reports. A queued job's items are not
+ * in the ledger yet, so they would all be counted as new. `items` is null when retrying all failed
+ * items.
  */
 export const countingQueued = async (
   directory: RealDirectory,

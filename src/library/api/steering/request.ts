@@ -1,4 +1,7 @@
-/** What the requests that steer a job share: opening it, waiting for the effect, and the answer. */
+/**
+ * Shared code for the requests that control ("steer") a job: `add`, `cancel`, `pause`, `resume` and
+ * `stop`. It opens the job, waits for a request to take effect, and builds the response.
+ */
 import { closedSubmissions, lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
@@ -24,28 +27,32 @@ export const NO_MASTER = 'no master is alive';
 const UNCONFIRMED =
   'the request is stored and takes effect when a master reads it, but is not confirmed';
 
-/** The command line, or the program, that makes a request. */
+/** The CLI or program that sends a request. */
 export interface Requester {
   readonly key: ClusterKey;
-  /** Runs `wait` with a signal that ends it. The reason of the signal says why, as in "within 2 s". */
+  /**
+   * Runs `wait` with a signal that is aborted when waiting should end. The abort reason is a phrase
+   * for messages, such as "within 2 s".
+   */
   readonly withinAnswerTimeout: <T>(wait: (signal: AbortSignal) => Promise<T>) => Promise<T>;
-  /** Gets each warning and each refused input, as one line. */
+  /** Called with a one-line message for each warning and each rejected input. */
   readonly say: (text: string) => void;
 }
 
-/** The directory of a job that this user may steer. */
+/** An opened job to which this user may send requests. */
 export interface Steerable extends Requester {
   readonly dirs: JobDirs;
   readonly directory: RealDirectory;
   readonly ports: JobPorts;
-  /** Null if no masters have met yet. */
+  /** Null if no master has started the job yet. */
   readonly job: JobReader | null;
 }
 
 /** Throws if this user may not write to the job, or lacks its key. */
 export const openSteerable = async (located: JobDirs, requester: Requester): Promise<Steerable> => {
   const dirs = changeableDirs(located);
-  // Opening for writing alone would turn any empty directory into a coordination directory.
+  // Open for reading first, to check that this is a coordination directory. Opening for writing
+  // would initialize any empty directory as one.
   openCoordinationForReading(dirs.dir);
   const directory = await openCoordinationDirectory(dirs.dir);
   const job = await findJob(directory);
@@ -62,7 +69,10 @@ export const tooEarly = ({ dirs, directory }: Steerable): FlockstepError => {
   return new FlockstepError('E_UNANSWERED', text);
 };
 
-/** Throws E_IN_USE if masters may be alive that would never read a stored request. */
+/**
+ * Throws E_IN_USE if the job may have live masters from an older release, which do not read stored
+ * requests.
+ */
 export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Promise<void> => {
   if (job === null) return;
   if (await withinAnswerTimeout((signal) => hasEarlierMasters(job.ports, job.view, signal)))
@@ -99,7 +109,9 @@ export interface Outcome extends Fields {
 
 export interface Answer {
   readonly record: Steering;
-  /** The same for people. An unconfirmed request has a first line that says so. */
+  /**
+   * The outcome as human-readable text. If the request is unconfirmed, the first line reports that.
+   */
   readonly lines: readonly string[];
 }
 

@@ -25,7 +25,10 @@ const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boo
     : ['the job is stopping: its masters are still terminating their commands'];
 };
 
-/** Masters of formats 1 to 4 read no stored request, and take a stop only as a call. */
+/**
+ * Stops masters from older releases (storage formats 1 to 4), which do not read stored requests and
+ * can be stopped only by a remote call.
+ */
 const stopEarlierMasters = (
   { job, key, withinAnswerTimeout }: Steerable,
   now: boolean,
@@ -44,7 +47,7 @@ const stopEarlierMasters = (
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
   });
 
-/** The stop is stored already, so a failure here leaves it done in part. */
+/** The stop request is already stored, so a failure here is reported as partial success. */
 const endBatchJobs = async (
   submission: StoredSubmission | null,
   endsRunning: boolean,
@@ -57,7 +60,10 @@ const endBatchJobs = async (
   }
 };
 
-/** After `stop --now`, cancels the batch jobs that still run. `before` is what was cancelled first. */
+/**
+ * After `stop --now`, cancels the batch jobs that are still running. `before` is the result of
+ * cancelling the queued ones.
+ */
 const endRunning = async (
   submission: StoredSubmission | null,
   before: StoppedAllocations,
@@ -68,7 +74,8 @@ const endRunning = async (
 
 export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answer> => {
   const { ports, job, directory } = steerable;
-  // Opened once, so that a submission made while this command waits is left alone.
+  // Open the submission only once, so that a new one created while this command waits is not
+  // stopped.
   const submission = await StoredSubmission.open(directory);
   const named = submission?.isClosed === false ? submission.record.digest : undefined;
   const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });

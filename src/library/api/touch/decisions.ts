@@ -1,6 +1,7 @@
 /**
- * Collects what `--touch` needs to apply the plan's remedy to an item. It changes nothing, so a dry run
- * gets the same answers.
+ * Decides what `--touch` does with each item: accept its outdated result as current, adopt existing
+ * output as its result, or leave it alone. The permitted actions come from runner/plan/plan.ts.
+ * Nothing is modified here, so a dry run reaches the same decisions.
  */
 import { resolve } from 'node:path';
 import type { ListedValues } from '../../../base/ports/inputs.ts';
@@ -33,10 +34,10 @@ import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 export interface Taken {
   readonly action: 'accept' | 'accept-edit' | 'adopt';
   readonly reason: string;
-  /** The item's values as its attempt had them. */
+  /** The placeholder values to record for the item's attempt. */
   readonly values: ListedValues;
   readonly made: MadePath[] | undefined;
-  /** Absent for an adopted item. */
+  /** The existing attempt that is being accepted. Absent for an adopted item. */
   readonly earlier?: {
     readonly result: AttemptResult;
     readonly record: Result | null;
@@ -58,7 +59,10 @@ type PlannedJob = JudgedJob & { readonly facts: PlanFacts };
 
 export class TouchDecisions {
   private readonly job: PlannedJob | null;
-  /** The user has named the items, and so vouches for their results. */
+  /**
+   * Whether the user named the items with `--only`, which permits accepting results that would
+   * otherwise be left alone.
+   */
   private readonly areNamed: boolean;
   private readonly wordsOf: FileWords;
   private readonly pathsOf: DeclaredPaths;
@@ -68,7 +72,7 @@ export class TouchDecisions {
   private readonly losses: Losses;
   private attempts: Promise<Map<string, AttemptResult>> | undefined;
 
-  /** `job` is null if the output directory holds none yet. */
+  /** `job` is null if the output directory holds no job yet. */
   constructor(
     job: PlannedJob | null,
     options: MasterOptions,
@@ -147,14 +151,18 @@ export class TouchDecisions {
     if (obstacle) return obstacle;
     const earlier = { result, record, isOfPredecessor: predecessor !== undefined };
     const taken = { reason: reasonsText(reasons), values, earlier };
-    // A later step takes any other stamp for other output.
+    // Unless the output was modified, keep its recorded metadata. A downstream step would interpret
+    // any difference as changed output.
     if (!hasReason(reasons, 'edited', 'other-version'))
       return { ...taken, action: 'accept', made: result.made };
     const made = await this.findMade(values, false);
     return 'reason' in made ? made : { ...taken, action: 'accept-edit', made };
   }
 
-  /** Checks what only the expanded command shows. */
+  /**
+   * Checks whether an item can inherit the result of an earlier version of its input. Covers only
+   * the obstacles that appear once the command's placeholders are expanded.
+   */
   private whyNotInherited(
     state: ItemState,
     values: ListedValues,
@@ -170,7 +178,10 @@ export class TouchDecisions {
       : null;
   }
 
-  /** The item's own declared paths as they are now. With `needsAll`, a path in `{out}` counts as missing. */
+  /**
+   * Reads the current state of the item's own `--makes` paths. With `needsAll`, a path inside
+   * `{out}` counts as missing.
+   */
   private async findMade(values: ListedValues, needsAll: boolean): Promise<MadePath[] | Left> {
     const all: MadePath[] = [];
     for (const declared of this.pathsOf({ ...values, out: '{out}' })) {

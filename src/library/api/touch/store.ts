@@ -16,7 +16,7 @@ import type { ListedJob } from '../../../runner/master/membership.ts';
 import type { Taken } from './decisions.ts';
 import type { JudgedJob } from '../preview.ts';
 
-/** Resolves to why the item could not be stored, or null. */
+/** Stores one item. Resolves to null on success, and otherwise to the reason for the failure. */
 export type Store = (item: NewItem, state: ItemState, taken: Taken) => Promise<string | null>;
 
 const NO_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
@@ -34,7 +34,7 @@ const inputOfAttempt = ({
   ...(parameters !== undefined && { parameters }),
 });
 
-/** The record must have a duration. Readers show none for this cause. */
+/** The duration is 0 because the schema requires one. It is not displayed for adopted items. */
 const adoptedAttempt = (lease: Lease): AttemptResult => ({
   exitStatus: null,
   signal: null,
@@ -46,7 +46,10 @@ const adoptedAttempt = (lease: Lease): AttemptResult => ({
   ...inputOfAttempt(lease),
 });
 
-/** The earlier attempt without its dependencies, and with the input of the item that takes it over. */
+/**
+ * Copies the accepted attempt without its recorded dependencies. If it ran on an earlier version of
+ * the input, the input fields are replaced with those of the current item.
+ */
 const acceptedAttempt = (
   { result, isOfPredecessor }: NonNullable<Taken['earlier']>,
   lease: Lease,
@@ -68,7 +71,7 @@ export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJo
         mark: (kind) => markDependencies(ports, epoch, kind),
       },
     );
-  // No command runs, so only the earlier attempts show which of the present files are output.
+  // No command runs, so rely on earlier attempts to determine which paths are outputs.
   const classified = ({ name, place, ...state }: ComparedPath): ComparedPath => ({
     name,
     ...(place !== undefined && { place }),

@@ -1,6 +1,6 @@
 /**
- * `run --touch`: a master without workers lists the inputs as any run does, and then gives each accepted or
- * adopted item a new attempt that is done from the start.
+ * Implements `run --touch`. A master without workers lists the inputs as usual, and then records a
+ * successful attempt for each accepted or adopted item without running its command.
  */
 import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
@@ -19,7 +19,7 @@ import { TouchDecisions } from './decisions.ts';
 import { storeIn, type Store } from './store.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
-/** Items that are stored together share transactions. */
+/** Items are stored concurrently, so that they can share ledger transactions. */
 const ITEMS_AT_ONCE = 256;
 
 const NO_WORKERS: WorkerPool = {
@@ -48,7 +48,7 @@ export class Touch {
   private readonly host: HostOptions;
   private readonly options: MasterOptions;
   private readonly inputs: FoundInput[] = [];
-  /** Several inputs may be one item. */
+  /** The items processed so far. Several inputs may map to the same item. */
   private readonly seen = new Set<string>();
 
   constructor(host: HostOptions, options: MasterOptions) {
@@ -60,7 +60,10 @@ export class Touch {
     return this.seen.size;
   }
 
-  /** The ports and the control of a master that starts no command, and stays until the items are stored. */
+  /**
+   * Adapts a master's ports and control, so that it starts no commands and keeps running until all
+   * items are stored.
+   */
   takeOver(ports: MasterPorts, control: MasterControl): [MasterPorts, MasterControl] {
     const workers: WorkerPool = { ...NO_WORKERS, expectsInputs: () => !this.isComplete };
     const touch: MasterControl['touch'] = {

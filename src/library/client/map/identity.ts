@@ -1,10 +1,12 @@
 /**
- * Decides which stored result belongs to a call. Two calls are the same if these are: the value and
- * its index, the text of the function, the version, the number of earlier maps with that text and
- * version, and what all maps have returned that had ended when this one began.
+ * Computes the identity of each call in a `Cluster.map`, which determines whether a stored result
+ * is reused. Two calls are the same if all of these match: the value and its index, the function's
+ * source, the version, the number of earlier maps with that source and version, and the results of
+ * all maps that finished before this one started.
  *
- * The last part stands for the variables that a function captures, which cannot be read. Those that
- * come from earlier maps, such as the centres of a round, change only with what those maps return.
+ * The earlier results are a proxy for the variables that the function captures, which cannot be
+ * inspected. A variable derived from earlier maps, such as the cluster centres in k-means, changes
+ * only if those maps' results change.
  */
 import { createHash, hash } from 'node:crypto';
 import type { MapCall, MapOutcome } from '../../../base/ports/map-calls.ts';
@@ -23,15 +25,18 @@ const SHOWN_CHARACTERS_MAX = 200;
 
 export class MapHistory {
   private readonly begun = new Map<string, number>();
-  /** The XOR of a digest for each ended map, because concurrent maps end in any order. */
+  /**
+   * The XOR of the digests of all finished maps. XOR is used because concurrent maps can finish in
+   * any order.
+   */
   private ended = 0n;
 
-  /** Of all that has ended. */
+  /** A digest of all maps and iterations that have finished. */
   get digest(): string {
     return this.ended.toString(16).padStart(64, '0');
   }
 
-  /** Returns the identity of a map that begins now. */
+  /** Registers the start of a map, and returns its identity. */
   begin(source: string, version: string | number | undefined): string {
     const code = hash('sha256', JSON.stringify([source, String(version ?? '')]));
     const earlier = this.begun.get(code) ?? 0;
@@ -39,7 +44,10 @@ export class MapHistory {
     return hash('sha256', `flockstep-map-v1 ${code} ${earlier} ${this.ended.toString(16)}`);
   }
 
-  /** `results` has a `digestOf` for each result. It is null if the map has rejected. */
+  /**
+   * Registers the end of a map. `results` holds the `outcomeDigestOf` of each result, or is null if
+   * the map failed.
+   */
   end(identity: string, results: readonly string[] | null): void {
     const digest = createHash('sha256').update(
       results === null ? `${identity} rejected` : identity,

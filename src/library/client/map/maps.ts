@@ -1,6 +1,7 @@
 /**
- * The client's side of `Cluster.map`. Each call is an item, which any member with the same map may
- * claim. Every member takes all results from the store, also those of its own calls.
+ * The program's side of `Cluster.map`. Each call is an item, which any member running the same map
+ * may claim. Every member reads all results from the job's storage, including the results of its
+ * own calls.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
@@ -19,7 +20,9 @@ import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
 export interface MapOptions {
   /** How many calls this member runs at once, at most 1024. Default: 1. */
   readonly concurrency?: number;
-  /** Stands for whatever else the results depend on. Results of another version are not reused. */
+  /**
+   * Identifies anything else that the results depend on. Results of another version are not reused.
+   */
   readonly version?: string | number;
   /** Rejects the map on this member at once. Its running calls still store their results. */
   readonly signal?: AbortSignal;
@@ -27,7 +30,7 @@ export interface MapOptions {
 
 interface OpenMap {
   readonly number: number;
-  /** The index of each call, by its item. */
+  /** Maps each call's item key to its index. */
   readonly indexes: Map<string, number>;
   readonly call: (index: number) => unknown;
   readonly signal: AbortSignal | undefined;
@@ -44,7 +47,9 @@ interface Collected {
 const CONCURRENCY_MAX = 1024;
 const CALLS_PER_LINE = 1000;
 
-/** Holds the `Maps` whose call is running. */
+/**
+ * Inside a mapped function, holds the `Maps` instance that called it. Used to detect nested maps.
+ */
 const caller = new AsyncLocalStorage<Maps>();
 
 const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptions): void => {
@@ -75,8 +80,8 @@ export class Maps {
     options: MapOptions,
   ): Promise<Awaited<R>[]> {
     checkArguments(fn, options);
-    // All members must begin the same maps. An inner map would be begun only by the member that runs the
-    // outer call.
+    // All members must start the same maps, but a nested map would be started only by the member
+    // that runs the outer call.
     if (caller.getStore() === this) refuseUsage('map: a mapped function cannot start another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
@@ -106,8 +111,8 @@ export class Maps {
     for (const map of this.open) {
       const index = map.indexes.get(item.id);
       if (index === undefined) continue;
-      // If the agent refuses the call's outcome, the call gets another attempt. If the member has ended,
-      // the map rejects with that cause.
+      // Errors from the agent can be ignored here. If it refuses the outcome, the call is retried,
+      // and if the member has ended, the map itself rejects.
       const running = unlessAborted(this.attempt(map, index, item), item.signal)
         .catch(ignoreRefusal)
         .finally(() => {
@@ -136,7 +141,10 @@ export class Maps {
     this.lines.send({ type: 'map-claim', map: number, count: concurrency });
   }
 
-  /** Settles when the map has no claim and, unless it is aborted, no running call. */
+  /**
+   * Collects the results, cancels the map's remaining claims and, unless the map was aborted, waits
+   * for its running calls.
+   */
   private async finish(map: OpenMap): Promise<Collected> {
     try {
       return await unlessAborted(this.collect(map), map.signal);
@@ -165,7 +173,7 @@ export class Maps {
     return { results, digests };
   }
 
-  /** If the member ends, rejects with the cause of that. */
+  /** If the member ends, rejects with the error that ended it. */
   private async nextOutcomes(map: OpenMap): Promise<MapOutcome[]> {
     try {
       const answer = await this.lines.ask({ type: 'map-wait', map: map.number });
@@ -186,7 +194,8 @@ export class Maps {
       item.signal.throwIfAborted();
       stdout = await stageResult(item, result);
     } catch (error) {
-      // A call that watches the map's signal throws through no fault of its value.
+      // After an abort, the exception may come from the signal rather than the value, so release
+      // the item without counting a failure.
       return signal?.aborted === true ? item.release() : failCall(item, error);
     }
     return item.complete({ stdout });

@@ -1,6 +1,7 @@
 /**
- * How the outcome of a call is stored. A short result that JSON can hold is the item's standard
- * output, so that `flockstep results` shows it. Any other is a file in its packed form.
+ * Stores and reads the outcome of one call in a `Cluster.map`. A short, JSON-compatible result is
+ * stored as the item's standard output, so that `flockstep results` shows it. Any other result is
+ * serialized to a file.
  */
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
 import { contentDigest } from '../../../base/records/content.ts';
@@ -28,7 +29,10 @@ export interface MapError extends Error {
   readonly code?: string;
 }
 
-/** These keep each stream within what a record holds (STDOUT_KEPT_BYTES). */
+/**
+ * These limits keep stdout and stderr small enough to be stored inline in the result record
+ * (STDOUT_KEPT_BYTES).
+ */
 const INLINE_BYTES_MAX = 32 * 1024;
 const MESSAGE_CHARACTERS_MAX = 8 * 1024;
 const STACK_CHARACTERS_MAX = 16 * 1024;
@@ -55,8 +59,8 @@ export const resultOf = async (
 };
 
 /**
- * The error's fields are the standard output. The standard error has its stack and then one line with
- * the reason, because listings show the last line.
+ * Fails the item. The error's fields are stored as JSON in standard output. Standard error holds
+ * the stack followed by a one-line reason, because listings show the last line.
  */
 export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
   const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(textOf(thrown));
@@ -77,7 +81,10 @@ const textOf = (thrown: unknown): string =>
     ? thrown
     : (callForeign(() => JSON.stringify(thrown)).value ?? typeof thrown);
 
-/** A call that has not thrown, such as one that ran out of time, has only its reason. */
+/**
+ * Rebuilds the error of a failed call. If the call failed without throwing, for example by timing
+ * out, only the reason is available.
+ */
 export const errorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
   const { reason = '', stderr = '' } = failure ?? {};
   const error = new Error(`the call for value ${index} failed: ${reason}`);

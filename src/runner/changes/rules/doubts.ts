@@ -6,7 +6,7 @@ import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { Doubts, RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
-/** `line` names the command line of the job. */
+/** `line` is the phrase that refers to the job's command line in the advice. */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
   [
     doubted.length > 0 &&
@@ -19,7 +19,7 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run
       `missing or a dangling link: ${fewNames(gone)}; the results computed from it are kept`,
   ].filter((text) => text !== false);
 
-/** The doubts about the results of the selection. */
+/** Collects the paths to warn about for the results in the current selection. */
 export const doubtsIn = (
   states: readonly ShardState[],
   ...all: readonly RerunVerdicts[]

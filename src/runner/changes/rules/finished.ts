@@ -1,9 +1,14 @@
-/** What a comparison has found out about the finished items. runner/plan draws the conclusions. */
+/**
+ * The results of checking finished items for changes. runner/plan decides what to do about them.
+ */
 import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { JobRevision } from '../../ledger/rules/revisions.ts';
 import { type RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
 
-/** The items whose last attempt would have ended differently under the current limits, with its token and why. */
+/**
+ * Maps each item whose last attempt would have ended differently under the current limits to that
+ * attempt's token and the reason.
+ */
 export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
 
 export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
@@ -12,7 +17,10 @@ export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
   readonly misfits: Misfits;
 }
 
-/** The verdicts by which `--rerun changed` runs every item that is outdated or lost. */
+/**
+ * Merges changed files, changed limits and lost output into one map, so that `--rerun changed`
+ * reruns every outdated or lost item.
+ */
 export const rerunVerdicts = ({ verdicts, losses, misfits }: FinishedFacts): RerunVerdicts => {
   const all = new Map(verdicts);
   for (const [item, { token, reason }] of misfits) all.set(item, { token, edited: [reason] });

@@ -1,6 +1,6 @@
 /**
- * Applies `PathRule` to the attempts of one job. The reason that the rule returns for a path decides the
- * verdict on its attempt, and is also the reason that the user reads.
+ * Applies the change detection rule (`PathRule`) to a job's attempts. The rule returns a reason for
+ * each path, which both determines whether the attempt is outdated and is shown to the user.
  */
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
@@ -10,10 +10,10 @@ import type { Doubts, RerunVerdict } from '../../ledger/rules/rerun-verdict.ts';
 import { classOf, type ClassifiedPath, type Reason } from './path-classes.ts';
 import { isWithin, PathRule } from './path-rule.ts';
 
-/** The last attempt of an item, compared with the files that are there now. */
+/** The last attempt of an item, compared with the current files. */
 export interface ComparedAttempt extends RerunVerdict {
   readonly isDone: boolean;
-  /** The item is in the selection, so its doubts concern the user. */
+  /** The item is in the current selection, so warnings about it are relevant. */
   readonly isSelected: boolean;
   readonly revision: number;
   readonly differing: readonly ComparedPath[];
@@ -42,21 +42,30 @@ const classified = (name: string, reason: Reason): ClassifiedPath => ({
 
 export class JobPaths {
   private readonly rule: PathRule;
-  /** The paths that the rule has taken for output or has doubted, although an attempt has recorded them. */
+  /**
+   * Paths that an attempt recorded as possible inputs, but that the rule classified as output or as
+   * in doubt.
+   */
   private readonly exceptions = new Map<string, Reason>();
   private readonly undeclared = new Set<string>();
 
-  /** By default, the job has had no attempt. */
+  /** The default rule represents a job with no attempts. */
   constructor(rule = new PathRule()) {
     this.rule = rule;
   }
 
-  /** Takes paths that an attempt has not recorded as inputs, because `--makes` declared them at that time. */
+  /**
+   * Registers paths that an attempt did not record as inputs, because they were declared with
+   * `--makes` at the time.
+   */
   noteUndeclared(names: readonly string[]): void {
     for (const name of names) this.undeclared.add(name);
   }
 
-  /** Call this once the rule has noted all attempts. */
+  /**
+   * Lists the attempt's edited and uncertain paths. Call this only after all attempts have been
+   * added to the rule.
+   */
   verdictOn(attempt: ComparedAttempt): RerunVerdict & Doubts {
     const { token, isDone, isSelected, revision, differing, same, missing } = attempt;
     const edited = new Set(attempt.edited);
@@ -77,16 +86,20 @@ export class JobPaths {
     return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
   }
 
-  /** Whether the commands of the job write the path. Call this after the verdicts. */
+  /**
+   * Whether the job's commands write the path. Call this after `evaluateAttempt` has run for every
+   * attempt.
+   */
   isOutput(name: string): boolean {
     return this.rule.isCreated(name) || this.exceptions.get(name) === 'created';
   }
 
   /**
-   * Gives each path its reason, and leaves out the words that are no paths. Call this after the verdicts.
-   * `keepsResults` says that results of today's command are kept, which need a record of the path.
+   * Assigns a reason to each path, and drops words that are not paths. Call this after
+   * `evaluateAttempt` has run for every attempt. `keepsResults` means that existing results of the
+   * current command are reused, so a path can be compared only if they recorded it.
    *
-   * Invariant: an edit of a path whose class is "compared" makes a result outdated.
+   * Invariant: editing a path whose class is "compared" makes a result outdated.
    */
   classify(paths: readonly FoundPath[], keepsResults = false): ClassifiedPath[] {
     return paths.flatMap(({ name, place, kind, similar = [] }) => {

@@ -9,7 +9,10 @@ import type { AttemptResult } from '../../../base/records/items/item.ts';
 import { timeText } from '../../../base/strings/error-text.ts';
 import { sizeText } from '../../../base/strings/words.ts';
 
-/** A limit is the last value of its list. It is 0 without one, and null if each item has its own. */
+/**
+ * The limits of a run. Where an option lists several increasing limits, the last is used. 0 means
+ * no limit, and null means that the limit comes from each item's columns.
+ */
 export interface LineLimits {
   readonly acceptExit: AcceptedEnds;
   readonly timeout: number | null;
@@ -29,7 +32,10 @@ const NOUN_OF = { timeout: 'limit', memory: 'memory limit' };
 const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
   name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
 
-/** The item's own limit that ended the attempt. A kill by the kernel for lack of memory does not count. */
+/**
+ * The limit at which flockstep killed the attempt, if any. A kill by the kernel's OOM killer does
+ * not count.
+ */
 const limitReachedBy = ({ result, failure }: Ended): LimitName | null => {
   if (result.timedOut === true) return 'timeout';
   const isOwn = failure === undefined || failure === 'memory';
@@ -42,12 +48,13 @@ const misfitAtLimit = (
   today: LineLimits,
 ): string | null => {
   const isDone = failure === undefined;
-  // Formats 1 to 4 did not record the limit, which was at most the command's time.
+  // Formats 1 to 4 did not record the limit, so use the command's duration as an upper bound.
   const before = limitOf(result, name) ?? result.durationMs;
   const now = today[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
     return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
-  // At an accepted limit, an item can still fail for its declared paths.
+  // Even if `--accept-exit` includes the limit, the item may have failed because of its `--makes`
+  // paths.
   if (accepts(today.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;
   return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
@@ -57,7 +64,8 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
   if (exitStatus !== null && !accepts(today.acceptExit, exitStatus))
     return `--accept-exit no longer includes its exit status ${exitStatus}`;
   const { timeout, memory } = today;
-  // A command may outlast its own limit by a moment, and may exceed its memory between two samples.
+  // Report only limits that changed after the attempt. A successful command may slightly overrun
+  // its own timeout, or exceed its memory limit between two samples.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
     return `it exceeded the time limit of ${timeText(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)
@@ -65,7 +73,10 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
   return null;
 };
 
-/** Why the attempt would have ended differently under the current limits, or null. They apply since `sinceMs`. */
+/**
+ * Returns why the attempt would have ended differently under the current limits, or null. `sinceMs`
+ * is when those limits took effect.
+ */
 export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): string | null => {
   const { result, failure } = ended;
   const name = limitReachedBy(ended);

@@ -70,7 +70,9 @@ export const namesWith = (
 interface Wording {
   /** Formats a list of names for the message, and may leave some out. */
   readonly shown?: (names: readonly string[]) => string;
-  /** The line has `--setup`, and results are kept without waiting for it. */
+  /**
+   * The command line has `--setup`, but results are reused without waiting for the setup to run.
+   */
   readonly skipsSetup?: boolean;
 }
 

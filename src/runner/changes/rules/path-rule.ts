@@ -1,14 +1,15 @@
 /**
- * The rule for what has changed (docs/reference/identity.md): flockstep compares every path that an
- * item's line names, and never takes a change for output without saying so.
+ * The change detection rule (docs/reference/identity.md): flockstep compares every path in an
+ * item's command line, and never silently treats a change as output.
  *
- * An attempt records each path as it was before its command, or says in `during` that the path was
- * `created` or `changed` while the command ran. An attempt cannot know which process wrote the path, so
- * `PathRule` decides that from the records of all attempts.
+ * An attempt records the state of each path before its command, or sets `during` to `created` or
+ * `changed` if the path was written while the command ran. A single attempt cannot determine which
+ * process wrote a path, so `PathRule` infers that from the records of all attempts.
  *
- * A path's `place` is the column or the position in the command that named it. In `tool ref.fa {}`,
- * `ref.fa` is common to all items and has no place, and the file that `{}` names has one. A path with a
- * place that only one item names is that item's own.
+ * A path's `place` is the column or command position that it came from. In `tool ref.fa {}`, the
+ * file substituted for `{}` has a place, while `ref.fa` is common to all items and has none. A path
+ * is an item's "own" if it has a place and no other item names it. A revision is one version of the
+ * job's command.
  */
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matcherOf } from '../../../base/template/output-patterns.ts';
@@ -16,8 +17,8 @@ import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import type { Reason } from './path-classes.ts';
 
 /**
- * Applies the present `--makes` to an attempt that ran before it was given: returns the attempt's paths
- * as they would have been recorded with these absolute paths declared.
+ * Applies the current `--makes` retroactively: returns an attempt's paths as they would have been
+ * recorded if the absolute paths in `declared` had been declared at the time.
  */
 export const withDeclared = (
   paths: readonly ComparedPath[],
@@ -38,9 +39,9 @@ export const withDeclared = (
   });
 
 /**
- * The paths that an item's own declared path exempts from the comparison. Usually that is the declared
- * path itself. But an attempt that ran before the declaration has no record of what it made, so the
- * files at or below that path which it has only read are still compared.
+ * The paths that are exempt from comparison because an item declares `declared` as its own output.
+ * Usually this is just `declared`. However, an attempt that predates the declaration has no record
+ * of its output, so any files at or below that path that it only read are still compared.
  */
 export const exemptBy = (
   declared: string,
@@ -61,55 +62,61 @@ export const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
 };
 
 /**
- * Decides for each recorded path of a job whether it is output, edited or in doubt. Call `noteWrites`
- * for all attempts, then `noteReads`, and then `judge`.
+ * Decides whether each recorded path of a job is output, edited or in doubt. Call `noteWrites` for
+ * all attempts, then `noteReads`, and then `evaluate`.
  *
- * For a file, the first rule that applies decides:
+ * For a file, the first matching rule wins:
  *
- * 1. A command has created it, so it is output. `tool {} {}.idx` does not run again because of `a.idx`.
- * 2. It stayed the same while this command ran. If it is still the same, the result is up to date.
- *    Otherwise it was edited, unless another command has changed it and left it as it is now. That is
- *    in doubt.
- * 3. It is the item's own file and changed while the command ran, but a done item has left its file in
- *    the same place alone. If `wc {}` left `a` alone, somebody else has edited `b`.
- * 4. It is the item's own file, and another item's command has created its file in the same place. It
- *    is then output of an earlier attempt that was killed.
+ * 1. A file that a command created is output. So `a.idx` does not cause `tool {} {}.idx` to rerun.
+ * 2. A file that was unchanged while this command ran is up to date if it is still unchanged.
+ *    Otherwise it was edited, unless another command changed it last, in which case it is in doubt.
+ * 3. An item's own file that changed while the command ran was edited if the corresponding file
+ *    (same `place`) of some done item did not change. If `wc {}` did not modify `a`, it did not
+ *    modify `b` either.
+ * 4. An item's own file is output if another item's command created its corresponding file. It is
+ *    assumed to come from an earlier attempt that was killed.
  * 5. Any other file that changed while the command ran was edited if it has changed again since.
- *    Otherwise it is in doubt, as after `sed -i … {}`: the run names it, but does not repeat the
- *    command.
+ *    Otherwise it is in doubt, as after `sed -i … {}`: the run warns about it, but does not rerun
+ *    the command.
  *
- * A directory is edited if it differs. It is in doubt instead if it is not the item's own and a command
- * has written to it in the attempt's revision or later, and it is output if a command has created it.
+ * A directory that differs was edited, with two exceptions. It is output if a command created it.
+ * It is in doubt if it is not the item's own and a command wrote to it in the attempt's revision or
+ * a later one.
  */
 export class PathRule {
   private readonly isUnfinished: () => boolean;
   /** The names of the paths that a command has created. `createdPlaces` has the `place` keys of their records. */
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
-  /** The places of created paths that lie inside an item's directory. All below them is output too. */
+  /**
+   * The places of created paths inside an item's directory. Everything below them is also output.
+   */
   private readonly createdMembers = new Set<string>();
-  /** The paths that the last attempt of an item has written, each with up to two items that name it. */
+  /**
+   * The paths written during any item's last attempt, each with up to two of the items that name
+   * it.
+   */
   private readonly written = new Map<string, Set<string> | null>();
-  /** The paths that all items name, and of which the last attempt of an item has a record. */
+  /** The paths common to all items that some item's last attempt recorded. */
   private readonly common = new Set<string>();
-  /** The paths that a command has changed, and that nobody has changed since. */
+  /** The paths that changed while a command ran and have not changed since. */
   private readonly asLeft = new Set<string>();
-  /** The places in which a done item has a file that stayed the same while its command ran. */
+  /** The places for which some done item's file was unchanged while its command ran. */
   private readonly placesLeftAlone = new Set<string>();
-  /** For each directory, the last revision in which the last attempt of an item has written to it. */
+  /** For each directory, the newest revision in which any item's last attempt wrote to it. */
   private readonly writtenInRevision = new Map<string, number>();
 
-  /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
+  /** Whether any path changed while a command ran. If not, `noteReads` can be skipped. */
   needsReads = false;
 
-  /** `isUnfinished` says whether a command has started that has left no record of its paths. */
+  /** `isUnfinished` returns whether any command has started without recording its paths yet. */
   constructor(isUnfinished = (): boolean => false) {
     this.isUnfinished = isUnfinished;
   }
 
   /**
-   * Takes the paths of one attempt. `differing` are those that differ now. It is null if the attempt no
-   * longer counts, because its item has had a later attempt or has run another command.
+   * Registers the paths of one attempt. `differing` lists those that no longer match their record.
+   * Pass null if the attempt is obsolete, because it was superseded or ran a different command.
    */
   noteWrites(
     paths: readonly ComparedPath[],
@@ -126,7 +133,7 @@ export class PathRule {
         if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
           this.createdMembers.add(place);
       }
-      // A command that still runs, or was killed, may have written a common file too.
+      // A common file may also have been written by a command that is still running or was killed.
       const isAsLeft = (): boolean =>
         !differing.includes(path) || (place === undefined && this.isUnfinished());
       if (during === 'changed' && isAsLeft()) this.asLeft.add(name);
@@ -137,7 +144,7 @@ export class PathRule {
     }
   }
 
-  /** Takes the last attempt of each item that has run the present command. */
+  /** Call this with the last attempt of each item that ran the current command. */
   noteReads(item: string, paths: readonly ComparedPath[], isDone: boolean): void {
     for (const { name, during, place, file } of paths) {
       const items = this.written.get(name);
@@ -150,8 +157,9 @@ export class PathRule {
   }
 
   /**
-   * Says why the path is compared, output, in doubt or not compared. An attempt is outdated if a path that
-   * is compared `differs` from its record. `revision` is that of the attempt.
+   * Returns the reason why the path counts as compared, output, in doubt or not compared. An
+   * attempt is outdated if a compared path `differs` from its record. `revision` is the attempt's
+   * revision.
    */
   judge(path: ComparedPath, differs: boolean, revision = 0): Reason {
     const { name, during, place, directory } = path;
@@ -162,29 +170,33 @@ export class PathRule {
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return 'created';
       if (directory.unlisted === true) return this.isCreated(name) ? 'created' : 'large-directory';
-      // Compare revisions, because the writer may be an item that no run names any more. `--rerun all` does
-      // not repeat such an item, so its record would keep the directory in doubt for ever.
+      // Ignore writes from older revisions. The writer may be an item that is no longer selected,
+      // which even `--rerun all` skips, so its record would keep the directory in doubt forever.
       const isWrittenSince = revision <= (this.writtenInRevision.get(name) ?? -1);
-      // The files that have changed in the directory of an item have entries of their own.
+      // An item's own directory is never in doubt, because the files that changed in it are
+      // recorded separately.
       return isWrittenSince && !isOwn && (differs || place === undefined) ? 'doubted' : 'directory';
     }
     const isNew = path.file === undefined && during === undefined;
     if ((isWritten || isNew) && this.isCreated(name)) return 'created';
     if (during === undefined) return differs && this.asLeft.has(name) ? 'doubted' : 'file';
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
-    // The attempt that has created it may have been killed, and so has no record.
+    // The file may have been created by an attempt that was killed and left no record.
     if (isOwn && (this.createdPlaces.has(place) || isWithin(this.createdMembers, place)))
       return 'created';
     if (!this.asLeft.has(name)) return 'edited';
     return path.isOfEarlierRelease === true ? 'created' : 'doubted';
   }
 
-  /** Whether an attempt has a record of this path, which all items name. */
+  /** Whether any attempt recorded this common path. */
   isRecorded(name: string): boolean {
     return this.common.has(name);
   }
 
-  /** The names of these missing paths, except output and what lies below another of them. */
+  /**
+   * The names of the missing paths in `gone`, excluding output and paths inside another missing
+   * path.
+   */
   inputsAmong(gone: readonly ComparedPath[]): string[] {
     const names = gone.map(({ name }) => name).filter((name) => !this.isCreated(name));
     return names.filter((name) => !names.some((other) => name.startsWith(`${other}/`)));

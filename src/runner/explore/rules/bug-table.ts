@@ -1,9 +1,10 @@
 /**
- * Puts findings into bugs. The table follows from the coverage log alone, so every master decides
- * alike.
+ * Groups findings into bugs. The table depends only on the coverage log, so all masters group them
+ * identically.
  *
- * A bug keeps its id when the target is edited. Its family has no lines. Failed checks in one
- * function differ only by their line, so after a rebuild their stored inputs say which is which.
+ * A bug keeps its ID when the target is edited, because it is matched by its family: the crash type
+ * and function names, without line numbers. Failed checks in the same function differ only by line,
+ * so after a rebuild they are matched by rerunning their stored inputs.
  */
 import {
   FAILED_CHECK,
@@ -19,13 +20,16 @@ import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
 import type { Finding } from '../../../base/records/exploration/features.ts';
 
-/** Two cycles with a common function are parts of one recursion, and the input chooses between them. */
+/**
+ * Two stack overflows whose call cycles share a function count as the same recursion. The input
+ * merely determines which cycle is taken.
+ */
 const isSameRecursion = (a: Cause, b: Cause): boolean =>
   a.type === OVERFLOW &&
   b.type === OVERFLOW &&
   a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
 
-/** For two crashes of the same build. */
+/** Both crashes must come from the same build. */
 export const isSameBug = (a: Cause, b: Cause): boolean =>
   (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
@@ -33,9 +37,14 @@ export type Group = Cause & Pick<BugState, 'kind'>;
 export type BugStates = ReadonlyMap<string, BugState>;
 type BugTotals = Pick<CoverageTotals, 'bugs' | 'fixedBugs' | 'unreproduced' | 'newestBug'>;
 
-/** The most inputs that are kept for one bug. They show its variants, and test its fix. */
+/**
+ * The maximum number of inputs kept per bug. They demonstrate its variants and serve to test a fix.
+ */
 const INPUTS_MAX = 100;
-/** A group without frames may hide many bugs. These are the limits of AFL++. */
+/**
+ * A group without stack frames may contain many distinct bugs, so it gets higher limits, taken from
+ * AFL++.
+ */
 const FRAMELESS_INPUTS_MAX = { crash: 10_000, unreproduced: 10_000, hang: 512 };
 
 /** The group of a finding of which only the signal is known. */
@@ -48,14 +57,17 @@ export const signalGroupOf = ({ kind, signal }: Finding): Group => ({
 export const idOf = (group: Group): string =>
   shortHash(`${group.kind} ${familyOf(group)} ${siteOf(group)}`);
 
-/** What sets one input of a bug apart, besides its edges. */
+/** The properties, other than coverage, that distinguish the inputs of one bug. */
 export interface Sample {
   readonly bytes: number;
   /** The source line of the first frame. */
   readonly line: number | undefined;
 }
 
-/** A crash on another source line may be a second fault, which a fix of the first would not cover. */
+/**
+ * Whether the input is the bug's first, its smallest, or crashes on a new line. A new line may
+ * indicate a second defect that needs its own fix.
+ */
 export const needsSample = (bug: BugState, { bytes, line }: Sample): boolean =>
   bug.kept === 0 ||
   (bug.frames.length > 0 && bytes < bug.smallestBytes) ||
@@ -64,19 +76,19 @@ export const needsSample = (bug: BugState, { bytes, line }: Sample): boolean =>
 export const hasRoom = ({ kind, frames, kept }: BugState): boolean =>
   kept < (frames.length > 0 ? INPUTS_MAX : FRAMELESS_INPUTS_MAX[kind]);
 
-/** True if no input triggers the bug any more, nor any other bug to which its inputs have moved. */
+/** True if no input still triggers this bug or any bug to which its inputs were reassigned. */
 export const isFixed = (bug: BugState, all: BugStates): boolean => {
   const ids = new Set([bug.bug]);
   for (const id of ids) for (const next of all.get(id)?.movedTo ?? []) ids.add(next);
   return [...ids].every((id) => all.get(id)?.kept === 0);
 };
 
-/** The bugs of a map, with the changes of one batch on top. */
+/** The stored bugs, overlaid with the changes from one batch of inputs. */
 export class BugTable {
   readonly changed = new Map<string, BugState>();
   readonly #stored: BugStates;
   readonly #program: string;
-  /** The bugs that an input of this batch shows. */
+  /** The bugs triggered by an input in this batch. */
   readonly #shown = new Set<string>();
   #opened: string | undefined;
 
@@ -104,7 +116,7 @@ export class BugTable {
     const bySignal = this.#matchSignal(group);
     if (bySignal !== undefined) return bySignal;
     let bug = idOf(group);
-    // An edit has moved the bug with this id away from this line.
+    // The ID may be taken by a bug that was on this line before the source was edited.
     while (this.get(bug) !== undefined) bug = shortHash(bug);
     return { bug, ...seen, kept: 0, discarded: 0 };
   }
@@ -149,7 +161,7 @@ export class BugTable {
     );
   }
 
-  /** Stores what `find` has returned, with `added` more inputs. */
+  /** Stores a bug returned by `find`, and increases its input count by `added`. */
   keep(bug: BugState, { bytes, line }: Sample, added: 0 | 1): void {
     if (bug.kind === 'crash' && bug.kept === 0) this.#opened = bug.bug;
     this.#shown.add(bug.bug);

@@ -1,9 +1,9 @@
 /**
- * The state that the entries of the coverage log add up to. It depends on the entries alone, so all
- * readers of a log reach the same state.
+ * The state obtained by replaying an exploration's coverage log. It depends only on the entries, so
+ * all readers reach the same state.
  *
- * The map has a fixed size. Besides it, the state has 8 bytes for each kept file, 24 more for each
- * finding, and the bugs.
+ * The bitmap has a fixed size. In addition, the state holds the bugs, 8 bytes per kept file, and
+ * another 24 bytes per finding.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
@@ -25,25 +25,25 @@ export class CoverageMap {
   number = 0;
   program = '';
   totals: CoverageTotals = NO_TOTALS;
-  /** True while files that were kept under another program have not been measured again. */
+  /** True until the files kept under a previous coverage build have been remeasured. */
   isStale = false;
   end: CoverageEntry['end'];
-  /** The totals in the entry that has set `end`. Null for a reader that began after that entry. */
+  /** The totals in the entry that set `end`. Null if reading started after that entry. */
   totalsAtEnd: CoverageTotals | null = null;
-  /** The number of each incarnation's last entry, if that entry keeps files. */
+  /** Maps each master's ID to the number of its last entry, if that entry has kept files. */
   readonly lastEntries = new Map<string, number>();
   #bits = new Uint8Array(MAP_BYTES);
   #contents = new Set<string>();
   #signatures = new Set<string>();
   #bugs = new Map<string, BugState>();
-  /** The bug that each stored file shows, by the beginning of the file's digest. */
+  /** The bug that each stored file triggers, keyed by a prefix of the file's digest. */
   #findings = new Map<string, string>();
 
   get bugs(): ReadonlyMap<string, BugState> {
     return this.#bugs;
   }
 
-  /** Undefined also for a finding that was stored in format 4. */
+  /** The bug that a file triggers, if any. Findings stored in format 4 have none. */
   bugOf(content: string): string | undefined {
     return this.#findings.get(content.slice(0, PREFIX_DIGITS));
   }
@@ -52,7 +52,7 @@ export class CoverageMap {
     return ((this.#bits[feature >> 3] as number) & (1 << (feature & 7))) !== 0;
   }
 
-  /** The eight classes of an edge are one byte. */
+  /** Each edge occupies one byte, with one bit per range of hit counts. */
   hasEdge(edge: number): boolean {
     return this.#bits[edge] !== 0;
   }
@@ -65,7 +65,7 @@ export class CoverageMap {
     return this.#signatures.has(signature);
   }
 
-  /** `entry` is the next one, or any later one that has `before`. */
+  /** `entry` must be the next entry, or a later one that includes a snapshot (`before`). */
   apply(entry: CoverageEntry): void {
     const { number, incarnation, program, inputs, before } = entry;
     if (before !== undefined && number !== this.number + 1) this.#restore(before);
@@ -94,7 +94,7 @@ export class CoverageMap {
     this.number = number;
   }
 
-  /** The value of `before` for the next entry. */
+  /** Takes a snapshot of the state, to be stored as `before` in the next entry. */
   capture(): Before {
     const { program, isStale, end } = this;
     return {
@@ -113,7 +113,10 @@ export class CoverageMap {
     };
   }
 
-  /** Compares through a restored copy, because another version of zlib may deflate differently. */
+  /**
+   * Whether the snapshot matches this state. It is restored and recompressed first, because zlib
+   * versions may compress differently.
+   */
   isCapturedBy(before: Before): boolean {
     const restored = new CoverageMap();
     if (unlessFailing(() => restored.#restore(before)) === null) return false;

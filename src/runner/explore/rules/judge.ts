@@ -1,9 +1,11 @@
 /**
- * Decides which files are kept, and with which rank. Each file is compared with the map and with
- * the files that were kept before it.
+ * Decides which files an exploration keeps, and their priority (`rank`). Each file's features (its
+ * bits in the coverage map) are compared with the map and with the files kept earlier in the batch.
+ * A file's signature is a hash of all its features.
  *
- * Invariant: a file that is discarded on an older map would be discarded on every later map of the
- * same program. So a master needs the newest map only if it keeps something.
+ * Invariant: a file that is discarded against an older map would also be discarded against every
+ * later map of the same build. A master therefore needs the newest map only if it wants to keep
+ * something.
  */
 import {
   shortHash,
@@ -36,7 +38,7 @@ import {
 } from './bug-table.ts';
 import type { CoverageMap } from './coverage-map.ts';
 
-/** What is new about an item. Lower ranks start first. */
+/** Priorities, according to what is new about an item's coverage. Lower ranks run first. */
 export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3, failingSeed: 4 } as const;
 
 const COUNTERS = { crash: 'crashes', unreproduced: 'crashes', hang: 'hangs' } as const;
@@ -44,16 +46,18 @@ const COUNTERS = { crash: 'crashes', unreproduced: 'crashes', hang: 'hangs' } as
 export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'name' | 'bytes'> {
   readonly parent: string | null;
   /**
-   * `again` is a file that was kept under another program. It is an item already. `former-finding`
-   * has crashed or hung another program.
+   * `again` is an existing item that was kept under a previous build and is being remeasured.
+   * `former-finding` is a file that crashed or hung a previous build.
    */
   readonly source: KeptInput['source'] | 'again' | 'former-finding';
   readonly examination?: Examination;
-  /** The file runs well in the coverage build, but not in the sanitizer build. */
+  /** Set if the file crashes the sanitizer build but not the coverage build. */
   readonly sanitizerCrash?: SanitizerCrash | undefined;
   /** A seed that has just been executed. */
   readonly isInput?: boolean;
-  /** What format 4, which did not group findings, has stored about a former finding. */
+  /**
+   * The stored details of a former finding from format 4, which did not group findings into bugs.
+   */
   readonly ungrouped?: KeptInput['finding'];
 }
 
@@ -97,7 +101,10 @@ export class Discards {
     return this;
   }
 
-  /** The counts of an entry with these discards added. `stored` are the bugs before that entry. */
+  /**
+   * Returns an entry's counts with these discards added. `stored` is the state of the bugs before
+   * the entry.
+   */
   addTo({ totals, bugs = [] }: Counts, stored: BugStates): Counts {
     const changed = new Map(bugs.map((state) => [state.bug, state]));
     const sums = { ...totals, discarded: totals.discarded + this.children };
@@ -112,10 +119,10 @@ export class Discards {
 }
 
 export interface BatchVerdict {
-  /** The parts of the entry that would follow the map, without the discards. */
+  /** The contents of the next log entry, excluding the discard counts. */
   readonly entry: Pick<CoverageEntry, 'inputs' | 'features' | 'totals' | 'bugs'>;
   readonly discards: Discards;
-  /** A file has crashed or hung on a path on which none has before. */
+  /** A file crashed or hung on an execution path that no earlier finding took. */
   readonly hasNewFinding: boolean;
 }
 
@@ -141,14 +148,17 @@ const reportOf = ({ examination }: Candidate): Partial<KeptInput['finding']> => 
   };
 };
 
-/** Two bugs may lie on the same edges. Without a second run, the signal stands for the bug. */
+/**
+ * A finding's deduplication key. It includes the bug, because two bugs may cover the same edges. If
+ * the crash was not re-examined, only its signal distinguishes it.
+ */
 const signatureOf = (finding: Finding, candidate: Candidate, bug: string): string => {
   const path = findingSignature(finding, candidate);
   if (candidate.examination !== undefined) return shortHash(`${bug} ${path}`);
   return (candidate.features === null ? candidate.ungrouped?.signature : undefined) ?? path;
 };
 
-/** A map with the changes of one batch on top. */
+/** The coverage map, overlaid with the changes from one batch. */
 class Draft {
   readonly inputs: KeptInput[] = [];
   readonly features = new Set<number>();
@@ -161,7 +171,9 @@ class Draft {
   readonly #edges = new Set<number>();
   readonly #contents = new Set<string>();
   readonly #signatures = new Set<string>();
-  /** The contents whose bug this batch has decided. */
+  /**
+   * The digests of the files that this batch has already assigned to a bug or found to be fixed.
+   */
   readonly #decided = new Set<string>();
   #reserveRoom: number;
 
@@ -188,8 +200,8 @@ class Draft {
   }
 
   /**
-   * Call this after `take`. The file stays in the corpus, because an error that only a sanitizer sees
-   * must not hide the code behind it.
+   * Call this after `take`. The file also stays in the corpus, so that an error visible only to a
+   * sanitizer does not block exploration of the code beyond it.
    */
   takeSanitizerCrash(candidate: Candidate): void {
     const { content, sanitizerCrash } = candidate;
@@ -201,12 +213,13 @@ class Draft {
     if (bug !== null) this.#keepFinding(crashed, crashed.finding, bug, {});
   }
 
-  /** A seed is an item already. If it is kept, the fuzzers get it. */
+  /** Seeds are already items. Keeping one makes it available to the fuzzers. */
   #takeSeed(candidate: Candidate): void {
     const { features, bytes } = candidate;
     const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
     if (isMeasured && features.every((feature) => this.#has(feature))) {
-      // A seed that has been executed is measured with a later build only if the log lists it.
+      // Log an executed seed even though it is redundant, because only logged files are remeasured
+      // with a later build.
       if (candidate.isInput === true) this.#keep(candidate, { isRedundant: true });
       return;
     }
@@ -235,7 +248,10 @@ class Draft {
     this.#keepFinding(candidate, finding, bug.bug, {});
   }
 
-  /** Keeps an input that no longer crashes. Equal children are discarded, so no other would reach the fixed code. */
+  /**
+   * Keeps an input that no longer crashes. Identical children are discarded as duplicates, so the
+   * fixed code would otherwise go unexplored.
+   */
   #takeFixed(candidate: Candidate, bug: string | undefined): void {
     if (bug !== undefined) this.bugs.release(bug);
     const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;
@@ -333,7 +349,10 @@ class Draft {
   }
 }
 
-/** The caller sets `newEdgeAt`. */
+/**
+ * Evaluates a batch of files against the map. The caller must set `totals.newEdgeAt` in the
+ * returned entry.
+ */
 export const judge = (
   map: CoverageMap,
   candidates: readonly Candidate[],

@@ -1,4 +1,7 @@
-/** Decides whether an executor could run on this host at all. A target may exit with any status. */
+/**
+ * Detects an executor that could not run on this host at all. The exit status alone is not enough,
+ * because a target may exit with any status.
+ */
 import type { CommandResult } from '../../../base/ports/workers.ts';
 import { boundedText } from '../../../base/errors/errors.ts';
 import { STDIN_SHELL } from '../../../base/records/exploration/options.ts';
@@ -10,7 +13,10 @@ const GREETING = 'This is SymCC running with';
 const stderrOf = ({ stderrBase64 = '' }: CommandResult): string =>
   Buffer.from(stderrBase64, 'base64').toString();
 
-/** The shell that redirects standard input reports a failed start only by a status and a message. */
+/**
+ * With `--stdin`, a shell starts the executor, and reports a failure to do so only through its exit
+ * status and stderr. This converts such a report to `startError`.
+ */
 export const withStartError = (result: CommandResult): CommandResult => {
   const said = stderrOf(result);
   if ((result.exitStatus ?? 0) === 0 || !said.startsWith(`${STDIN_SHELL}: `)) return result;
@@ -19,8 +25,9 @@ export const withStartError = (result: CommandResult): CommandResult => {
 };
 
 /**
- * Whether an execution without children has failed to start. `listed` are the exit statuses that the user
- * accepts. A message of the loader counts with any status, because a wrapper script may hide the status.
+ * Whether an execution that produced no children failed to start. `listed` contains the exit
+ * statuses that the user accepts. A dynamic loader error counts regardless of the status, which a
+ * wrapper script may hide.
  */
 export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
   const { exitStatus, timedOut } = result;
@@ -33,8 +40,9 @@ export const isUnstarted = (result: CommandResult, listed: readonly number[]): b
 const STATUS_OF_SIGILL = 132;
 
 /**
- * Whether an execution without children has hit an instruction that this host lacks, given that the
- * coverage build runs its input. SymCC's banner proves nothing here, because it precedes the target's code.
+ * Whether an execution that produced no children hit an instruction that this CPU lacks. Assumes
+ * that the coverage build runs the same input successfully. SymCC's banner is ignored here, because
+ * it is printed before the target's code runs.
  */
 export const lacksInstruction = (result: CommandResult, listed: readonly number[]): boolean =>
   result.signal === 'SIGILL' ||

@@ -1,15 +1,15 @@
-/** Counts and lists over the states of several shards. */
+/** Aggregates item counts and lists across ledger shards. */
 import { createHash } from 'node:crypto';
 import type { ShardState } from './ledger.ts';
 import type { LedgerCounts, CommittingItem } from '../../../base/records/items/item.ts';
 import { positionOf } from './order.ts';
 
-/** Omits the count that only masters need. */
+/** Omits `failedBefore`, which only masters need. */
 export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): LedgerCounts => counts;
 
 type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;
 
-/** Omits counts of zero, because space in a register is scarce. */
+/** Omits zero counts, to save space in the master's fixed-size state file. */
 export const selectionCounts = (count: (key: keyof SelectionCounts) => number): SelectionCounts => {
   const counts: { -readonly [Key in keyof SelectionCounts]: number } = {};
   for (const key of ['setAside', 'earlier', 'failedBefore'] as const) {
@@ -41,7 +41,7 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   return delayed === 0 ? counts : { ...counts, delayed };
 };
 
-/** The lowest input position among the open items, or Infinity. */
+/** The lowest input position among the unfinished items, or Infinity. */
 export const firstOpenIn = (states: readonly ShardState[]): number => {
   let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPosition()));
   for (const { leased, committing, items } of states)
@@ -54,8 +54,8 @@ export const firstOpenIn = (states: readonly ShardState[]): number => {
 };
 
 /**
- * A digest of each shard's last transaction number. A number is created once, so equal digests mean
- * equal logs.
+ * A digest of each shard's last transaction number. Each number is written only once, so equal
+ * digests mean equal logs.
  */
 export const ledgerDigest = (epoch: string, positions: readonly number[]): string =>
   createHash('sha256')

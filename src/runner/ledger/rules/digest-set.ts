@@ -1,9 +1,12 @@
 import { HashIndex } from './hash-index.ts';
 
-/** An index costs about as much to build as so many passes over the digests. */
+/** Lookups use a linear scan this many times, which costs about as much as building an index. */
 const PASSES_MAX = 32;
 
-/** A set of identity digests, of which the first eight bytes count. It is filled first, and then asked. */
+/**
+ * A set of digests of input identities (paths or names), compared by their first eight bytes. All
+ * `add` calls must precede the first `has`.
+ */
 export class DigestSet {
   private readonly starts: Int32Array;
   private readonly rests: Int32Array;
@@ -34,7 +37,10 @@ export class DigestSet {
     return index.find(start, (row) => this.rests[row] === rest) >= 0;
   }
 
-  /** Skips repetitions, because the many items without an identity would slow every search. */
+  /**
+   * Builds the index. Duplicates are skipped, because all unnamed items share one digest and would
+   * slow down every lookup.
+   */
   private indexed(): HashIndex {
     const index = new HashIndex();
     index.reserve(this.count);

@@ -1,17 +1,18 @@
 /**
- * The done items of one shard, in pages of bytes:
+ * A compact binary table of the done items in one shard. An item's identity is its input's path or
+ * name, and its revision is the version of the command that it ran. Each item takes:
  *
- *   row of 60 bytes    key (32) ‖ token (4) ‖ revision (4) ‖ digest of its identity (16)
- *                      ‖ 1 + index of its record, or 0 (4)
- *   mark of 12 bytes   selection (4) ‖ digest of size and modification time (8)
- *   8 bytes            in a hash index that is between 3/8 and 3/4 full
- *   32 bytes           the digest of its record, if it has a result
+ * - a 60-byte row: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ 1 + index of its
+ *   result record, or 0 (4)
+ * - a 12-byte mark, which is the mutable part: selection (4) ‖ digest of size and mtime (8)
+ * - 8 bytes in a hash index that is between 3/8 and 3/4 full
+ * - 32 bytes for the digest of its result record, if it has one
  *
- * That is enough to recognise the input, to refuse a late request and to verify the result. A done
- * item loses its name, size, parent, owner and attempts.
+ * That is enough to recognize the input, reject a late request and verify the result. The item's
+ * name, size, parent, owner and attempt count are dropped.
  *
- * Rows are append-only, so a row count and a copy of the marks capture the table at one moment. An
- * item that is done again gets a new row, and the row with the highest token counts.
+ * Rows are append-only, so a row count and a copy of the marks form a snapshot of the table. An
+ * item that is done again gets a new row, and the row with the highest token wins.
  */
 import { check } from '../../../base/errors/assert.ts';
 import { NAME_DIGEST_BYTES } from '../../../base/records/items/item-key.ts';
@@ -32,7 +33,10 @@ const REVISION_AT = KEY_BYTES + 4;
 const NAME_AT = REVISION_AT + 4;
 const NAME_END = NAME_AT + NAME_DIGEST_BYTES;
 const ROW_BYTES = NAME_END + 4;
-/** A file has the row up to its identity, then the mark, and then any record digest. */
+/**
+ * The stored form of a row: its fields through the identity digest, then the mark. Any record
+ * digest follows these bytes.
+ */
 export const STORED_ROW_BYTES = NAME_END + MARK_BYTES;
 const PAGE_ROWS = 4096;
 const TOKEN_MAX = 0xffff_ffff;
@@ -105,10 +109,10 @@ export interface DoneRow {
   readonly name: Uint8Array;
 }
 
-/** The rows as they were at one moment. */
+/** A point-in-time snapshot of the rows. */
 export interface CapturedRows {
   hasRecord(entry: number): boolean;
-  /** Writes a row as a file has it. */
+  /** Writes a row to `target` in its stored form. */
   store(entry: number, target: DataView, at: number): void;
 }
 
@@ -137,7 +141,7 @@ export class DoneTable {
     return this.findKey(keyView(item), 0);
   }
 
-  /** Makes room for this many items in all. */
+  /** Reserves capacity for `count` items in total. */
   reserve(count: number): void {
     this.index.reserve(count);
   }
@@ -162,7 +166,9 @@ export class DoneTable {
     return this.entryFor(newRowView, 0, record !== null) === count;
   }
 
-  /** Takes a row from a file. If the item has a row with this token, only its mark changes. */
+  /**
+   * Loads a stored row. If the item already has a row with this token, only its mark is updated.
+   */
   restore(source: DataView, at: number, hasRecord: boolean): void {
     this.marks.write(this.entryFor(source, at, hasRecord), source, at + NAME_END);
   }

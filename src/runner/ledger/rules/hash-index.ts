@@ -1,4 +1,4 @@
-/** Finds row numbers by a hash of 32 bits, without an object for each row. */
+/** A hash index from 32-bit hashes to row numbers, which allocates no object per row. */
 export const KEY_BYTES = 32;
 
 const SLOTS_MIN = 16;
@@ -43,7 +43,10 @@ export const isSameKey = (one: DataView, at: number, other: DataView, otherAt: n
 
 /** Open addressing with linear probing, at most 3/4 full. Several rows may have the same hash. */
 export class HashIndex {
-  /** Each slot is 1 + a row number or 0, and then the row's hash. One access to memory reads both. */
+  /**
+   * Each slot is a pair: the row number plus 1 (0 if empty), then the row's hash. They are adjacent
+   * so that one memory access reads both.
+   */
   private slots = new Int32Array(2 * SLOTS_MIN);
   private count = 0;
 
@@ -64,8 +67,9 @@ export class HashIndex {
   }
 
   /**
-   * Adds the row `first + n` for each n from `from` below `to`, and returns the n at which it stopped:
-   * `to`, or one whose hash is known. Such a short loop lets the processor wait for several slots at once.
+   * Bulk insert: adds row `first + n` with hash `hashes[n]` for each n in [`from`, `to`). Stops at
+   * the first hash that is already present and returns its n, or else returns `to`. The tight loop
+   * lets the CPU overlap cache misses.
    */
   addWhileNew(hashes: Int32Array, first: number, from: number, to: number): number {
     this.reserve(this.count + to - from);
@@ -88,7 +92,8 @@ export class HashIndex {
     const mask = slots.length - 1;
     let free = (hash << 1) & mask;
     while (slots[free] !== row + 1 || slots[free + 1] !== hash) free = (free + 2) & mask;
-    // A search stops at a free slot, so each later row that had to pass this slot moves up.
+    // Lookups stop at an empty slot, so shift back each following entry whose probe sequence passes
+    // through the freed slot.
     for (let at = (free + 2) & mask; slots[at] !== 0; at = (at + 2) & mask) {
       if (((at - ((slots[at + 1] as number) << 1)) & mask) < ((at - free) & mask)) continue;
       slots[free] = slots[at] as number;
@@ -99,7 +104,7 @@ export class HashIndex {
     this.count -= 1;
   }
 
-  /** Makes room for `count` rows in all. */
+  /** Reserves capacity for `count` rows in total. */
   reserve(count: number): void {
     if (8 * count > 3 * this.slots.length) this.grow(2 ** Math.ceil(Math.log2((8 * count) / 3)));
   }

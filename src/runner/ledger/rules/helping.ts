@@ -1,21 +1,26 @@
 /**
- * Where and when a master of a large view claims once its preferred shards have no item left [P-148].
+ * Work stealing in a job with many masters: decides which shard a master helps with once its
+ * preferred shards are empty, and when [P-148].
  *
- * Such a helper must first read the shard's log. If all idle masters did so for the last few items,
- * their reads would occupy the server for longer than the items take.
+ * A helper must first read the shard's log. If all idle masters did that for the last few items,
+ * the reads would occupy the server for longer than the items take to run. Helpers are therefore
+ * admitted in turns.
  */
 import { pollMsForViewSize } from '../../../coordinator/members/rules/pace.ts';
 import { spreadOf } from './shard-owners.ts';
 
-/** Helpers spread over this part of the shards, because all of them act on the same report. */
+/**
+ * Helpers spread over this fraction of the shards, fullest first. They all see the same report, and
+ * would otherwise pick the same shard.
+ */
 const FULLEST_SHARE = 1 / 3;
 /** Ranks that are equal modulo this number choose the same shard. */
 const CHOICES = 32;
 /** A shard takes one transaction at a time, so more new helpers would only wait for its lock. */
 const HELPERS_PER_SHARD = 8;
-/** A claim shows in root's report after about this many poll intervals. */
+/** A claim appears in the root master's report after about this many poll intervals. */
 const POLLS_PER_TURN = 4;
-/** A turn is one poll interval longer for this many transactions that its helpers must read. */
+/** A turn grows by one poll interval for every this many transactions that a helper must read. */
 const READS_PER_POLL = 64;
 const READ_POLLS_MAX = 8;
 /** Bounds the wait for an item that only one master can run. */
@@ -31,17 +36,17 @@ export interface Demand {
   readonly masters: number;
   readonly leased: number;
   readonly pending: number;
-  /** The number of shards that hold these items; at least one. */
+  /** The number of shards that have pending items; at least one. */
   readonly shards: number;
-  /** The transactions that this helper would have to read. */
+  /** The number of transactions that this helper would have to read. */
   readonly unread: number;
-  /** The logs that this helper has read in vain since it last found an item. */
+  /** The number of logs that this helper has read unsuccessfully since it last found an item. */
   readonly misses: number;
 }
 
 /**
- * How long a helper waits. Each turn admits about as many masters as there are items to spare. The
- * counts are seconds old, so each lease is assumed to have been followed by another.
+ * How long a helper waits for its turn. Each turn admits about one master per spare item. The
+ * counts are seconds old, so every busy worker is assumed to have taken one more item since.
  */
 export const helperWaitMs = (rank: number, demand: Demand): number => {
   const { masters, leased, pending, shards, unread, misses } = demand;

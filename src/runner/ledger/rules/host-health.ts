@@ -1,10 +1,10 @@
 /**
- * Tracks on which members an item has failed, and which members fail every item, for example
- * because their host lacks the program.
+ * Tracks the members on which each item has failed, and the members that fail every item, for
+ * example because their host lacks the program.
  *
- * A member leaves an item to others only while one of them may succeed, and for a bounded
- * time. Members may judge differently. That only affects which of them claims an item
- * first.
+ * A member leaves a failed item to the others only while one of them might succeed, and only for a
+ * limited time. Members may disagree about each other's health, but that affects only which of them
+ * claims an item first.
  */
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { Items } from './lease.ts';
@@ -28,12 +28,12 @@ interface MemberHealth {
   /** Quick failures since the last success. */
   failures: number;
   /**
-   * The longest run of quick failures that ended with a success, which shows what the items alone
-   * can cause.
+   * The longest streak of quick failures that ended in a success. It shows how long a streak bad
+   * items can cause on a healthy host.
    */
   longest: number;
   last: Failure | null;
-  /** A failure since the last success was certainly the host's. */
+  /** At least one failure since the last success was definitely caused by the host. */
   isUnfit: boolean;
   claimedAtMs: number;
   /**
@@ -48,12 +48,12 @@ export class HostHealth {
   /** When each item failed on each member, and how long that attempt took. */
   private readonly failed = new Map<string, Map<string, { atMs: number; durationMs: number }>>();
   private readonly members = new Map<string, MemberHealth>();
-  /** The latest items that have failed for good. */
+  /** The most recent permanent failures. */
   readonly examples: Failure[] = [];
 
   /**
-   * `items` is the state before the transaction. `isCounted` means that its failures were passed to
-   * `hasFailed`.
+   * `items` is the state before the transaction. `isCounted` means that its failures were already
+   * passed to `recordFailure`.
    */
   note(
     { incarnation, operations }: Pick<Transaction, 'incarnation' | 'operations'>,
@@ -72,7 +72,8 @@ export class HostHealth {
         if (isOver || kind === 'withdraw') this.failed.delete(operation.item);
         continue;
       }
-      // An item that needs the next value of a list says nothing about the host.
+      // An item that merely needs its next higher time or memory limit does not reflect on the
+      // host.
       if (operation.exhausted !== undefined) continue;
       const { item, reason, said = '', result, final } = operation;
       const failure = { name: items.get(item)?.name ?? item, reason, said };
@@ -96,8 +97,8 @@ export class HostHealth {
   }
 
   /**
-   * Takes a member's own report, which is needed because this master does not read most of that
-   * member's transactions.
+   * Applies a member's report of its own health. This is needed because this master does not read
+   * most of that member's transactions.
    */
   recordReport(
     incarnation: string,

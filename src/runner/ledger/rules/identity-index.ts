@@ -1,6 +1,7 @@
 /**
- * Finds the held and the done items of a shard by the identity of their input. Done rows are chained by
- * the first bytes of their identity digest, which takes at most 16 bytes per row.
+ * Looks up a shard's held (leased or committing) and done items by input identity, that is, by path
+ * or name. Done items are in a chained hash table keyed by a prefix of the identity's digest, which
+ * takes at most 16 bytes per row.
  */
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -12,7 +13,10 @@ const keptIdentity = (state: ItemState | undefined): string | null =>
 export class IdentityIndex {
   private readonly rows: DoneTable;
   private readonly kept = new Map<string, readonly string[]>();
-  /** These hold 1 + a row number, or 0: the last row of each chain, and the row before each row. */
+  /**
+   * The hash chains: `last` holds each chain's newest row, and `previous` each row's predecessor.
+   * Values are the row number plus 1, or 0 for none.
+   */
   private last = new Uint32Array(2);
   private previous = new Uint32Array(1);
   private indexedRows = 0;
@@ -33,7 +37,7 @@ export class IdentityIndex {
     else this.kept.set(from, others);
   }
 
-  /** The held items. */
+  /** The keys of the held items with this identity. */
   keptKeys(identity: string): readonly string[] {
     return this.kept.get(identity) ?? [];
   }
@@ -65,7 +69,10 @@ export class IdentityIndex {
     }
   }
 
-  /** Chain 0 is reserved for the many rows without an identity, so that they slow no search. */
+  /**
+   * Chain 0 is reserved for the many rows without an identity, so that they do not slow down
+   * lookups.
+   */
   private chainOf(number: number): number {
     return number === 0 ? 0 : 1 + (number % (this.last.length - 1));
   }

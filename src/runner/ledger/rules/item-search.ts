@@ -1,6 +1,6 @@
 /**
- * Narrows a search among the items that are not done, so that few of them are decoded. Each function
- * yields at least the items that it describes, and the caller picks among them.
+ * Prefilters a shard's items that are not done, so that a search decodes only a few of them. Each
+ * function may yield false positives, which the caller must filter out.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { ItemTable } from './item-table.ts';
@@ -21,13 +21,13 @@ export const maybeNamed = (items: ItemTable, names: Iterable<string>): Entries =
   return heldAnd(items, (pack, row) => hashes.has(pack.nameHash(row)));
 };
 
-/** The items whose name or origin has the last part of one of these paths. */
+/** The items whose name or path (`origin`) has the same basename as one of `paths`. */
 export const maybeWithLastPart = (items: ItemTable, paths: Iterable<string>): Entries => {
   const hashes = new Set([ANY_LAST_PART, ...Array.from(paths, hashOfLastPart)]);
   return heldAnd(items, (pack, row) => hashes.has(pack.lastPartHash(row)));
 };
 
-/** The items whose key begins with one of the texts, or that have one in a name or a value. */
+/** The items whose key starts with one of `texts`, or whose name or values contain one. */
 export const maybeMentioning = (items: ItemTable, texts: readonly string[]): Entries => {
   const escaped = texts.map((text) => JSON.stringify(text).slice(1, -1));
   const keyStarts = texts

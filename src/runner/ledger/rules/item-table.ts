@@ -1,11 +1,14 @@
 /**
- * The items of one shard. Each is in one of three places:
+ * The in-memory table of one shard's items. An item's representation depends on its phase:
  *
- *   leased, committing            an object, because masters hold few items
- *   pending, failed, withdrawn    a row of a pack (packed-table.ts)
- *   done                          a row of the done table (done-table.ts)
+ * - Leased or committing ("held"): a plain object, because there are few.
+ * - Pending, failed or withdrawn: a row in a compressed block, or pack (packed-table.ts).
+ * - Done: a row in the done table (done-table.ts).
  *
- * An item that runs again also keeps its done row, which then does not count.
+ * An item that is rerun keeps its old done row, but its newer state takes precedence.
+ *
+ * An item's identity is the path or name of its input. An adopted item was added by a command or
+ * program rather than listed as an input.
  */
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
@@ -49,11 +52,11 @@ export interface ItemIndex extends Iterable<string> {
   has(item: string): boolean;
 }
 
-/** What has changed in a table since some moment. */
+/** The changes to a table since `trackChanges` was called. */
 export interface Changes {
-  /** The first packed row that is newer. */
+  /** The first packed row that was added since then. */
   readonly firstRow: number;
-  /** The items that became held or done, or changed while they were, in the order of that change. */
+  /** The held and done items that have changed, in the order of their last change. */
   readonly others: Set<string>;
 }
 
@@ -66,7 +69,10 @@ export class ItemTable {
   readonly leased = new Set<string>();
   readonly committing = new Set<string>();
   private readonly held = new Map<string, ItemState>();
-  /** The hashes of the held keys, each as row 0, so that few rows of a file need their key as text. */
+  /**
+   * The hashes of the held keys, used as a set (every row number is 0). Checking it first avoids
+   * converting most keys to strings when loading a file.
+   */
   private readonly heldHashes = new HashIndex();
   /** The number of held and packed items that also have a done row, because they are run again. */
   private again = 0;
@@ -74,7 +80,7 @@ export class ItemTable {
   private identities: IdentityIndex | null = null;
   private changes: Changes | null = null;
 
-  /** `shards` is the number of tables that share the job's memory. */
+  /** `shards` is the number of tables among which the cache budget is divided. */
   constructor(shards = 1) {
     this.packed = new PackedTable(shards);
   }
@@ -87,7 +93,7 @@ export class ItemTable {
     return this.held.size + this.packed.size;
   }
 
-  /** Whether some item that was done is no longer. */
+  /** Whether any previously done item has been reopened for a rerun. */
   get hasReopened(): boolean {
     return this.again > 0;
   }
@@ -115,8 +121,8 @@ export class ItemTable {
   }
 
   /**
-   * Whether the store may hold the only copy of the item's input, as for a file of `--feedback`. The row
-   * of a done item says only whether an input has named it, so any other done item counts.
+   * Whether the job may hold the only copy of the item's input, as with `--feedback`. A done row
+   * records only whether the item was a named input, so this is true for all other done items.
    */
   mayBeAdopted(item: string): boolean {
     const state = this.unlessDone(item);
@@ -150,13 +156,19 @@ export class ItemTable {
     return [...packed, ...this.identities.keptKeys(identity), ...done];
   }
 
-  /** Whether the item is done, and its row was made for this identity and not just for its content. */
+  /**
+   * Whether the item is done and its row records exactly this identity, as opposed to merely the
+   * same content.
+   */
   isDoneAs(item: string, identity: string | null): boolean {
     const entry = this.doneRow(item);
     return entry >= 0 && this.done.hasIdentity(entry, nameDigest(identity));
   }
 
-  /** False only if every done row has an identity, and none has one with these digests. */
+  /**
+   * Whether a done item might have one of these identity digests. A row without an identity counts
+   * as a possible match.
+   */
   mayHaveDone(digests: readonly Buffer[]): boolean {
     const hashes = new Set([
       ...HASHES_WITHOUT_IDENTITY,
@@ -176,8 +188,8 @@ export class ItemTable {
   }
 
   /**
-   * The items that a program added. A row of format 1, which has no identity digest, counts too, because it
-   * may be one.
+   * The items that a program added. Rows from format 1 are included too, because they have no
+   * identity digest to rule that out.
    */
   *addedByPrograms(): Entries {
     for (const [item, state] of this.held)
@@ -191,7 +203,9 @@ export class ItemTable {
     );
   }
 
-  /** Visits the items whose last selection is this one, unless they are withdrawn. It decodes none. */
+  /**
+   * Visits the items last selected in `selection`, except withdrawn ones, without decoding them.
+   */
   visitSelection(selection: number, visit: KeyVisitor): void {
     const { done } = this;
     for (const [item, state] of this.held)
@@ -208,12 +222,12 @@ export class ItemTable {
     return keys;
   }
 
-  /** The failed items, also those that are set aside. */
+  /** The failed items, including those that are set aside. */
   failures(): Entries {
     return this.packedWhere(FLAG.failed);
   }
 
-  /** The state that the item had when it was last done, in its present selection. */
+  /** The item's state when it was last done, but with its current selection number. */
   lastResult(item: string): ItemState | undefined {
     const entry = this.done.find(item);
     if (entry < 0) return undefined;
@@ -221,7 +235,10 @@ export class ItemTable {
     return inSelection(doneState(token, record, revision), this.selectionOf(item));
   }
 
-  /** The `lastResult` of an item that retains it (retained.ts). A leased item has none, as it may have started. */
+  /**
+   * The item's `lastResult`, if it is retained during a rerun (retained.ts). Undefined for a leased
+   * item, whose command may have started.
+   */
   retainedResult(item: string): ItemState | undefined {
     const entry = this.hasReopened ? this.packed.find(item) : -1;
     const result = entry < 0 ? undefined : this.lastResult(item);
@@ -263,7 +280,7 @@ export class ItemTable {
         yield [this.done.key(entry), this.doneAt(entry)];
   }
 
-  /** Whether this done row is the state of its item. */
+  /** Whether this done row represents its item's current state. */
   isCountedRow(entry: number): boolean {
     const { done, again } = this;
     return done.isNewest(entry) && (again === 0 || !this.isNotDone(done.key(entry)));
@@ -274,7 +291,7 @@ export class ItemTable {
     return this.again > 0 && this.isNotDone(item) ? -1 : this.done.find(item);
   }
 
-  /** Decodes no packed item. */
+  /** Returns the item's selection number without decoding its pack. */
   selectionOf(item: string): number {
     const entry = this.packed.find(item);
     return entry < 0 ? (this.get(item)?.selection ?? 0) : this.packed.selectionAt(entry);
@@ -299,7 +316,7 @@ export class ItemTable {
     this.packed.restore(pack, (key, at) => this.makeWay(key, at, false));
   }
 
-  /** Like `set` for each of these whole rows from a file. */
+  /** Like `set` for each of these stored rows, which must be complete. */
   restoreDone({ rows, hasRecords }: DoneRows & { readonly rows: Buffer }): void {
     const view = viewOf(rows);
     const rowBytes = STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
@@ -309,7 +326,7 @@ export class ItemTable {
     }
   }
 
-  /** Returns the changes from now on, which grow until the next call. */
+  /** Starts tracking changes. The returned object is updated until the next call. */
   trackChanges(): Changes {
     return (this.changes = { firstRow: this.packed.end, others: new Set() });
   }

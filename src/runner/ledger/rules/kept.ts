@@ -1,10 +1,11 @@
 /**
- * The operation `keep` selects the finished items of an earlier selection all at once, and lists only
- * the exceptions. So a run writes for what has changed, and not for what has not. For an unchanged list,
- * it selects the pending items too (selection/whole-list.ts).
+ * Implements the `keep` operation, which reselects all finished items of an earlier selection at
+ * once and lists only the exceptions. A run's writes are thus proportional to what changed. If the
+ * input list is unchanged, `keep` also reselects the pending items (selection/whole-list.ts).
  *
- * Guarantee: it selects only items that the run has named. The exceptions are computed from the very
- * state to which the transaction applies, so other writers cannot add to what it covers.
+ * Guarantee: it selects only items that the run has "named", meaning found among its inputs. The
+ * exceptions are computed from exactly the state to which the transaction applies, so concurrent
+ * writers cannot widen its effect.
  */
 import type { OperationOf } from '../../../base/records/items/item.ts';
 import type { DoneTable } from './done-table.ts';
@@ -16,7 +17,7 @@ type Keep = OperationOf<'keep'>;
 
 export type KeptShare = NonNullable<Keep['share']>;
 
-/** The limits of one transaction. What exceeds them is selected item by item. */
+/** Per-transaction limits. Items beyond them are selected individually. */
 export const KEEPS_MAX = 64;
 export const EXCEPTIONS_MAX = 50_000;
 
@@ -34,7 +35,10 @@ const coversRow =
     pack.selection(row) === from &&
     (share === undefined || (pack.identityHash(row) >>> 0) % share.size === share.rank);
 
-/** The done and failed items of the share whose last selection is `from`. */
+/**
+ * The done and failed items last selected in `from`, optionally restricted to one master's `share`
+ * of the inputs.
+ */
 const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): Rows => {
   const { rank, size } = share ?? { rank: 0, size: 1 };
   const done: number[] = [];
@@ -56,13 +60,16 @@ const keysOf = (items: ItemTable, { done, failed }: Rows): string[] => [
 export const coveredKeys = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>): string[] =>
   keysOf(items, finishedRows(items, keep));
 
-/** Sets `pending` only if there are such items, because it needs a capability. */
+/**
+ * Builds a `keep` without exceptions. `pending` is set only if there are pending items, because it
+ * requires a format capability.
+ */
 export const keepOfAll = (items: ItemTable, from: number): Keep => {
   const [pending] = items.packed.where(FLAG.pending, coversRow({ from }));
   return { kind: 'keep', from, ...(pending !== undefined && { pending: true }), except: [] };
 };
 
-/** Moves the covered items into the table's `selection`, except those with the keys `skipped`. */
+/** Moves the covered items into `selection`, except those whose keys are in `skipped`. */
 export const applyKeep = (
   items: ItemTable,
   keep: Keep,
@@ -143,7 +150,10 @@ export class NamedItems {
     return { others, saved: sizeOf(covered) - 2 * sizeOf(others) - 1 };
   }
 
-  /** A shard that continues from a snapshot has a new table, whose rows are in another order. */
+  /**
+   * Returns the per-row flags, remapping them if the table was replaced. Loading a snapshot creates
+   * a new table with a different row order.
+   */
   private rowsIn({ done }: ItemTable): Uint8Array {
     const { table, rows } = this;
     if (table === done && rows.length >= done.count) return rows;

@@ -1,4 +1,6 @@
-/** Compares two sets of items without holding either. */
+/**
+ * An order-independent checksum, for comparing two sets of items without holding either in memory.
+ */
 import { KEY_BYTES, keyView, viewOf } from './hash-index.ts';
 
 /** Keys are SHA-256 digests, so different sets do not have the same sum by accident. */

@@ -2,18 +2,19 @@
  * The state machine of one item. Each transition is a function that returns the next state or a
  * refusal.
  *
- *   pending -> leased -> done                 (complete: there is no result to publish)
- *                     -> committing -> done   (commit is irreversible, finish can be replayed)
- *                     -> pending              (fail, release, revoke, or the owner left the view)
- *                     -> failed               (fail with no attempt left)
- *                     -> withdrawn            (the content of its input has changed)
- *   done, failed, withdrawn -> pending        (again: the item runs once more)
- *   pending, leased -> failed                 (cancel)
- *   pending, failed -> done                   (a new selection restores a result: retained.ts)
+ * - pending -> leased: claim
+ * - leased -> done: complete, if there is no result to publish
+ * - leased -> committing -> done: commit, which is irreversible, then finish, which can be replayed
+ * - leased -> pending: fail, release, revoke, or the owner left the view
+ * - leased -> failed: fail with no attempt left
+ * - leased -> withdrawn: the input's content changed
+ * - done, failed, withdrawn -> pending: `again`, which reruns the item
+ * - pending, leased -> failed: cancel
+ * - pending, failed -> done: a new selection restores a previous result (retained.ts)
  *
- * A token is the number of grants of its item. A request with another token than the last is
- * refused. These functions do not ensure that two writers saw the same state: the create-once
- * transaction log (ledger.ts) gives each transition exactly one predecessor.
+ * A token is the number of leases granted for the item, and a request with any token but the latest
+ * is refused. These functions do not guard against concurrent writers. The transaction log
+ * (ledger.ts) does, by giving each transition exactly one predecessor.
  */
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { assignInput } from '../../../base/records/items/item-input.ts';
@@ -56,14 +57,15 @@ export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): I
   });
 
 /**
- * Makes a finished item pending, with all its attempts. The token check keeps a repeated request
- * from rerunning it.
+ * Makes a finished item pending and resets its attempt count. The token check stops a duplicate
+ * request from rerunning it twice.
  */
 export const againItem = (item: ItemState, operation: OperationOf<'again'>): Step => {
   if (operation.token !== item.grants) return 'stale';
   const { phase } = item;
   if (phase !== 'done' && phase !== 'failed' && phase !== 'withdrawn') return 'conflict';
-  // A failed item that was interrupted may have a checkpoint, so its attempts keep their numbers.
+  // A failed item that was interrupted may have a checkpoint, so continue its attempt numbering
+  // rather than restarting at 1.
   const { interruptions } = item;
   const kept = phase === 'failed' && interruptions !== undefined;
   return {
@@ -82,8 +84,8 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Step
 };
 
 /**
- * The reason of a miss when the holder found other content under the item's name and added that as
- * a new item. The ledger stores this text and its rules compare it, so it must not change.
+ * The reason for a `miss` when the holder found that the input's content had changed, and added it
+ * as a new item. This text is stored and compared, so it must not change.
  */
 export const REPLACED = 'its input has another content';
 
@@ -183,8 +185,8 @@ export const commitItem = (
   });
 
 /**
- * The owner may finish, and so may any member once the owner has left the view, because publication
- * is create-once.
+ * The owner may finish a commit. So may any member once the owner has left the view, because
+ * publishing a result twice is harmless.
  */
 export const finishItem = (item: ItemState, token: number, actor: Actor): Step => {
   if (token !== item.grants) return 'stale';
@@ -316,8 +318,8 @@ export const expiringWith = (
 };
 
 /**
- * Ends the lease of an owner that left the view, and counts the attempt. A view operation without
- * `lone` does this.
+ * Ends the lease of an owner that left the view, and always counts the attempt. Used for view
+ * operations without the `lone` flag; otherwise see `loseItem`.
  */
 export const expireItem = (item: ItemState): ItemState => ({
   ...item,
@@ -326,15 +328,15 @@ export const expireItem = (item: ItemState): ItemState => ({
 });
 
 /**
- * After an item was lost with this many masters, it runs alone. One loss usually has another cause,
- * such as a node failure or the job's time limit. Waiting for a second loss may cost one more
- * master, but saves hours of idle processors.
+ * An item runs alone once this many masters have died while holding it. A single loss usually has
+ * another cause, such as a node failure or the job's time limit. Waiting for a second may cost one
+ * more master, but avoids hours of idle CPUs.
  */
 const LOSSES_BEFORE_ALONE = 2;
 
 /**
- * How often the item was lost while it ran alone, and so caused the loss. Null if it may run beside
- * other items.
+ * How many masters died while running this item alone, which implicates the item. Null if it may
+ * still run alongside other items.
  */
 export const lossesAlone = ({ losses = 0 }: Pick<ItemState, 'losses'>): number | null =>
   losses < LOSSES_BEFORE_ALONE ? null : losses - LOSSES_BEFORE_ALONE;

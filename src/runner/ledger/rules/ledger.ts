@@ -53,8 +53,8 @@ export interface ShardState {
   number: number;
   last: string;
   /**
-   * The directory of the next transaction, and the number of the last transaction that ended a
-   * segment, or 0.
+   * `segment` is the directory for the next transaction. `rolled` is the number of the last
+   * transaction that closed a segment, or 0.
    */
   segment: string;
   rolled: number;
@@ -67,7 +67,10 @@ export interface ShardState {
   earlier: number;
   /** The number of failed items that this selection inherited from an earlier one. */
   failedBefore: number;
-  /** Every stored request up to this position is in the ledger. Shard 0 has the highest value. */
+  /**
+   * All user requests up to this position in the request log have been applied. Shard 0 has the
+   * highest value.
+   */
   applied: number;
   /** The coverage features of all added items. */
   readonly features: Set<number>;
@@ -83,7 +86,7 @@ export interface ShardState {
 
 /** Iterates in start order (order.ts). */
 interface PendingIndex extends ItemIndex {
-  /** The items whose last failure asked for a wait. */
+  /** The items that have a retry delay. */
   readonly delayed: ReadonlySet<string>;
 }
 
@@ -114,7 +117,7 @@ const withIndexes = (
 
 const NO_INCARNATION = '0'.repeat(32);
 
-/** `origin` is the incarnation of the master that created the job. */
+/** `origin` is the ID of the master that created the job. */
 export const emptyShard = (
   epoch: string,
   shard: number,
@@ -189,10 +192,10 @@ export class Draft {
   }
 
   /**
-   * Returns the leases of masters that the view drops. `lone` selects the rule that an item which
-   * was lost twice runs alone; in transactions without it, each loss counts as an attempt. The
-   * items of `stopped` masters are not lost, but interrupted. A new selection restores the retained
-   * results.
+   * Enters a view, ending the leases of the masters that it drops. With `lone`, an item that was
+   * lost twice runs alone; without it, every loss counts as an attempt. Items of `stopped` masters
+   * count as interrupted rather than lost. If the view starts a new selection, results retained
+   * during a rerun are restored.
    */
   enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
     if (selection > this.selection)
@@ -248,7 +251,7 @@ export class Draft {
   /** Like `ItemTable.isNamed`, including the draft's changes. */
   isNamed(item: string, identity: string | null): boolean {
     const changed = this.changes.get(item);
-    // The state of a done item has no name: only its row knows the identity.
+    // A done item's state has no name, so use the identity digest in its table row.
     if (changed === undefined || changed.phase === 'done')
       return this.base.items.isNamed(item, identity);
     return changed.adopted || identityOf(changed) === identity;
@@ -265,7 +268,7 @@ export class Draft {
     for (const item of isWanted.among?.(this.base) ?? this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
-      // Every claim passes the items that this host cannot run, so they must not be decoded each time.
+      // Every claim scans past the items that this host cannot run, so cache them in decoded form.
       else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
     }
     for (const [item, state] of this.changes)
@@ -343,7 +346,10 @@ const OUTSIDE_OPERATIONS: ReadonlySet<string> = new Set([
   'applied',
 ]);
 
-/** Whether the transaction only revokes leases [P-59], or only steers a stored job [P-247]. */
+/**
+ * Whether a non-member may write the transaction: it only revokes leases [P-59], or only applies
+ * user requests to a job that is not running [P-247].
+ */
 export const needsNoMember = ({ number, operations, outside }: Transaction): boolean =>
   operations.every(({ kind }) =>
     outside === true
@@ -352,8 +358,8 @@ export const needsNoMember = ({ number, operations, outside }: Transaction): boo
   );
 
 /**
- * Applies the next transaction of the log to `state` in place, or returns why it cannot be the
- * next. Its writer passes the draft in which it `prepared` the operations, which already has their effects.
+ * Applies the log's next transaction to `state` in place, or returns why it is invalid. The
+ * transaction's writer can pass its draft as `prepared`, to avoid recomputing the effects.
  */
 export const applyTransaction = (
   state: ShardState,

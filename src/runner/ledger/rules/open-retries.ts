@@ -1,4 +1,7 @@
-/** The items that have failed and get another attempt, as far as this master has read the logs. */
+/**
+ * Tracks the items that failed and will be retried, based on the transactions that this master has
+ * read.
+ */
 import type { Operation } from '../../../base/records/items/item.ts';
 import type { Choice, ShardState } from './ledger.ts';
 
@@ -22,7 +25,7 @@ export class OpenRetries {
     }
   }
 
-  /** Narrows a choice to the retries, in the order of their first failures. */
+  /** Restricts a claim predicate to retries, ordered by their first failure. */
   narrow(isWanted: Choice): Choice {
     const isRetry: Choice = (item, state) => state.attempts > 0 && isWanted(item, state);
     return Object.assign(isRetry, { among: (state: ShardState) => this.pendingIn(state) });

@@ -1,10 +1,11 @@
 /**
- * The order in which pending items start: by rank, then by list position, then by arrival. An item
- * without a rank has rank 0. An item without a position comes last in its rank, and so does one
- * that has failed or was lost with its master, so that it cannot hold up the others. An item that
- * needs more memory comes first, or all the smaller items would overtake it.
+ * The order in which pending items start: by `rank` (an item's priority, 0 by default), then by
+ * input position, then by arrival. Items without a position come last within their rank. So do
+ * items that have failed or whose master died, so that they cannot hold up the others. An item
+ * being retried with more memory comes first, because smaller items would otherwise starve it.
  *
- * The order is advice. A log may claim any pending item, and replay never consults the order.
+ * The order is only advisory. A transaction may claim any pending item, and replay ignores the
+ * order.
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
@@ -35,7 +36,10 @@ const turnOf = (item: Ordered): number => {
   return item.attempts > 0 ? LAST : Math.min(LAST, positionOf(item));
 };
 
-/** Whether a turn is the item's position, and not that of a retry. */
+/**
+ * Whether a sort key from `turnOf` is a real input position, rather than one of the special first
+ * and last values.
+ */
 export const isPosition = (turn: number): boolean => turn > 0 && turn < LAST;
 
 export const priorityOf = (item: Ordered): Priority => ({
@@ -56,9 +60,9 @@ export const inStartOrder = (leases: readonly Lease[]): Lease[] =>
     .map(({ lease }) => lease);
 
 /**
- * How many items to take from each queue to get the first `count` of all. With `fewQueues` only
- * ranks are merged: within a rank, the queue with the first item is emptied before the next one.
- * The shares end before the first item that `admits` refuses.
+ * How many items to take from each queue to get the first `count` items overall. With `fewQueues`,
+ * the queues are merged by rank only, so within a rank one queue is emptied before the next. Stops
+ * at the first item that `admits` rejects.
  */
 export const sharesOf = (
   queues: readonly Iterator<readonly [string, ItemState]>[],
@@ -127,7 +131,7 @@ export class PendingQueue {
     for (const block of this.blocks) yield* block;
   }
 
-  /** Where the row is, or belongs. There must be a block. */
+  /** Finds the row, or its insertion point. At least one block must exist. */
   private locate(row: number): { block: number[]; blockAt: number; at: number } {
     const { blocks, compare } = this;
     const blockAt = firstNot(

@@ -1,15 +1,17 @@
 /**
- * A pack holds up to 128 pending, failed or withdrawn items, in the same form in memory and in files.
- * Each item has a row with what counting, ordering and searching need:
+ * A pack is a compressed block of up to 128 pending, failed or withdrawn items, with the same
+ * layout in memory and on disk. Each item has a fixed-size row with the fields needed for counting,
+ * ordering and searching:
  *
- *   key (32) ‖ start of its identity digest (8) ‖ selection (4) ‖ turn within its rank (4)
- *   ‖ parameter "#" (4) ‖ hash of its name (2) ‖ hash of the name's last part (2) ‖ rank (1)
- *   ‖ flags (1) ‖ number of its line (1)
+ * key (32) ‖ prefix of its identity digest (8) ‖ selection (4) ‖ turn (4) ‖ parameter "#" (4) ‖
+ * hash of its name (2) ‖ hash of its basename (2) ‖ rank (1) ‖ flags (1) ‖ line number (1)
  *
- * Its whole state is one line of JSON in the pack's deflated text, which is decoded on demand.
+ * The identity is the input's path or name. The rank is the item's priority, and the turn is its
+ * start order within that rank (order.ts). The item's full state is one line of JSON in the pack's
+ * deflated text, which is decoded on demand.
  *
- * Nothing in a row changes, except that its flags become 0 when the item leaves it, and that `keep`
- * raises its selection. The selection of the row overrides that of the line.
+ * Rows are immutable, except that the flags are zeroed when the item is removed, and that the
+ * `keep` operation raises the selection. The row's selection overrides the one in the JSON.
  */
 import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
@@ -26,7 +28,10 @@ import { KEY_BYTES, viewOf } from './hash-index.ts';
 import { isPosition, priorityOf } from './order.ts';
 
 export const PACK_ROWS = 128;
-/** A pack with values of this length takes no more items, because its text must fit one string. */
+/**
+ * A pack is full once its items' values reach this total length, because its text must fit in one
+ * string.
+ */
 const VALUE_CHARACTERS_MAX = 4 * 1024 * 1024;
 /** The length of V8's longest string. */
 const TEXT_BYTES_MAX = 2 ** 29 - 24;
@@ -52,9 +57,9 @@ export const FLAG = {
   delayed: 8,
   /** The item was granted or cancelled at least once. */
   started: 16,
-  /** The item has an identity, and is not adopted. */
+  /** The item is a named input, rather than one added by a command or program. */
   input: 32,
-  /** The item is adopted, and has no parent. */
+  /** The item was added by a program, and has no parent item. */
   fromProgram: 64,
   cancelled: 128,
 } as const;
@@ -81,7 +86,7 @@ export const hashOfName = (name: string): number => {
 
 export const hashOfLastPart = (path: string): number => hashOfName(basename(path));
 
-/** Stands for the hash of an item whose name and origin have different last parts. */
+/** A wildcard hash, for an item whose `name` and `origin` have different basenames. */
 export const ANY_LAST_PART = 0;
 
 const lastPartHashOf = ({ name, origin }: ItemState): number => {
@@ -89,7 +94,10 @@ const lastPartHashOf = ({ name, origin }: ItemState): number => {
   return origin === undefined || hashOfLastPart(origin) === hash ? hash : ANY_LAST_PART;
 };
 
-/** The checksum of the file was right, so its writer was at fault. */
+/**
+ * The file has already passed its checksum, so this indicates a bug in the writer rather than
+ * corruption.
+ */
 const malformed = (reason: string): FlockstepError =>
   new FlockstepError('E_RECORD', `a snapshot of the job holds a malformed item: ${reason}`, {
     details: { reason },
@@ -97,7 +105,7 @@ const malformed = (reason: string): FlockstepError =>
 
 export class Pack {
   readonly view: DataView;
-  /** The number of rows, including those that their items have left. */
+  /** The number of rows, including those of removed items. */
   count = 0;
   /** The number of rows that are still in use. `PackedTable` updates it. */
   used = 0;
@@ -108,7 +116,7 @@ export class Pack {
   /** Null while `states` has the only copy of the states. */
   private text: Uint8Array | null = null;
   private lines: readonly string[] | null = null;
-  /** The index is the number of the line. */
+  /** The decoded states, indexed by line number. */
   private states: (ItemState | undefined)[] = [];
 
   constructor(rows: Buffer = Buffer.alloc(PACK_ROWS * ROW_BYTES)) {
@@ -116,7 +124,10 @@ export class Pack {
     this.view = viewOf(rows);
   }
 
-  /** `bytes` are the number of rows (1), the rows and the text. Null if they are no pack. */
+  /**
+   * `bytes` holds a one-byte row count, the rows and the deflated text. Returns null if it is not a
+   * valid pack.
+   */
   static decode(bytes: Buffer): Pack | null {
     const count = bytes[0] ?? 0;
     const end = 1 + count * ROW_BYTES;
@@ -134,8 +145,8 @@ export class Pack {
   }
 
   /**
-   * Returns a function that encodes the rows from `first` on as they are now, or null if none of
-   * them has an item.
+   * Takes a snapshot of the rows from `first` onwards, and returns a function that encodes it.
+   * Returns null if none of those rows is in use.
    */
   capture(first: number): (() => Buffer) | null {
     const flags = new Uint8Array(this.count);
@@ -163,7 +174,9 @@ export class Pack {
     return this.count === PACK_ROWS || this.valueCharacters >= VALUE_CHARACTERS_MAX;
   }
 
-  /** Only for a pack that was neither decoded from a file nor shrunk. */
+  /**
+   * Appends an item. Must not be called on a pack that was loaded from a file, or after `shrink`.
+   */
   add(item: string, state: PackedState): number {
     const { rows, view } = this;
     const at = this.count * ROW_BYTES;
@@ -213,7 +226,7 @@ export class Pack {
     return this.view.getUint8(at + RANK_AT) * 2 ** 32 + this.view.getUint32(at + TURN_AT);
   }
 
-  /** The position in the list of inputs. Null if only the item's state has it. */
+  /** The item's input position, or null if its state must be decoded to find it. */
   position(row: number): number | null {
     const turn = this.view.getUint32(row * ROW_BYTES + TURN_AT);
     if (isPosition(turn)) return turn;
@@ -244,7 +257,7 @@ export class Pack {
     return selection === (state.selection ?? 0) ? state : merged(state, { selection });
   }
 
-  /** The lines of all items that the pack has ever had. */
+  /** The decompressed JSON lines, including those of removed items. */
   inflated(): Buffer {
     try {
       return inflateRawSync(this.deflated(), { maxOutputLength: TEXT_BYTES_MAX });
@@ -271,7 +284,7 @@ export class Pack {
   private deflated(): Uint8Array {
     if (this.text !== null) return this.text;
     const lines = this.states.map((state) => JSON.stringify(state)).join('\n');
-    // The copy lets go of zlib's output buffer, which is ten times as large.
+    // Copy the result so that zlib's output buffer, which is ten times as large, can be freed.
     return (this.text = new Uint8Array(deflateRawSync(lines, { level: 1 })));
   }
 }

@@ -1,9 +1,9 @@
 /**
- * The pending, failed and withdrawn items of one shard, in packs (pack.ts).
+ * Holds a shard's pending, failed and withdrawn items in compressed blocks called packs (pack.ts).
  *
- * An item that changes leaves its row and gets a new one at the end. So the numbers of the rows are
- * the order of arrival, and the rows from some number on are all that has changed since, except
- * by `select`. A pack is freed when its last item has left.
+ * When an item changes, its row is cleared and a new one is appended. Row numbers therefore reflect
+ * arrival order, and the rows from a given number onwards contain all changes since that point,
+ * except those made by `select`. A pack is freed when its last item is removed.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DigestSet } from './digest-set.ts';
@@ -19,7 +19,7 @@ import {
   type PackedState,
 } from './pack.ts';
 
-/** So many packs of a job stay decoded, which takes about 10 MB. */
+/** The number of decoded packs cached per job, which take about 10 MB. */
 const DECODED_PACKS = 128;
 const DECODED_PACKS_OF_SHARD_MIN = 4;
 
@@ -38,16 +38,16 @@ const hashes = new Int32Array(PACK_ROWS);
 
 export class PackedTable {
   readonly counts: Record<Group, number> = { pending: 0, failed: 0, withdrawn: 0, setAside: 0 };
-  /** The pending items of the selection whose last failure asked for a wait. */
+  /** The selected pending items that have a retry delay. */
   readonly delayed = new Set<string>();
   private selection = 0;
   /** Row n of the table is row n % PACK_ROWS of pack n / PACK_ROWS. */
   private readonly packs: (Pack | undefined)[] = [];
-  /** The last pack, while it takes new rows. */
+  /** The last pack, as long as rows can be appended to it. */
   private growing: Pack | null = null;
   /** The other packs that hold decoded states, oldest first. */
   private readonly decoded = new Set<Pack>();
-  /** These keep their decoded states until they are freed. */
+  /** Packs that are exempt from cache eviction. */
   private readonly kept = new WeakSet<Pack>();
   private readonly decodedMax: number;
   private readonly byKey = new HashIndex();
@@ -64,7 +64,7 @@ export class PackedTable {
     return pending + failed + withdrawn + setAside;
   }
 
-  /** No row has this number or a higher one yet. */
+  /** A lower bound for future row numbers. All existing rows are below it. */
   get end(): number {
     return (this.packs.length - 1) * PACK_ROWS + (this.growing?.count ?? PACK_ROWS);
   }
@@ -94,7 +94,10 @@ export class PackedTable {
     return this.packOf(entry).selection(entry % PACK_ROWS);
   }
 
-  /** Selects the items that pass the test, and counts them. They must be set aside, and keep their rows. */
+  /**
+   * Selects the items that pass the test, updating their rows in place, and returns their count.
+   * They must currently be set aside.
+   */
   select(phase: 'pending' | 'failed', test: RowTest, except: ReadonlySet<number>): number {
     let count = 0;
     this.each(FLAG[phase], (pack, row, entry) => {
@@ -117,7 +120,7 @@ export class PackedTable {
     });
   }
 
-  /** The item must have a row. */
+  /** Pins the item's pack in decoded form. The item must be in the table. */
   keepDecoded(item: string): void {
     this.kept.add(this.packOf(this.find(item)));
   }
@@ -144,7 +147,10 @@ export class PackedTable {
     }
   }
 
-  /** The rows of the inputs whose identity digest begins like this one. */
+  /**
+   * The rows of the inputs whose identity (path or name) has a digest with the same prefix as
+   * `digest`.
+   */
   withIdentity(digest: Buffer): number[] {
     if (this.byIdentity === null) {
       const index = (this.byIdentity = new HashIndex());
@@ -187,12 +193,12 @@ export class PackedTable {
     this.queue = null;
   }
 
-  /** Makes room for this many items in all. */
+  /** Reserves capacity for `count` items in total. */
   reserve(count: number): void {
     this.byKey.reserve(count);
   }
 
-  /** The item must have no row. */
+  /** The item must not already be in the table. */
   add(item: string, state: PackedState): void {
     if (this.growing === null) this.packs.push((this.growing = new Pack()));
     const pack = this.growing;
@@ -203,9 +209,9 @@ export class PackedTable {
   }
 
   /**
-   * Appends a pack from a file. `makeWay` must remove the item of a row from where it was. It is called
-   * only if the hash of the key is known here, or if the pack has an item that was started, because no
-   * other can be held or done.
+   * Appends a pack loaded from a file. `removePrevious` must remove any previous state of the given
+   * item. It is skipped if the key's hash is new and no item in the pack has ever started, because
+   * the item then cannot be leased or done either.
    */
   restore(pack: Pack, makeWay: (key: DataView, at: number) => void): void {
     const { byKey } = this;
@@ -213,7 +219,7 @@ export class PackedTable {
     this.endGrowing();
     const first = this.end;
     for (let row = 0; row < count; row++) hashes[row] = hashOfKey(view, row * ROW_BYTES);
-    // The pack counts as growing, so that it is not freed if it names an item twice.
+    // Mark the pack as growing, so that it is not freed midway if it contains an item twice.
     this.packs.push((this.growing = pack));
     const hasStarted = (pack.allFlags & FLAG.started) !== 0;
     for (let row = 0; row < count; row++) {
@@ -244,7 +250,9 @@ export class PackedTable {
     this.decoded.delete(pack);
   }
 
-  /** For each pack with a row from `first` on, a function that encodes it as it is now. */
+  /**
+   * Takes a snapshot of the rows from `first` onwards, and returns one encoding function per pack.
+   */
   capture(first: number): (() => Buffer)[] {
     return this.packs
       .slice(Math.floor(first / PACK_ROWS))

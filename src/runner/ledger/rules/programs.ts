@@ -1,4 +1,4 @@
-/** Compares the programs that revisions and attempts have recorded. */
+/** Compares the program digests recorded for commands and attempts, to detect edited programs. */
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 
@@ -7,15 +7,18 @@ export const hasSetup = (programs: readonly Program[]): boolean =>
 
 export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SETUP);
 
-/** Whether the setup provides a program, or may provide one that is absent without it. */
+/** Whether `--setup` provides one of the programs, or might provide one that was not found. */
 export const dependsOnSetup = (programs: readonly Program[]): boolean =>
   hasSetup(programs) &&
   programs.some((each) => isFromSetup(each) || each.sha256 === ABSENT_PROGRAM);
 
 /**
- * If two entries of `run` have one name, the later counts. A program that only one side has does
- * not count as edited, because the command may have written it or the release that ran it may not have detected it.
- * Neither does one that is gone. The exception is a setup that is no longer given.
+ * The names of the programs whose digest differs between `run` and `present`. If `run` lists a name
+ * twice, the later entry wins.
+ *
+ * A program listed on only one side does not count: the command may have created it, or an older
+ * release may not have detected it. Nor does a program that is now missing. However, removing
+ * `--setup` does count as an edit.
  */
 export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
   const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));

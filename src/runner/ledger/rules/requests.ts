@@ -1,8 +1,8 @@
 /**
- * Turns requests into the operations of one transaction.
+ * Turns a master's ledger requests into the operations of one transaction.
  *
- * Operations that are prepared for a state can always be applied to it. If another transaction
- * takes the number first, the requests are prepared again and may then be refused.
+ * Operations prepared against a state can always be applied to it. If another writer takes the
+ * transaction number first, the requests are prepared again and may then be refused.
  */
 import type { OpenedItem } from '../../../base/ports/inputs.ts';
 import { check } from '../../../base/errors/assert.ts';
@@ -42,15 +42,18 @@ export interface NewItem extends ItemInput {
   /** SHA-256 of the content. It becomes the key, unless another input already has it. */
   readonly item: string;
   /**
-   * True if the item is identified by identity and content, so that another input with equal
-   * content is distinct.
+   * True if the item is identified by its path or name as well as its content, so that inputs with
+   * equal content are distinct items.
    */
   readonly isNamed?: boolean;
   /** `item` is the key of a done item whose file was not read, so its content is not known. */
   readonly isFinished?: true;
 }
 
-/** The ledger needs no values to select a done item, and a list of items is half as long without them. */
+/**
+ * A minimal item for reselecting a done one. Its values are not needed, and omitting them halves
+ * the size of an item list.
+ */
 export const finishedItemOf = (item: string, name: string | null = null): NewItem => ({
   item,
   name,
@@ -80,8 +83,9 @@ export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
 };
 
 /**
- * Makes a request part of the stored request at this position. A shard that has applied that position
- * refuses it, so a writer that was stalled cannot repeat it after a later one.
+ * Ties a ledger request to the user request at this position in the request log. A shard that has
+ * already applied that position refuses it, so a stalled writer cannot repeat it after a later
+ * request.
  */
 interface Steered {
   readonly position?: number;
@@ -90,7 +94,7 @@ interface Steered {
 /** See runner/steering/held-cancels.ts. */
 export interface HeldCancel {
   readonly position: number;
-  /** An item that a later selection has named already is not cancelled again. */
+  /** Items already selected by a later selection than this are not cancelled again. */
   readonly selection: number;
   readonly reason: string;
 }
@@ -105,11 +109,14 @@ export type Request =
       readonly cancel?: HeldCancel;
     } & RerunRule &
       Steered)
-  /** Selects those of the named items for which `keep` takes fewer keys than `select`. */
+  /**
+   * Reselects finished items in bulk (kept.ts), where that writes fewer keys than selecting each
+   * one.
+   */
   | { readonly kind: 'keep'; readonly named: NamedItems; readonly share?: KeptShare | undefined }
   /** Selects all done, failed and pending items of an earlier selection. */
   | { readonly kind: 'keep-all'; readonly from: number }
-  /** Gives their `rank` to those of the items that are pending or leased, and have none. */
+  /** Sets the priority (`rank`) of each pending or leased item that has none yet. */
   | { readonly kind: 'rank'; readonly items: readonly NewItem[] }
   | {
       readonly kind: 'claim';
@@ -130,13 +137,13 @@ export type Request =
       readonly revision?: number | undefined;
       readonly ending: OperationOf<'complete' | 'commit'>;
     }
-  /** The item's attempts decide whether the failure is final. */
+  /** `final` is omitted, because it is derived from the item's attempt count. */
   | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
   | ({ readonly kind: 'cancel'; readonly item: string; readonly reason: string } & Steered)
   /** Makes a failed item pending again, at most once for each stored request. */
   | ({ readonly kind: 'retry'; readonly item: string } & Steered)
-  /** Always writes, which proves that the writer has read the whole shard. */
+  /** Always writes a transaction, whose success proves that the writer has read the whole shard. */
   | OperationOf<'applied'>;
 
 export type RequestOf<Kind extends Request['kind']> = Extract<Request, { kind: Kind }>;
@@ -149,7 +156,9 @@ export type Outcome =
       readonly known: number;
       /** Finished items that run again. */
       readonly again: number;
-      /** Items that need a twin key, because another item has their content. */
+      /**
+       * Items that need an alternative key (`twinKey`), because another item has the same content.
+       */
       readonly twins: readonly NewItem[];
     }
   | { readonly kind: 'claim'; readonly leases: readonly Lease[] }
@@ -164,12 +173,13 @@ export interface Writer {
   /** The selection of the writer's run. If it is absent or 0, each shard keeps its selection. */
   readonly selection?: number;
   /**
-   * The writer belongs to no view, and writes in the shard's current view. With `view` 0 it can only
-   * revoke leases. Otherwise it can add and cancel items, until the shard enters a later view. In an
-   * unwritten shard of a deferred ledger, it first enters `view` for its `members` [P-321].
+   * The writer is not a member, and writes in the shard's current view. If `view` is 0, it can only
+   * revoke leases. Otherwise it can add and cancel items until the shard enters a later view. If
+   * the ledger was created on demand and the shard is still empty, the writer first enters `view`
+   * on behalf of `members` [P-321].
    */
   readonly outside?: true;
-  /** The holders of leases that the view drops, and that had been asked to stop. */
+  /** The lease holders that this view drops and that had been asked to stop. */
   readonly stopped?: readonly string[];
 }
 
@@ -194,7 +204,7 @@ export type Prepared =
     };
 
 const OPERATION_BYTES = 640;
-/** A key in a JSON array. */
+/** The size of one item key in a JSON array. */
 const LISTED_KEY_BYTES = 67;
 /** An upper bound of an AttemptResult in JSON, without its name, origin and parameters. */
 const RESULT_BYTES = 1408;
@@ -232,7 +242,7 @@ const resultBytes = (request: Request): number =>
     ? RESULT_BYTES + inputBytes(request.result ?? {}) + dependencyBytes(request.result ?? {})
     : 0;
 
-/** The keys, digest, size and time of one program or file in JSON. */
+/** The JSON size of one program or file entry, excluding its name. */
 const VERSION_BYTES = 96;
 
 const dependencyBytes = ({
@@ -244,7 +254,7 @@ const dependencyBytes = ({
   [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0) +
   ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
 
-/** One result of another job that an item reads, in JSON. */
+/** The JSON size of one reference to an upstream result. */
 const FROM_BYTES = 200;
 
 /** An upper bound of the bytes of an input's texts. A character takes at most six bytes in JSON. */
@@ -264,7 +274,8 @@ const inputBytes = ({
 /** An upper bound of the bytes of one add operation. */
 export const addedBytes = (item: NewItem): number => OPERATION_BYTES + inputBytes(item);
 
-// Two operations and half the bytes are reserved for the view, the roll and the enclosing record.
+// Two operations and half the bytes are reserved for the `view` and `roll` operations and the
+// enclosing record.
 export const REQUEST_OPERATIONS_MAX = TRANSACTION_OPERATIONS_MAX - 2;
 export const REQUEST_BYTES_MAX = TRANSACTION_BYTES_MAX / 2;
 
@@ -405,12 +416,14 @@ const namingOf = (
   if (known === undefined) return assignInput({ kind: 'add', item } as const, found);
   const kind = operationFor(item, known, draft.selection, rule);
   if (kind === null) return null;
-  // The scan may have seen an older state. An input without its content must replace no other.
+  // The scan skipped reading this file because the item was done, but that may have changed since.
+  // Its incomplete input fields must not overwrite the stored ones.
   const isUnread = found.isFinished === true;
   if (isUnread && known.phase === 'done') return { kind: 'select', item };
   const named = isUnread ? known : found;
   if (kind === 'again') {
-    // A rerun numbers done items anew, because their rows lack the number, and so the failed ones too.
+    // Only a retry preserves `{#}`. A rerun renumbers done items, whose old number is not in the
+    // table, so it must renumber failed items too.
     const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
     return {
       kind,
@@ -432,7 +445,8 @@ export const selectedInput = (
 ): ItemInput | null => {
   const { item, bytes, modifiedNs, inode } = found;
   if (known.phase !== 'done' || modifiedNs === undefined) return changedInput(known, found);
-  // A done item takes the time of its own file, so that the next run need not read it.
+  // Update a done item's stored size and mtime from its file, so that the next run need not read
+  // the file.
   const entry = items.doneRow(item);
   const isKnown = entry < 0 || isMarkedWith(items.done.mark(entry), { bytes, modifiedNs, inode });
   return !isKnown && items.isDoneAs(item, identityOf(found)) ? inputOf(found) : null;
@@ -461,7 +475,8 @@ const prepareCancel = (draft: Draft, { item, reason, position }: RequestOf<'canc
 const prepareRetry = (draft: Draft, { item, position }: RequestOf<'retry'>): Outcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
-  // A stored request may be applied when the next run has not selected the item yet.
+  // A user request may be applied before the next run has selected the item, so it also covers
+  // set-aside items.
   const isDue =
     position === undefined ? !isSetAside(state, draft.selection) : (state.request ?? 0) < position;
   if (state.phase !== 'failed' || !isDue) return { kind: 'refused', refusal: 'conflict' };
@@ -511,7 +526,7 @@ const prepareClaim = (
   return { kind: 'claim', leases };
 };
 
-/** Only its holder can withdraw an open item, so the writer claims it first. */
+/** Only the lease holder can withdraw an unfinished item, so the writer claims it first. */
 const prepareRetract = (draft: Draft, { item, token }: RequestOf<'retract'>): Outcome => {
   const claim: Operation = { kind: 'claim', item, token: token + 1 };
   if (draft.append(claim) !== null) return { kind: 'refused', refusal: 'stale' };
@@ -539,7 +554,7 @@ type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' | 'ac
 
 const prepareMove = (draft: Draft, request: Move): Outcome => {
   const prior = draft.get(request.item);
-  // The same commit is repeated after a lost answer, so it succeeds without a write.
+  // A commit may be repeated after a lost reply. It then succeeds without writing anything.
   if (
     request.kind === 'commit' &&
     prior?.phase === 'committing' &&

@@ -1,4 +1,6 @@
-/** What runner/changes tells the ledger about a finished item. */
+/**
+ * The result of change detection for a finished item, which runner/changes passes to the ledger.
+ */
 import type { ItemState } from '../../../base/records/items/item.ts';
 
 /** The paths for which it is unknown whether a result is up to date. None of these causes a rerun. */
@@ -11,17 +13,23 @@ export interface Doubts {
   readonly gone: readonly string[];
 }
 
-/** Whether the attempt with this token is outdated. An attempt without one is judged by its revision alone. */
+/**
+ * Whether the attempt with this token is outdated. For an attempt without such a decision, only the
+ * version of its command is compared.
+ */
 export interface RerunVerdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
 }
 
-/** The verdict on each item. */
+/** The decisions, by item key. */
 export type RerunVerdicts = ReadonlyMap<string, RerunVerdict>;
 
-/** The programs and files edited since the item's last attempt. Undefined if only its revision is compared. */
+/**
+ * The programs and files edited since the item's last attempt, or undefined if there is no decision
+ * for that attempt.
+ */
 export const editedFor = (
   verdicts: RerunVerdicts | undefined,
   item: string,

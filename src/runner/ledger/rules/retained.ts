@@ -1,8 +1,9 @@
 /**
- * A done item that a rerun has reopened retains its result until its replacement begins [P-313].
+ * When a rerun makes a done item pending again, the item retains its old result until the new
+ * command starts [P-313].
  *
- * The result is the item's done row, which stays in the table. A new selection makes every such item
- * done again, so each run decides anew what to repeat.
+ * The old result stays in the table of done items. Starting a new selection restores every such
+ * item to done, so each run decides afresh what to rerun.
  */
 import type { ItemOperation, ItemState } from '../../../base/records/items/item.ts';
 import type { ItemTable } from './item-table.ts';
@@ -15,9 +16,9 @@ export const withoutRetained = (item: ItemState): ItemState => {
 };
 
 /**
- * The ledger does not record the start of a command, which may overwrite the files of the earlier one.
- * So a lease keeps the result only if its holder says that it has started nothing, or fails
- * the item without an attempt.
+ * Whether the old result survives an operation. A new command may overwrite the old files, and the
+ * ledger does not record when it starts. So when a lease ends, the result survives only if the
+ * holder reports that it never started the command.
  */
 const keepsResult = (before: ItemState, operation: ItemOperation, after: ItemState): boolean => {
   if (after.phase === 'withdrawn') return false;
@@ -49,7 +50,10 @@ interface Shard {
 
 export const hasRetained = ({ items }: Shard): boolean => items.retained().next().done !== true;
 
-/** Makes the items that retain a result done, in a private copy of a ledger. Returns their keys. */
+/**
+ * Restores every item with a retained result to done, and returns their keys. Use this only on a
+ * private copy of the ledger.
+ */
 export const restoreRetained = (states: readonly Shard[]): Set<string> => {
   const restored = new Set<string>();
   for (const shard of states)

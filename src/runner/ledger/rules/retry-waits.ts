@@ -1,17 +1,21 @@
 /**
- * When the items that wait for another attempt may be claimed, by this master's monotonic clock.
+ * Tracks retry delays on this master's monotonic clock, to decide when a failed item may be claimed
+ * again.
  *
- * Guarantee: clocks of different hosts are never compared. On the host where the attempt failed, the
- * wait counts from the failure. Elsewhere it counts from when the master read the failure, so it may
- * be longer, but never shorter. A wait that an earlier run has stored lasts at most as long as this
- * run's option says.
+ * Guarantee: clocks of different hosts are never compared. On the host where the attempt failed,
+ * the delay is measured from the failure. Elsewhere it is measured from when the master read the
+ * failure, so it may be longer but never shorter. A delay stored by an earlier run is capped by
+ * this run's setting.
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Delay, ItemState, Operation } from '../../../base/records/items/item.ts';
 import { stepOf } from '../../../base/records/items/needs.ts';
 import type { ShardState } from './ledger.ts';
 
-/** What is left of a wait, as far as the clock of `host` can tell. */
+/**
+ * The remaining delay as seen from `host`. It is the full delay if the attempt failed on another
+ * host.
+ */
 export const delayLeftMs = (delay: Delay, host: string, wallMs: number): number =>
   delay.host === host ? Math.max(0, delay.ms - Math.max(0, wallMs - delay.since)) : delay.ms;
 
@@ -54,7 +58,7 @@ export class RetryWaits {
     }
   }
 
-  /** The token of each failed attempt whose wait is known by now. */
+  /** Maps each item with a known delay to the token of its failed attempt. */
   tokens(): ReadonlyMap<string, number> {
     return new Map(Array.from(this.waits, ([item, { token }]) => [item, token]));
   }
@@ -69,7 +73,7 @@ export class RetryWaits {
     return ms === 0 ? 0 : Math.max(0, this.sinceMs(item, grants, delay) + ms - nowMs);
   }
 
-  /** Lets this master claim the waiting items that pass the test at once. */
+  /** Cancels, on this master, the delay of each item that passes `test`. */
   endWhere(states: readonly ShardState[], test: (item: string, state: ItemState) => boolean): void {
     for (const { pending, items } of states)
       for (const item of pending.delayed) {

@@ -1,10 +1,10 @@
 /**
- * The rules of revisions. A revision is one command, with the programs that it names, applied to the
- * items of a job.
+ * Rules for revisions. A revision is one version of a job's command, including the digests of the
+ * programs that it names.
  *
- * The same command line continues an interrupted `--rerun` in its revision, so each item runs again
- * only once. An edit of a program is not detected if it precedes the first run that recorded the
- * programs.
+ * Repeating the same command line continues an interrupted `--rerun` in the same revision, so each
+ * item is rerun only once. Edits made to a program before any run recorded its digest are not
+ * detected.
  */
 import { createHash } from 'node:crypto';
 import type { Revision, Program } from '../../../base/records/record-kinds.ts';
@@ -32,7 +32,7 @@ export interface JobRevision {
   readonly revisions: readonly RevisionRequest[];
   /** The revisions whose finished items run again in this one. */
   readonly outdated: ReadonlySet<number>;
-  /** The earlier revisions that had another command, by number. */
+  /** The earlier revisions that had a different command, by number. */
   readonly changes: ReadonlyMap<number, CommandChange>;
 }
 
@@ -62,7 +62,8 @@ const changeOf = (earlier: RevisionRequest, present: RevisionRequest): CommandCh
 };
 
 /**
- * Whether a run continues the last revision. `hasEnded` is true if that revision had no open item left.
+ * Whether a run continues the last revision. `hasEnded` is true if all of that revision's items
+ * finished.
  */
 export const continuesRevision = (
   last: RevisionRequest,
@@ -70,12 +71,12 @@ export const continuesRevision = (
   hasEnded: boolean,
 ): boolean => {
   if (changeOf(last, request) !== null || last.rerun !== request.rerun) return false;
-  // A changed `--makes` outdates no result. It still needs a new revision, because readers take the
-  // declarations from the last one.
+  // Changing `--makes` does not make results outdated. It still needs a new revision, because
+  // readers take the declarations from the latest one.
   if (last.declared?.makes.join('\0') !== request.declared?.makes.join('\0')) return false;
   if (request.rerun !== null) return !hasEnded;
-  // Begin a new revision to record programs that the last one lacks, so that their next edit is
-  // detected.
+  // Start a new revision to record programs that the last one lacks, so that future edits to them
+  // are detected.
   return (last.programs?.length ?? 0) >= (request.programs?.length ?? 0);
 };
 

@@ -1,8 +1,8 @@
 /**
- * The mark is the part of a done item's row that later runs change:
+ * The mark is the mutable part of a done item's row (done-table.ts), which later runs update:
  *
- *   4 bytes   its selection, big-endian
- *   8 bytes   the start of the SHA-256 of "<size> <time> <inode>" of its file, or zeros
+ * - 4 bytes: the item's selection number, big-endian
+ * - 8 bytes: a prefix of the SHA-256 of its file's "<size> <time> <inode>", or zeros
  */
 import { hash } from 'node:crypto';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';

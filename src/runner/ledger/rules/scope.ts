@@ -1,16 +1,22 @@
-/** `--only`: a run selects all its inputs, but reopens and claims only those in its scope [P-324]. */
+/**
+ * Implements `--only`. The run still selects all its inputs, but reruns and claims only those in
+ * its scope [P-324].
+ */
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { countsOf } from './counts.ts';
 import type { ShardState } from './ledger.ts';
 
 export interface ItemScope {
-  /** The identities (item-input.ts) of the named inputs, which cover every version of them. */
+  /**
+   * The paths or names (item-input.ts) of the requested inputs. Each matches every version of its
+   * input.
+   */
   readonly identities: ReadonlySet<string>;
   /** A digest of the names as they were typed. */
   readonly digest: string;
   /** Some of the named inputs were refused, which counts as a failure. */
   readonly hasRefused: boolean;
-  /** Some of the named items still wait for a result of an earlier step. */
+  /** Some of the requested items are still waiting for a result from an upstream step. */
   readonly awaitsEarlierStep: boolean;
 }
 

@@ -1,10 +1,10 @@
 /**
- * The selection is the set of items that the command lines of the current run name.
+ * Rules for the selection: the set of items specified by the current run's input options.
  *
- * Each shard stores its selection number, and each item the number of the last selection that named
- * it. A run with input options begins a selection with a higher number, which is empty until
- * masters find the inputs again. A job that predates selections has the number 0, as do all its
- * items.
+ * Each shard stores its current selection number, and each item stores the number of the last
+ * selection that included it. A run with input options starts a selection with a higher number,
+ * which is empty until the masters find the inputs again. A job that predates selections has the
+ * number 0, as do all its items.
  *
  * Only a selected item can be claimed. A pending or failed item outside the selection is set aside:
  * it keeps its state and is left out of the counts.
@@ -40,9 +40,12 @@ export const selectItem = (
 
 /** Which finished items a run repeats. */
 export interface RerunRule {
-  /** Finished items that last started in one of these revisions run again. */
+  /**
+   * Finished items run again if they last ran under one of these revisions (versions of the
+   * command).
+   */
   readonly outdated?: ReadonlySet<number> | undefined;
-  /** The exceptions to `outdated`. */
+  /** Per-item decisions, which override `outdated`. */
   readonly verdicts?: RerunVerdicts | undefined;
   /** Items that failed in an earlier selection run again. */
   readonly retriesFailed?: boolean | undefined;
@@ -53,8 +56,8 @@ export interface RerunRule {
 }
 
 /**
- * Whether a done item that runs again retains its result. If it gets another `{#}`, another item may
- * get the old one, and overwrite the files of that result.
+ * Whether a done item retains its old result while it waits to be rerun. It does not if its `{#}`
+ * changes, because another item may get the old number and overwrite the result's files.
  */
 export const retainsResult = (key: string, found: ItemInput, rule: RerunRule): boolean =>
   rule.discardsResults !== true &&
@@ -66,7 +69,7 @@ export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boole
   return edited === undefined ? rule.outdated?.has(item.round ?? 0) === true : edited.length > 0;
 };
 
-/** The operation that a known item needs when a run names it, or null. */
+/** The operation needed to bring an existing item into the run, or null if none is needed. */
 export const operationFor = (
   key: string,
   item: ItemState,
@@ -94,8 +97,8 @@ export const withNumberOf = (known: ItemState, found: ItemInput): ItemInput => {
 };
 
 /**
- * The input with which a known item enters a selection. Null if it is unchanged, or if the item has
- * a result. The item keeps its rank unless it gets another.
+ * The updated input fields to store when an existing item is selected. Null if they are unchanged
+ * or the item has a result. The item's priority (`rank`) is preserved unless `found` sets one.
  */
 export const changedInput = (known: ItemState, found: ItemInput): ItemInput | null => {
   if (hasResult(known)) return null;
@@ -105,9 +108,9 @@ export const changedInput = (known: ItemState, found: ItemInput): ItemInput | nu
 };
 
 /**
- * Whether the input differs from the known item only in its position, as do all lines after one that was
- * inserted. That need not be written for a failed item: the position only orders starts, and a run that
- * retries the item stores the present one.
+ * Whether the input differs from the stored item only in its position, as happens to every line
+ * after an inserted one. For a failed item, this need not be written: the position affects only the
+ * start order, and a retry stores the current one.
  */
 export const hasOnlyMoved = (known: ItemState, input: ItemInput): boolean =>
   JSON.stringify(inputOf({ ...known, position: 0 })) ===

@@ -10,12 +10,12 @@ import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { largestOf } from '../../../base/records/items/needs.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
-/** The report on a master's work in its register. */
+/** The work report that a master publishes in its state file. */
 export type WorkReport = NonNullable<Frame['work']>;
 export type OwnShardsReport = NonNullable<WorkReport['home']>;
 /** The part of a report that is only displayed. */
 export type StatusReport = NonNullable<WorkReport['shown']>;
-/** Root's report on all members. */
+/** The root master's summary of all members' reports. */
 export type ViewReport = NonNullable<WorkReport['all']>;
 
 /** Ignores `shown`, because a change that is only displayed is not worth a write. */
@@ -23,8 +23,8 @@ export const isSameReport = (a: WorkReport, b: WorkReport | null): boolean =>
   JSON.stringify({ ...a, shown: undefined }) === JSON.stringify({ ...b, shown: undefined });
 
 /**
- * The rank of a shard's owner, which reads all of it, fences it, compacts it and reports when
- * nothing is open in it.
+ * The rank of a shard's owner. The owner reads the whole shard, fences off writers from earlier
+ * views, compacts it, and reports when all its items are finished.
  */
 export const shardOwner = (shard: number, size: number): number => shard % size;
 
@@ -40,8 +40,8 @@ const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
 
 /**
- * The shard that a member prefers while it owns none. The view counts because masters that replace
- * others one at a time all join with the same rank.
+ * The preferred shard of a member that owns none. It varies with the view, because successive
+ * replacement masters all join with the same rank.
  */
 export const sharedShard = ({ rank, view }: ViewRank, shards: number): number =>
   (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;
@@ -50,7 +50,9 @@ interface Sized {
   readonly size: number;
 }
 
-/** Whether an owner has read its shards up to their known positions and found no open item. */
+/**
+ * Whether an owner has read its shards up to their known positions and found no unfinished item.
+ */
 export const areShardsQuiet = (
   own: readonly (Pick<ShardState, 'shard' | 'number'> &
     Readonly<Record<'pending' | 'leased' | 'committing', Sized>>)[],
@@ -84,8 +86,8 @@ export const ownShardsReport = (states: readonly ShardState[]): OwnShardsReport 
 };
 
 /**
- * The report of a silent owner, in which its shards that were written since count as having pending
- * items. Otherwise no master would look for new items there until the owner is dropped.
+ * Adjusts an unresponsive owner's last report, marking the shards written since then as having
+ * pending items. Otherwise no master would check them for new items until the owner is dropped.
  */
 export const withUnreadPending = (
   report: WorkReport,
@@ -118,10 +120,13 @@ export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
 const inOrder = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b);
 
-/** Pending items per lease, which estimates how long the masters that work there need for them. */
+/**
+ * Pending items per lease: an estimate of how long the current workers will take to empty these
+ * shards.
+ */
 const backlogOf = ({ pending, leased }: OwnShardsReport): number => pending / (leased + 1);
 
-/** The shards with pending items, those of the owner with the largest backlog first. */
+/** The shards with pending items, sorted by their owner's backlog, largest first. */
 const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
   const sorted = homes.toSorted((a, b) => backlogOf(b) - backlogOf(a));
   return [...new Set(sorted.flatMap(({ pendingIn }) => pendingIn))];
@@ -152,9 +157,10 @@ export const combineReports = (
 };
 
 /**
- * Whether a dead root, given its last frame, was still listing inputs. Then the job is unfinished
- * even without open items. This also covers runs that record no selection. A root that exited
- * normally has the lifecycle `left`.
+ * Whether the root master died while inputs were still being listed, according to its last
+ * published state. The job is then incomplete even if all its items are finished. This also works
+ * for runs that record no selection. A root master that exited normally has the lifecycle state
+ * `left`.
  */
 export const diedWhileListing = (root: Pick<Frame, 'lifecycle' | 'work'> | null): boolean => {
   const work = root?.work ?? null;

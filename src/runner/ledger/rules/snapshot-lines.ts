@@ -1,14 +1,16 @@
 /**
- * The lines that follow the header of a snapshot, a delta or an image:
+ * Encodes and parses the lines that follow the header of a ledger snapshot, including its
+ * incremental and binary variants (snapshot.ts):
  *
- *   item lines    one flockstep-snapshot-item-v7 for an item that is not done
- *   pack lines    the tag `p` and a pack of such items (pack.ts)
- *   done lines    `f` and rows: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ mark (12),
- *                 or `t` and the same rows, each followed by its record digest (32)
+ * - Item lines: one flockstep-snapshot-item-v7 record for an item that is not done.
+ * - Pack lines: the tag `p` and a compressed block of such items (pack.ts).
+ * - Done lines: the tag `f` and rows of key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16)
+ *   ‖ mark (12), as described in done-table.ts. With the tag `t`, each row is followed by its
+ *   record digest (32).
  *
- * An item that was done more than once has several rows. The row with the highest token counts,
- * unless the item is also in an item line or a pack. base/records/legacy/snapshot-rows.ts upgrades the
- * done lines of older versions.
+ * An item that was done more than once has several rows. The row with the highest token wins,
+ * unless the item also appears in an item line or a pack. base/records/legacy/snapshot-rows.ts
+ * upgrades the done lines of older versions.
  */
 import { SNAPSHOT_ITEM } from '../../../base/records/generated/snapshot-item.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -93,7 +95,10 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: Line): string => 
   return '';
 };
 
-/** Sets the items in steps. Done rows go first, because the other lines override them. */
+/**
+ * Loads the lines into `table`, yielding after each. Done rows go first, because the other lines
+ * override them.
+ */
 export function* applyLines(table: ItemTable, lines: ParsedLines): Generator<void, void> {
   table.done.reserve(lines.doneRows);
   table.packed.reserve(lines.packs.reduce((sum, { count }) => sum + count, 0));

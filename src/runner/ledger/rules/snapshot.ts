@@ -1,13 +1,14 @@
 /**
- * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A delta has the
- * same format, but only the items that have changed `since` an earlier transaction. An image is
- * a snapshot in the binary form (base/records/items/snapshot-forms.ts), after any transaction.
+ * Encodes and decodes snapshots. A snapshot is the state of a shard after its transactions 1 .. n,
+ * in one file. A delta has the same format, but holds only the items that changed `since` an
+ * earlier transaction. An image is a snapshot in binary encoding
+ * (base/records/items/snapshot-forms.ts), and may be taken after any transaction.
  *
- * The first line is a sealed flockstep-snapshot-v7 header with the length and SHA-256 of the other
- * lines (snapshot-lines.ts).
+ * The first line is a digest-protected flockstep-snapshot-v7 header with the length and SHA-256 of
+ * the other lines (snapshot-lines.ts).
  *
  * A shard restored from these files behaves like one that read its whole log. A file that fails
- * validation is refused with a reason.
+ * validation is rejected with a reason.
  *
  * Capturing the state is synchronous and copies no rows. Encoding and decoding are generators, so
  * that the caller can yield to other work between their steps.
@@ -69,7 +70,10 @@ const withStates = ({ items }: ShardState, keys: readonly string[]): [string, It
     return [item, state];
   });
 
-/** Unless `isPacked`, the snapshot needs no capability, and every item that is not done is decoded. */
+/**
+ * With `isPacked`, items that are not done stay in compressed blocks (pack.ts), which requires the
+ * `packed-items` capability. Otherwise each is decoded and written as a separate line.
+ */
 export const captureShard = (state: ShardState, isPacked = false): CapturedShard => {
   const { pending, leased, committing, failed, withdrawn, setAside } = state;
   const { packed, done } = state.items;

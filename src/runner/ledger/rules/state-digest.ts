@@ -1,8 +1,8 @@
 /**
- * Digests that tell whether data which was derived from a ledger still fits it. A run that only selects
- * the same items again changes none of them. They guard against accidents, not against forgery.
+ * Digests for checking whether data derived from a ledger is still valid. They do not change when a
+ * run merely reselects the same items. They guard against accidents, not forgery.
  *
- * Each is a sum over the items, because the order of the rows depends on the files that a reader has
+ * Each is a sum of per-item hashes, because the order of the rows depends on which files a reader
  * loaded.
  */
 import { hash } from 'node:crypto';
@@ -21,7 +21,7 @@ export interface LedgerDigests {
 export interface ShardDigests extends LedgerDigests, Pick<ShardState, 'selection'> {}
 
 const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
-/** Stands for the number of the present selection, which each run raises. */
+/** Hashed in place of the current selection number, which increases with each run. */
 const PRESENT = -1;
 
 const mix = (state: number, word: number, factor: number): number => {
@@ -47,7 +47,7 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
   const row = new DataView(new ArrayBuffer(STORED_ROW_BYTES + RECORD_BYTES));
   const sums = { attempts: new Sum(), items: new Sum() };
   for (let entry = 0; entry < done.count; entry++) {
-    // A delta omits superseded rows.
+    // Skip superseded rows, which a reader lacks if it loaded an incremental snapshot.
     if (!done.isNewest(entry)) continue;
     rows.store(entry, row, 0);
     const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
@@ -65,7 +65,7 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
   return sums;
 };
 
-/** The items that are not done, in a shard without pending or held items. */
+/** Sums the items that are not done. The shard must have no pending, leased or committing items. */
 const sumOfOthers = ({ items, failed, withdrawn, setAside, selection }: ShardState): Sum => {
   const sum = new Sum();
   for (const index of [failed, withdrawn, setAside])
@@ -78,11 +78,17 @@ const sumOfOthers = ({ items, failed, withdrawn, setAside, selection }: ShardSta
   return sum;
 };
 
-/** An item that runs again keeps its row, so only the count shows that it is no longer done. */
+/**
+ * Includes the number of done items, because an item being rerun keeps its row and so does not
+ * change the sum.
+ */
 const attemptsText = ({ items }: ShardState, sum: Sum): string =>
   JSON.stringify([items.size - items.notDone, sum]);
 
-/** A shard with open items changes with the next run anyway, so its last transaction stands for them. */
+/**
+ * If the shard has unfinished items, the digest of its last transaction is used for `items`, since
+ * the next run will change it anyway.
+ */
 export const shardDigests = (state: ShardState): ShardDigests => {
   const { pending, leased, committing, selection, last } = state;
   const sums = sumsOfDone(state);

@@ -1,7 +1,10 @@
 /**
- * A run that does not continue a `--rerun all` keeps the results that the rerun has not replaced. No
- * change need show them as outdated, so that run says how many there are. A later run says it again
- * only if it keeps more of them, as does the whole line after a trial on a few inputs.
+ * Warns when a `--rerun all` was left unfinished. A later run with different options keeps the
+ * results that the rerun did not replace. Nothing may mark those as outdated, so the run reports
+ * their number. The warning is repeated only if a run keeps more of them, such as a full run after
+ * a trial on a few inputs.
+ *
+ * A revision is one version of the job's command, including its `--rerun` mode.
  */
 import { layout } from '../../../base/records/layout.ts';
 import type { Revision } from '../../../base/records/record-kinds.ts';
@@ -16,11 +19,14 @@ import { listNames, type ReadPorts } from '../../../base/async/record-reader.ts'
 
 interface AbandonedRevision {
   readonly revision: number;
-  /** The most kept results that a run has reported. */
+  /** The highest number of kept results reported so far. */
   readonly reported: number;
 }
 
-/** The last revision with an unrestricted `--rerun all`, if another revision has followed before its end. */
+/**
+ * Finds the last revision with `--rerun all` and no `--only`, if it was superseded before it
+ * finished.
+ */
 export const abandonedRevision = async (
   { directory }: ReadPorts,
   epoch: string,
@@ -80,8 +86,9 @@ export const markReported = async (
 };
 
 /**
- * Ends the revision of a rerun that has no open item left. If failed items of a `--rerun all` retain their
- * results, a plain revision follows instead, so that the rerun counts as abandoned and is not continued.
+ * Marks a rerun's revision as ended, once all its items have finished. However, if failed items of
+ * a `--rerun all` still retain their old results, this starts a revision without `--rerun` instead,
+ * so that the rerun counts as abandoned and is not resumed.
  */
 export const endRerun = async (
   ports: ReadPorts,

@@ -1,13 +1,16 @@
 /**
- * Withdraws the failed items of files whose content has changed, because the user has corrected
- * those inputs.
+ * Withdraws a failed item when its input file's content has changed. The user has presumably
+ * corrected the input, and the new content is a separate item.
  */
 import type { TakenLease } from '../rules/lease.ts';
 import type { NewItem } from '../rules/requests.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
 import type { Selector } from './selector.ts';
 
-/** Values with an origin, as in a step or with `--name`, can change under one name, as a file can. */
+/**
+ * Values with an `origin` (from a pipeline step or `--name`) are treated like files, because their
+ * content can also change while their name stays the same.
+ */
 const isFile = ({
   adopted,
   parameters,
@@ -17,7 +20,7 @@ const isFile = ({
 
 export class CorrectedInputs {
   private readonly selector: Selector;
-  /** The failed items by the identity of their file, collected on first use. */
+  /** The failed items, keyed by their input's path or name. Built on first use. */
   private failed: Map<string, TakenLease[]> | null = null;
 
   constructor(selector: Selector) {

@@ -1,6 +1,6 @@
 /**
- * job.json holds the settings that an epoch can never change. The first master creates it. Every
- * other master, and every later run of the epoch, reads it and must match it.
+ * Creates and reads job.json, which holds a job's immutable settings. The first master creates it.
+ * All other masters, including those of later runs, must match it.
  */
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
@@ -20,7 +20,10 @@ import { capabilityMark } from '../../../base/records/capabilities.ts';
 
 export interface JobOptions {
   readonly epoch: string;
-  /** Null accepts the shards of the existing job, and uses `shardsOfNew` for a new one. */
+  /**
+   * The required number of shards. If null, an existing job keeps its number, and a new job gets
+   * `shardsOfNew`.
+   */
   readonly shards: number | null;
   readonly shardsOfNew: number;
   /** The digest of the options (64 hex). A resumed job may have other options. */
@@ -30,14 +33,14 @@ export interface JobOptions {
    * Whether a new job identifies an input by name and content (the default), or by content alone.
    */
   readonly items?: 'named' | 'content';
-  /** A new job gets its shards only with its first item. */
+  /** For a new job, postpones creating the shards until the first item is added. */
   readonly defersLedger?: boolean;
 }
 
 /**
- * Creates the first segment of each shard. The segment is named after the job's creator and is
- * created before the job record, so no master creates it again after it was retired, even with a
- * stale listing.
+ * Creates each shard's first segment (directory of transactions). It is named after the job's
+ * creator and created before the job record, so no master can recreate it after compaction has
+ * removed it, even with a stale listing.
  */
 export const makeLedger = async (
   directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,
@@ -54,7 +57,10 @@ export const makeLedger = async (
 export const readJob = (ports: ReadPorts, epoch: string): Promise<Job> =>
   readRecord(ports, layout.job(epoch), JOB);
 
-/** A job keeps the rule by which it tells items apart, so a later run cannot ask for another. */
+/**
+ * Warns if `--once-per-content` is ignored. The way in which items are identified is fixed when the
+ * job is created.
+ */
 export const warnOfUnusedIdentity = (
   job: Job,
   oncePerContent: boolean | undefined,

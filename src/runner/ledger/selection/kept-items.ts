@@ -1,7 +1,7 @@
 /**
- * Remembers the finished items that a run has named, until it writes them all at once
- * (runner/ledger/rules/kept.ts). A master that dies before has only left them outside the selection,
- * like the inputs that it had not reached.
+ * Collects the finished items that a run finds among its inputs, so that they can be reselected in
+ * bulk (runner/ledger/rules/kept.ts). If the master dies first, they simply stay unselected, like
+ * the inputs that it had not scanned yet.
  */
 import { NamedItems, type KeptShare } from '../rules/kept.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
@@ -14,7 +14,7 @@ interface KeptLedger {
   readonly submit: (shard: number, request: Request) => Promise<Outcome>;
 }
 
-/** The items of one request that selects them one by one. */
+/** The batch size for items that must be selected individually. */
 const SELECTED_AT_ONCE = 1024;
 
 export class KeptItems {
@@ -25,7 +25,7 @@ export class KeptItems {
     this.ledger = ledger;
   }
 
-  /** The ledger must have the item. */
+  /** The item must already be in the ledger. */
   note(item: string): void {
     const shard = shardOf(item, this.ledger.shards);
     let named = this.named.get(shard);
@@ -34,13 +34,14 @@ export class KeptItems {
   }
 
   /**
-   * Selects the noted items. That takes a key for each of them, or for each finished item that was not
-   * noted, whichever are fewer. `share` is the part of the inputs that this master has read.
+   * Selects the collected items. This writes either their keys or the keys of all other finished
+   * items, whichever are fewer. `share` is the part of the inputs that this master scanned.
    */
   async write(share?: KeptShare): Promise<void> {
     const all = [...this.named];
     this.named = new Map();
-    // Each master begins at another shard, and holds one lock at a time.
+    // With several masters, write the shards sequentially. Each master then starts at a different
+    // shard and holds one lock at a time.
     if (share !== undefined)
       for (const [shard, named] of all) await this.writeShard(shard, named, share);
     else await Promise.all(all.map(([shard, named]) => this.writeShard(shard, named)));

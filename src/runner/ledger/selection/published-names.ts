@@ -1,9 +1,10 @@
 /**
- * Records which content a program has published last under each name.
+ * Tracks the latest content that an agent's program has published (added as an input) under each
+ * name.
  *
- * A new item has the time of its publication as `watchedNs`, which readers compare as they do for a
- * watched file. A content that the job has already gets no transaction and must not run again. If a
- * name changes to such a content, an empty directory holds the time instead.
+ * A new item stores its publication time in `watchedNs`, which readers compare as they do for
+ * watched files. If the job already has the content, no transaction is written and the item must
+ * not run again. The time is then recorded in the name of an empty marker directory instead.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
@@ -15,7 +16,10 @@ import { listNames } from '../../../base/async/record-reader.ts';
 import { prefetchTransactions, trimCache } from '../shard/prefetch.ts';
 
 interface Publication {
-  /** '' if the name has several contents whose order is unknown. */
+  /**
+   * The item's key, or '' if several items were published under the name and their order is
+   * unknown.
+   */
   readonly item: string;
   readonly atNs: bigint;
 }
@@ -33,7 +37,7 @@ const note = (latest: Publications, key: string, { item, atNs }: Publication): v
   else if (known.atNs === atNs && known.item !== item) latest.set(key, { item: '', atNs });
 };
 
-/** The publications of contents that the job had already. */
+/** Reads the markers for publications of content that the job already had. */
 export const readRepublished = async (
   directory: SharedDirectory,
   epoch: string,
@@ -50,7 +54,7 @@ export class PublishedNames {
   readonly #directory: SharedDirectory;
   readonly #epoch: string;
   #latest: Publications = new Map();
-  /** The mark that this master has made last for each name. */
+  /** This master's latest marker directory for each name. */
   readonly #marks = new Map<string, string>();
   #lastNs = 0n;
 
@@ -59,7 +63,10 @@ export class PublishedNames {
     this.#epoch = epoch;
   }
 
-  /** Reads the publications so far. The name of a done item is only in its ending. */
+  /**
+   * Loads the existing publications. The names of done items must be read from their completion
+   * records.
+   */
   async load(states: readonly ShardState[]): Promise<void> {
     const [directory, epoch] = [this.#directory, this.#epoch];
     this.#latest = await readRepublished(directory, epoch);
@@ -90,7 +97,10 @@ export class PublishedNames {
     return this.#lastNs;
   }
 
-  /** `isStored` says that the ledger has this time. Resolves to the item that is replaced, or ''. */
+  /**
+   * Records a publication. `isStored` means that its time is already in the ledger. Resolves to the
+   * key of the item that it replaces, or ''.
+   */
   async record(name: string, publication: Publication, isStored: boolean): Promise<string> {
     const directory = this.#directory;
     const { item, atNs } = publication;

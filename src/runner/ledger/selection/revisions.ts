@@ -1,6 +1,6 @@
 /**
- * The records of a job's revisions (runner/ledger/rules/revisions.ts). The root master writes them, and every
- * master reads them.
+ * Stores a job's revisions, the successive versions of its command
+ * (runner/ledger/rules/revisions.ts). The root master writes them, and every master reads them.
  */
 import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -16,7 +16,10 @@ import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import type { ItemScope } from '../rules/scope.ts';
 
-/** The digest of the `--only` names that restrict a rerun. `names` is the listing of the revisions. */
+/**
+ * The digest of the `--only` names that restrict a rerun. `names` is the listing of the revisions
+ * directory.
+ */
 export const scopeOfRevision = (names: readonly string[], revision: number): string | undefined =>
   names.find((name) => name.startsWith(`${revision}.only.`))?.split('.')[2];
 
@@ -95,8 +98,8 @@ export const previewRevision = async (
 };
 
 /**
- * Records that the revision has no open items, so that a later run with the same `--rerun` begins a
- * new revision.
+ * Records that all of the revision's items have finished, so that a later run with the same
+ * `--rerun` starts a new revision.
  */
 export const endRevision = (ports: ReadPorts, epoch: string, revision: number): Promise<void> =>
   ports.directory.makeDirectory(layout.revisionEnd(epoch, revision));
@@ -107,7 +110,7 @@ const lastNumber = ({ directory }: ReadPorts, epoch: string): number =>
 export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revision[]> =>
   readRevisions(ports, epoch, lastNumber(ports, epoch));
 
-/** The command of the last revision, as it is shown to people. */
+/** The latest revision's command, for display. */
 export const lastCommand = async (ports: ReadPorts, epoch: string): Promise<string> => {
   const last = lastNumber(ports, epoch);
   return last === 0

@@ -1,7 +1,7 @@
 /**
- * Records a job's current selection (runner/ledger/rules/selection.ts), and whether all its inputs were
- * listed. A selection takes the number of the view in which it began, so it needs no counter of its
- * own.
+ * Records a job's current selection (runner/ledger/rules/selection.ts), and whether all its inputs
+ * were listed. A selection is numbered after the view in which it started, so it needs no counter
+ * of its own.
  */
 import { boundedText, refuseUsage } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
@@ -15,8 +15,8 @@ export interface JobSelection {
   /** 0 until a run has recorded a selection. */
   readonly selection: number;
   /**
-   * The run that began the selection ended before it had listed all its inputs, or is still listing
-   * them.
+   * The run that started the selection is still listing its inputs, or stopped before listing them
+   * all.
    */
   readonly isIncomplete: boolean;
 }
@@ -30,7 +30,7 @@ export const lastSelection = async (
   return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
 };
 
-/** 0 if no run before the view `before` has listed all its inputs. */
+/** The latest fully listed selection that started before view `before`, or 0 if there is none. */
 export const lastListedSelection = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
@@ -54,7 +54,10 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
   );
 };
 
-/** `inputOptions` is the digest of the input options, which names a directory inside the mark. */
+/**
+ * Creates the selection's marker directory. `inputOptions`, the digest of the input options, is
+ * stored as the name of a subdirectory.
+ */
 export const beginSelection = (
   directory: SharedDirectory,
   epoch: string,
@@ -65,7 +68,10 @@ export const beginSelection = (
   return directory.makeDirectory(inputOptions === undefined ? path : `${path}/${inputOptions}`);
 };
 
-/** Lists a folder of the job that may not exist, without looking up an absent name [P-2]. */
+/**
+ * Lists a job subdirectory that may not exist. It checks the parent's listing first, because
+ * clients may cache a failed lookup [P-2].
+ */
 export const listInJob = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
@@ -78,8 +84,8 @@ export const listInJob = async (
 };
 
 /**
- * Resolves to a lookup of each selection's digest of input options. A selection without one, as in
- * format 3, takes that of the next selection that has one.
+ * Resolves to a function that returns a selection's digest of input options. If a selection has
+ * none, as in format 3, the digest of the next selection that has one is used.
  */
 export const inputOptionsOf = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
@@ -104,8 +110,8 @@ export const markListed = (
 const FIRST_REFUSAL = 'first';
 
 /**
- * Records that a master has refused an input. `text` names it and the reason. Only the first text is
- * kept.
+ * Records that a master rejected an input. `text` names the input and the reason. Only the first
+ * message is stored.
  */
 export const markRefused = async (
   directory: SharedDirectory,
@@ -119,8 +125,8 @@ export const markRefused = async (
 };
 
 /**
- * Null unless a master has refused an input of the last selection, which therefore lacks its item.
- * Otherwise the text of the first refusal, or '' if this host cannot read it.
+ * Returns the first message about an input that was rejected from the latest selection. Returns
+ * null if none was rejected, or '' if this host cannot read the message.
  */
 export const readRefusal = async (
   directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,

@@ -1,11 +1,11 @@
 /**
- * Brings items into the selection (runner/ledger/rules/selection.ts): adds new items, and selects known
- * ones and, with feedback, their descendants. It works on the live ledger and on the copy of a dry
- * run.
+ * Brings items into the selection (runner/ledger/rules/selection.ts). It adds new items and
+ * reselects existing ones. With `--feedback`, it also reselects their descendants: the items
+ * created from their output. It works on both the live ledger and a dry run's copy.
  *
- * Invariant: an item with a result enters the selection only after the files that it produced. So a
- * master that dies halfway leaves no gap: the next run that names the input reaches every
- * unselected descendant.
+ * Invariant: an item with a result is selected only after the files that it produced. So if a
+ * master dies halfway, the next run that includes the input still reaches every unselected
+ * descendant.
  */
 import { invariant } from '../../../base/errors/assert.ts';
 import type { OutputFile } from '../../../base/ports/results.ts';
@@ -58,16 +58,19 @@ export interface SelectorLedger extends Shards {
   readonly readAll: () => Promise<void>;
 }
 
-/** The most result records that are read in parallel. */
+/** The maximum number of result records read in parallel. */
 const READS_AT_ONCE = 16;
-/** Fewer items are selected one by one, which takes a few kilobytes and needs no capability `kept-items`. */
+/**
+ * Jobs with fewer items reselect them individually rather than in bulk. That takes only a few
+ * kilobytes, and does not require the `kept-items` format capability.
+ */
 export const KEPT_ITEMS_MIN = 100;
 
 export class Selector {
   identity: IdentityRule;
   selection: number;
   readonly kept: KeptItems;
-  /** True while only some shards have selected their part of a list. */
+  /** True while `reselect` has updated some shards but not all. */
   isReselecting = false;
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
@@ -98,10 +101,10 @@ export class Selector {
   }
 
   /**
-   * Adds or selects items. The first input with a given content gets the content's digest as its
-   * key, and later ones get twin keys. A file that a command produced is accepted only if its
-   * parent is selected. After `signal` aborts, items whose descendants were not all found stay
-   * unselected.
+   * Adds or selects items. The first input with a given content uses the content's digest as its
+   * key; later ones (twins) get a key that also covers their name. A file that a command produced
+   * is accepted only if its parent is selected. After `signal` aborts, items whose descendants were
+   * not all found stay unselected.
    */
   async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
     const bad = items.find((item) => !isNewItem(item)) ?? null;
@@ -128,9 +131,9 @@ export class Selector {
   }
 
   /**
-   * Notes the finished items that need only be selected in `kept`, and returns the others, for `add`.
-   * With feedback it notes none, because descendants must enter the selection first. A job's first
-   * selection has nothing to keep.
+   * Queues in `kept` the finished items that only need reselecting, and returns the rest for `add`.
+   * Nothing is queued with `--feedback`, where descendants must be selected first, or in a job's
+   * first selection.
    */
   noteKept(items: readonly NewItem[]): readonly NewItem[] {
     const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
@@ -154,8 +157,9 @@ export class Selector {
   }
 
   /**
-   * Has the effect of `add` for all items of a list that an earlier scan has selected. Resolves to false,
-   * and selects nothing, if this run may treat some of them differently from the others.
+   * Reselects a whole list that an earlier scan selected, with the same effect as calling `add` for
+   * each item. Resolves to false, and selects nothing, if any item may need individual handling,
+   * such as a rerun.
    */
   async reselect(list: SelectedList): Promise<boolean> {
     const { outdated, verdicts, retriesFailed, filesOf, heldCancels } = this.options;
@@ -175,13 +179,13 @@ export class Selector {
     return this.name(items, { outdated, verdicts, retriesFailed });
   }
 
-  /** Selects an item, and runs it again if it is finished, because its result cannot be used. */
+  /** Selects an item and, if it is finished, discards its result and runs it again. */
   async repeat(item: NewItem): Promise<Added> {
     const outdated = new Set([this.stateOf(this.keyOf(item))?.round ?? 0]);
     return this.name([this.withIdentityRule(item)], { outdated, discardsResults: true });
   }
 
-  /** Stores the `rank` of items that have none yet. */
+  /** Stores the priority (`rank`) of items that have none yet. */
   async rank(items: readonly NewItem[]): Promise<void> {
     const submitted = this.states.flatMap((state) =>
       chunksOf(items.filter(({ item }) => this.shardOf(item) === state)).map((chunk) =>
@@ -203,7 +207,7 @@ export class Selector {
     await this.kept.write();
   }
 
-  /** Makes every failed item of the selection pending again, with all its attempts. */
+  /** Makes every selected failed item pending again, and resets its attempt count. */
   async retryFailed(): Promise<void> {
     const items = this.states
       .flatMap(({ failed }) => [...failed])
@@ -211,7 +215,10 @@ export class Selector {
     await Promise.all(items.map((item) => this.submit({ kind: 'retry', item })));
   }
 
-  /** A selector on the same ledger whose changes belong to the stored request at `position`. */
+  /**
+   * Returns a selector whose changes are attributed to the user request at `position` in the
+   * request log.
+   */
   forRequest(position: number): Selector {
     const submit: SelectorLedger['submit'] = (shard, request) => {
       const isSteered =
@@ -224,7 +231,10 @@ export class Selector {
     return selector;
   }
 
-  /** Every stored request up to this position is in the ledger, as far as the logs were read. */
+  /**
+   * All user requests up to this position have been applied, according to the transactions read so
+   * far.
+   */
   get applied(): number {
     return Math.max(...this.states.map(({ applied }) => applied));
   }
@@ -240,12 +250,12 @@ export class Selector {
     return this.ledger.submit(this.shardOf(request.item).shard, request);
   }
 
-  /** The key of an input in the ledger, as far as the logs were read. */
+  /** The input's key in the ledger, according to the transactions read so far. */
   keyOf(found: NewItem): string {
     return this.itemOf(found).item;
   }
 
-  /** The input as the ledger has it, under that key. */
+  /** Converts an input to its ledger form, with a twin key if needed. */
   itemOf(found: NewItem): NewItem {
     const item = this.withIdentityRule(found);
     return this.isTwin(item) ? twinOf(item) : item;
@@ -256,8 +266,8 @@ export class Selector {
   }
 
   /**
-   * Returns a test of whether the job, or its selection, has an item with an identity. It ignores
-   * later changes.
+   * Returns a predicate that tests whether the job, or its selection, has an item with a given path
+   * or name. It does not reflect later changes.
    */
   lookup(among: 'job' | 'selection'): (identity: string) => boolean {
     const selection = among === 'job' ? 0 : this.selection;
@@ -276,7 +286,8 @@ export class Selector {
         const state = items.get(item);
         invariant(state !== undefined, 'an indexed item is known');
         const { phase, selection = 0, content = item } = state;
-        // A row lacks the content of a twin, so an item that runs again needs its file to be read.
+        // The table of done items lacks a twin's content digest, so the file of an item that will
+        // be rerun must be read again.
         const isFinished = phase === 'done' && !isOutdated(item, state, rule);
         const isUnchanged =
           phase === 'done'
@@ -304,8 +315,8 @@ export class Selector {
   }
 
   /**
-   * Selects open items as they are found, so that workers can start, and finished ones from the
-   * deepest level up.
+   * Selects unfinished items as they are found, so that workers can start, and then finished ones
+   * from the deepest level up.
    */
   private async addWithDescendants(
     items: readonly NewItem[],
@@ -335,7 +346,8 @@ export class Selector {
   }
 
   /**
-   * Whether the item keeps a result from an earlier selection, whose files must be selected too.
+   * Whether the item's result from an earlier selection is reused, so that its output files must be
+   * selected too.
    */
   private isFollowed(item: NewItem, rule: RerunRule): boolean {
     const key = this.keyOf(item);
@@ -349,7 +361,10 @@ export class Selector {
     );
   }
 
-  /** Skips the keys in `visited`, and adds the others to it. */
+  /**
+   * Returns the parents' output files as items. Skips the keys in `visited`, and adds the new keys
+   * to it.
+   */
   private async childrenOf(
     parents: readonly NewItem[],
     visited: Set<string>,
@@ -414,13 +429,19 @@ export class Selector {
     }
   }
 
-  /** Whether an item that precedes this one in the list may be on its way to another shard. */
+  /**
+   * Whether an item that precedes this one in the input list may still be being written to another
+   * shard.
+   */
   isAheadOfList(item: ItemState): boolean {
     for (const { position } of this.arriving) if (position < positionOf(item)) return true;
     return false;
   }
 
-  /** Resolves to the items whose key already belongs to another item. */
+  /**
+   * Adds or selects items under their given keys. Resolves to those whose key already belongs to
+   * another item.
+   */
   private async nameKeyed(
     items: readonly NewItem[],
     rule: RerunRule,
@@ -461,7 +482,10 @@ export class Selector {
     return twins;
   }
 
-  /** Once an input is cancelled, another content of it is an item that runs. */
+  /**
+   * Whether this cancellation was already applied to a version of the input. It applies only once,
+   * so a version with new content does run.
+   */
   private wasCancelled(item: NewItem, { position, selection }: HeldCancel): boolean {
     const identity = this.identityOf(item.name ?? '', item.origin);
     return this.states.some(({ items }) =>

@@ -1,6 +1,6 @@
 /**
- * The numbered create-once records in `sources/`. Each holds the whole catalog, so only the last
- * one is read.
+ * Stores the catalog of the directories and tables that a job's inputs came from. Each update is a
+ * new numbered record in `sources/` with the whole catalog, so only the latest is read.
  */
 import type { KnownSources, SourceCatalog } from '../../../base/ports/sources.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
@@ -12,7 +12,7 @@ import { highestNumber } from '../../../base/records/segment.ts';
 
 const BOUND = { maxBytes: SOURCES_BYTES_MAX };
 
-/** `atLeast` is a number that is known to exist, and that a stale listing may lack. */
+/** `atLeast` is a record number that is known to exist, even if a stale listing omits it. */
 export const readSources = async (
   ports: ReadPorts,
   epoch: string,

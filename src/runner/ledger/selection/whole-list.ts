@@ -1,9 +1,9 @@
 /**
- * Selects all items of an unchanged list at once [P-323].
+ * Reselects all the items of an unchanged input list at once [P-323].
  *
- * Guarantee: it selects exactly the items that the list has named. That rests on the ledger alone: the
- * items that are left in the earlier selection must have the list's checksum. Whatever was added,
- * withdrawn or selected by another run since then changes that sum.
+ * Guarantee: exactly the list's items are selected. This is verified against the ledger alone: the
+ * items remaining in the earlier selection must match the list's checksum. Any item that another
+ * run has since added, withdrawn or reselected changes the checksum.
  */
 import type { SelectedList } from '../../../base/ports/inputs.ts';
 import { KeyChecksum } from '../rules/key-checksum.ts';
@@ -24,9 +24,10 @@ export const checksumOf = (states: readonly ShardState[], selection: number): Ke
   return checksum;
 };
 
-/** Whether the items whose last selection is that of the list are exactly the list's items. */
+/** Whether the items last selected in `list.selection` are exactly the list's items. */
 export const isIntact = async ({ logs, submit }: Shards, list: SelectedList): Promise<boolean> => {
-  // Once a shard has entered this run's selection, no item can enter an earlier one.
+  // First move every shard to this run's selection, after which no item can be added to an earlier
+  // one.
   await Promise.all(logs.map(({ state }) => submit(state.shard, { kind: 'fence' })));
   const states = logs.map(({ state }) => state);
   return checksumOf(states, list.selection).text === list.checksum;
@@ -36,7 +37,8 @@ export const isIntact = async ({ logs, submit }: Shards, list: SelectedList): Pr
 export const keepAll = async ({ logs, submit }: Shards, from: number): Promise<void> => {
   const keepShard = async (log: Shards['logs'][number], shard: number): Promise<void> => {
     await submit(shard, { kind: 'keep-all', from });
-    // A `keep` skips leased and committing items, and those that its own transaction changes.
+    // The bulk operation skips leased and committing items, and any that the same transaction
+    // changes. Select those individually.
     const skipped = log.state.items.keysInSelection(from).map((item) => finishedItemOf(item));
     for (const items of chunksOf(skipped)) await submit(shard, { kind: 'add', items });
   };

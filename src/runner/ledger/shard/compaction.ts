@@ -1,6 +1,8 @@
 /**
- * Decides when a shard starts a new segment, then writes its snapshot and retires what two
- * snapshots cover. It also decides when a large shard gets a new image.
+ * Schedules the compaction of a shard's log. The log is split into directories called segments. A
+ * roll closes the current segment, after which a snapshot is written, and segments covered by two
+ * snapshots are retired (removed). This also decides when a large shard gets a new image, which is
+ * a fast-loading binary snapshot.
  *
  * A snapshot is due when the log has grown by the snapshot's estimated size, so all snapshots
  * together cost no more bytes than the log. It is also due after a fixed number of transactions,
@@ -20,13 +22,22 @@ import { removeDeltas } from './deltas.ts';
 const KEPT_BYTES = 320;
 const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
-/** Fewer items are stored as lines, which are read quickly enough and need no capability `packed-items`. */
+/**
+ * Below this number, items are stored as plain lines rather than compressed blocks. That is fast
+ * enough, and does not require the `packed-items` format capability.
+ */
 const PACKED_ITEMS_MIN = 16_384;
-/** No image is written after an import whose transactions are smaller than this fraction of an image. */
+/**
+ * Adding inputs triggers a new image only if their transactions reach this fraction of the image's
+ * size.
+ */
 const IMPORT_FRACTION_MIN = 0.1;
-/** A reader passes over all rows for each `keep`. This many take about as long as loading an image. */
+/**
+ * Replaying a `keep` (a bulk reselection) scans all rows. This many take about as long as loading
+ * an image.
+ */
 const KEEPS_PER_IMAGE = 64;
-/** A roll that loses the race for its number this often is postponed. */
+/** A roll is postponed after losing the race for its transaction number this many times. */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
 
@@ -36,9 +47,9 @@ export class Compaction {
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
   /**
-   * What decides when the next image is due. `number` is the transaction of this master's last image, or
-   * the one at which it began. `bytes` and `keeps` count the transactions since, including those that it
-   * replayed at its start. `inherited` is the size of the replayed ones.
+   * Tracks when the next image is due. `number` is the transaction of this master's last image, or
+   * its position at startup. `bytes` and `keeps` total the transactions since then, including those
+   * replayed at startup, whose size is `inherited`.
    */
   #image = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
@@ -60,7 +71,7 @@ export class Compaction {
 
   /** Call this after each applied transaction. */
   note({ operations }: Transaction, state: ShardState, bytes: number): void {
-    // Each master of a run writes a `keep` for its share. Together they count as one.
+    // Each master writes a `keep` for its share of the inputs. Together they count as one.
     for (const operation of operations)
       if (operation.kind === 'keep') this.#image.keeps += 1 / (operation.share?.size ?? 1);
     this.#image.bytes += bytes;
@@ -68,7 +79,10 @@ export class Compaction {
     else this.#bytes += bytes;
   }
 
-  /** Whether a snapshot is requested, it or an image is being written, or a segment is being retired. */
+  /**
+   * Whether a roll is requested, a snapshot or image is being written, or a segment is being
+   * retired.
+   */
   get isBusy(): boolean {
     return this.#wantsRoll || this.#working !== null;
   }
@@ -96,9 +110,9 @@ export class Compaction {
   }
 
   /**
-   * An image is due after a snapshot, after many runs, after an import that has changed much, and
-   * when the log has grown by the image's size. During an import, the last two of these would be
-   * outdated at once.
+   * An image is due after a snapshot, after many runs, after many inputs were added, or when the
+   * log has grown by the image's size. The last two wait until all inputs are added, because the
+   * image would immediately be outdated.
    */
   writeImageIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;
@@ -117,12 +131,15 @@ export class Compaction {
     );
   }
 
-  /** Keys are digests, so the shards are about equally full. */
+  /**
+   * Estimates the job's size from this shard. Keys are digests, so the shards are about equally
+   * full.
+   */
   #isPacked({ items, shards }: ShardState): boolean {
     return items.notDone * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
   }
 
-  /** Call this when another writer's transaction took the number of the roll. */
+  /** Call this when a roll loses its transaction number to another writer. */
   missed(): void {
     this.#misses++;
     if (this.#misses >= MISSES_MAX) this.postpone();

@@ -1,13 +1,15 @@
 /**
- * The deltas of one shard. Each holds the items that a stretch of transactions has changed
- * (rules/snapshot.ts), so that a command need not replay the stretch. A snapshot costs as much as the
- * job is large, and so is rare; a delta costs only what has changed.
+ * Reads and writes a shard's deltas. A delta is an incremental snapshot of the items changed by a
+ * range of transactions (rules/snapshot.ts), which saves readers from replaying that range. Full
+ * snapshots are rare, because their cost grows with the job; a delta's cost depends only on what
+ * changed.
  *
- * Deltas are derived data. A reader replays every stretch whose delta is missing, damaged or not
- * of this log.
+ * Deltas are only a cache. A reader replays any range whose delta is missing, damaged or from a
+ * different log.
  *
- * Where a stretch ends depends on the log alone. So any writer continues the deltas of any other.
- * A stretch also ends with a `keep`, and then has no delta, which would hold every kept item.
+ * Range boundaries depend only on the log, so any writer can continue another's deltas. A `keep`
+ * operation (a bulk reselection) also ends a range. That range gets no delta, because it would
+ * contain every reselected item.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
 import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';
@@ -27,11 +29,14 @@ import {
 } from '../rules/snapshot.ts';
 import type { LedgerContext, ReaderContext } from '../types.ts';
 
-/** The bytes of transactions, over all shards, that no delta covers yet. Replaying them takes under a second. */
+/**
+ * The maximum size, over all shards, of the transactions not yet covered by a delta. Replaying this
+ * much takes under a second.
+ */
 const STRETCHES_BYTES = 2 * 1024 * 1024;
-/** With many shards, shorter stretches would make too many files. */
+/** With many shards, shorter ranges would create too many files. */
 const STRETCH_BYTES_MIN = 128 * 1024;
-/** Opening a transaction costs about as much as replaying so many bytes. */
+/** Opening a transaction file costs about as much as replaying this many bytes. */
 const FILE_BYTES = 1024;
 
 const NAME = /^(0|[1-9][0-9]{0,15})-([1-9][0-9]{0,15})\.jsonl$/;
@@ -42,7 +47,7 @@ interface Stretch {
   readonly number: number;
 }
 
-/** In the order of the log. */
+/** Lists the ranges that have a delta, in log order. */
 export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stretch[] =>
   (unlessFailing(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => {
@@ -52,8 +57,8 @@ export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stre
     .toSorted((a, b) => a.since - b.since);
 
 /**
- * Whether the segment has this very transaction. The log may have been put back from a copy, or have
- * lost its last transaction.
+ * Whether the log contains a transaction with this number and digest. It may not if the log was
+ * restored from a backup or lost its last transaction.
  */
 export const isInLog = (
   { ports, epoch }: ReaderContext,
@@ -65,7 +70,7 @@ export const isInLog = (
   return bytes !== null && sealedDigest(bytes) === last;
 };
 
-/** Moves `state` to the end of the stretch, if its delta is valid and follows the state. */
+/** Advances `state` to the end of the range, if the delta is valid and starts at that state. */
 export const applyDelta = (context: ReaderContext, state: ShardState, stretch: Stretch): void => {
   const path = layout.delta(state.epoch, state.shard, stretch);
   const bytes = unlessFailing(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
@@ -76,7 +81,7 @@ export const applyDelta = (context: ReaderContext, state: ShardState, stretch: S
   if (isInLog(context, state, header)) atOnce(applySnapshot(state, parsed));
 };
 
-/** Removes the deltas that a snapshot at `number` has made needless. */
+/** Removes the deltas made obsolete by a snapshot at `number`. */
 export const removeDeltas = async (
   context: ReaderContext,
   { shard, number }: Pick<ShardState, 'shard' | 'number'>,
@@ -109,7 +114,10 @@ export class DeltaWriter {
       context.stretchBytes ?? Math.max(STRETCH_BYTES_MIN, STRETCHES_BYTES / context.shards);
   }
 
-  /** Call this before each transaction is applied. A snapshot or a delta also begins a stretch. */
+  /**
+   * Call this before each transaction is applied. It starts a new range if needed, including after
+   * a snapshot or delta was loaded.
+   */
   before({ number, last, items }: ShardState): void {
     if (this.#open?.number === number) return;
     const changes = items.trackChanges();

@@ -1,10 +1,11 @@
 /**
- * Tells what has become of the items of one shard since a position in its log.
+ * Reports how the items of one shard have changed since a saved position in its log. A completion
+ * record (`ending`) describes the attempt that finished an item.
  *
- * It compares each item's state at the position with its state now, so an item that has ended twice
- * meanwhile is reported once. Normally only the items that the new transactions name are compared.
- * All started items are compared if a new selection has begun, or if a snapshot has replaced
- * transactions that were not read.
+ * Each item's state at the position is compared with its current state, so an item that finished
+ * twice in between is reported once. Normally only the items mentioned in new transactions are
+ * compared. All started items are compared if a new selection has started, or if unread
+ * transactions were skipped by loading a snapshot.
  */
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -30,22 +31,25 @@ export interface EndedItem {
   readonly epoch: string;
   readonly item: string;
   readonly token: number;
-  /** An item is done from its commit on. A cancelled item has failed. */
+  /** An item counts as done as soon as it is committed. A cancelled item counts as failed. */
   readonly status: 'done' | 'failed';
-  /** Whether the item is in the present selection. */
+  /** Whether the item is in the current selection. */
   readonly isCurrent: boolean;
   readonly state: ItemState;
-  /** Undefined if no command has ended, as for a cancelled item, or if the ledger has not kept it. */
+  /**
+   * Undefined if no command finished, as for a cancelled item, or if the ledger no longer has the
+   * record.
+   */
   readonly ending: Ending | undefined;
 }
 
 export type ItemChange =
   | EndedItem
-  /** The item runs again, so its ending no longer counts. */
+  /** The item will run again, so its previous outcome no longer applies. */
   | { readonly kind: 'open'; readonly item: string }
-  /** The item's input has changed, so it will not end. */
+  /** The item's input has changed, so the item will never finish. */
   | { readonly kind: 'withdrawn'; readonly item: string }
-  /** An ended item has left the selection, or has entered it again. */
+  /** A finished item has left or re-entered the selection. */
   | { readonly kind: 'selection'; readonly item: string; readonly isCurrent: boolean };
 
 export interface ShardPosition {
@@ -54,9 +58,9 @@ export interface ShardPosition {
   /** The digest of that transaction. */
   readonly last: string;
   readonly selection: number;
-  /** Whether every ended item was in that selection. */
+  /** Whether every finished item was in `selection`. */
   readonly isAllCurrent: boolean;
-  /** Some item was to run again, and so may return to a retained result. */
+  /** Some item was awaiting a rerun, so its previous result may be restored later. */
   readonly hasReopened?: true;
 }
 
@@ -68,7 +72,7 @@ export const START: ShardPosition = { number: 0, last: '', selection: 0, isAllCu
 
 const LISTING_PAUSE_MS = 100;
 
-/** These operations neither end an item nor change one that has ended. */
+/** Operations that neither finish an item nor change a finished one. */
 const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
   'add',
   'claim',
@@ -80,7 +84,10 @@ const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
 export const hasEnded = (state: ItemState | undefined): boolean =>
   state !== undefined && (hasResult(state) || state.phase === 'failed');
 
-/** The items that were reported with a new ending. The number of a row takes less memory than a key. */
+/**
+ * The items already reported with a new completion record. Done items are stored by row number,
+ * which takes less memory than a key.
+ */
 class Reported {
   readonly #done: DoneTable;
   readonly #rows = new Set<number>();
@@ -98,7 +105,7 @@ class Reported {
     return phase === 'done' ? this.#rows.has(this.#done.find(item)) : this.#keys.has(item);
   }
 
-  /** False if the item is there already. */
+  /** Returns false if the item was already in the set. */
   add(item: string, { phase }: ItemState): boolean {
     const before = this.#rows.size + this.#keys.size;
     if (phase === 'done') this.#rows.add(this.#done.find(item));
@@ -112,9 +119,9 @@ export class ShardFollower {
   readonly #reader: ShardReader;
   #isRecovered = false;
   #position: ShardPosition;
-  /** For each item that a transaction after the reported position names, its state at that position. */
+  /** The state, at the saved position, of each item mentioned by a later transaction. */
   readonly #priors = new Map<string, ItemState | undefined>();
-  /** The last ending of each item in the transactions that were read since the position. */
+  /** Each item's last completion record in the transactions read since the position. */
   readonly #endings = new Map<string, Ending>();
   /** The numbers of those transactions. */
   readonly #applied = new Set<number>();
@@ -135,7 +142,8 @@ export class ShardFollower {
     this.#mentioning = mentioning;
     if (position.number === 0)
       this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
-    // A delta skips the states within its stretch, and those from the position on are needed.
+    // Use deltas (incremental snapshots) only up to the saved position, because they skip the
+    // intermediate states that are needed after it.
     const deltasUntil = Math.min(context.deltasUntil ?? 0, position.number || Infinity);
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {
@@ -161,8 +169,8 @@ export class ShardFollower {
   }
 
   /**
-   * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
-   * if the log no longer has the position, for longer than a listing can be stale.
+   * Reads all visible transactions. `origin` is the ID of the job's creator. Throws E_RECORD if the
+   * saved position is missing from the log for longer than a stale listing could explain.
    */
   async read(origin: string, shortLog: TransactionFiles | null = null): Promise<void> {
     await (this.#isRecovered
@@ -202,7 +210,9 @@ export class ShardFollower {
     );
   }
 
-  /** Yields at most one change for each item, and then moves the position to what was read. */
+  /**
+   * Yields at most one change per item, then advances the position to the last transaction read.
+   */
   *changes(): Generator<ItemChange, void> {
     if (this.state.number <= this.#position.number) return this.skip();
     const reported = new Reported(this.state.items.done);
@@ -217,7 +227,8 @@ export class ShardFollower {
     for (const change of this.#mayHaveRestored ? this.#withEarlierEndings(others) : others) {
       const lacksEnding =
         change.kind === 'ended' && change.ending === undefined && change.state.cancelled !== true;
-      // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
+      // Corruption can hide a completion record from the fast byte search. Reread with digest
+      // checks, which throws in that case.
       if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings({ checks: 'digest' }));
       isChecked ||= lacksEnding;
       yield change;
@@ -229,7 +240,7 @@ export class ShardFollower {
     return this.#position.hasReopened === true && this.state.selection > this.#position.selection;
   }
 
-  /** The ending of a restored result precedes the position. */
+  /** Attaches completion records to restored results. Those records precede the saved position. */
   *#withEarlierEndings(changes: Iterable<ItemChange>): Generator<ItemChange> {
     const restored = new Map<string, EndedItem>();
     for (const change of changes)
@@ -245,7 +256,7 @@ export class ShardFollower {
     yield* restored.values();
   }
 
-  /** Moves the position to what was read, without reporting the changes. */
+  /** Advances the position to the last transaction read, without reporting changes. */
   skip(): void {
     this.#mentioning = undefined;
     const { number, last, selection, earlier, setAside, items } = this.state;
@@ -274,8 +285,8 @@ export class ShardFollower {
       if (operation.kind === 'view' && (operation.selection ?? 0) > selection)
         for (const [item] of items.retained())
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
-      // A `keep` of the position's own selection needs no prior states, because its items were current
-      // at the position too.
+      // A bulk reselection (`keep`) needs prior states only if it is from an older selection.
+      // Otherwise its items were already current at the saved position.
       if (operation.kind === 'keep' && operation.from < this.#position.selection)
         for (const item of coveredKeys(items, operation))
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
@@ -304,7 +315,7 @@ export class ShardFollower {
     return endingsBetween(this.#context.ports.directory, this.state, query);
   }
 
-  /** The state of the item, if this is the ending that counts. */
+  /** The item's state, or undefined if this completion record has been superseded. */
   #endedBy({ item, token }: Ending): ItemState | undefined {
     const state = this.state.items.get(item);
     return state?.grants === token && hasEnded(state) ? state : undefined;
@@ -317,7 +328,7 @@ export class ShardFollower {
     return { kind: 'ended', epoch, item, token: state.grants, status, isCurrent, state, ending };
   }
 
-  /** The items that can have changed without a new ending. */
+  /** The items that may have changed without a new completion record. */
   *#started(reported: Reported): Generator<readonly [string, ItemState]> {
     const { items } = this.state;
     if (this.#mentioning !== undefined) return yield* items.failures();
@@ -347,7 +358,8 @@ export class ShardFollower {
     const wasWithdrawn = prior?.phase === 'withdrawn';
     if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
     if (!hasEnded(state)) return hasEnded(prior) || wasWithdrawn ? { kind: 'open', item } : null;
-    // The token of a failed item is granted again after its result was restored.
+    // Tokens alone are not enough: after an old result is restored, a failed attempt's token can be
+    // granted again.
     if (prior?.grants !== state.grants || !hasEnded(prior) || hasResult(prior) !== hasResult(state))
       return this.#ended(item, state);
     const isCurrent = isSelected(state, this.state.selection);
@@ -355,7 +367,10 @@ export class ShardFollower {
     return isCurrent === wasCurrent ? null : { kind: 'selection', item, isCurrent };
   }
 
-  /** Without the states at the position, reports all that may have changed and has no new ending. */
+  /**
+   * The fallback when the states at the saved position are unknown: reports every item that may
+   * have changed without a new completion record.
+   */
   *#restated(reported: Reported): Generator<ItemChange> {
     const failed = new Map<string, ItemState>();
     for (const [item, state] of this.#started(reported)) {
@@ -372,7 +387,8 @@ export class ShardFollower {
       }
     }
     if (failed.size === 0) return;
-    // An item can fail without an ending, so only an older ending shows that a failure is not new.
+    // An item can fail without a completion record, so a failure is treated as new unless an older
+    // record matches it.
     for (const ending of this.#stored({ after: 0, until: this.#position.number, mentioning: [] })) {
       if (failed.get(ending.item)?.grants === ending.token) failed.delete(ending.item);
       if (failed.size === 0) return;

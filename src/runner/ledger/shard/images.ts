@@ -1,9 +1,9 @@
 /**
- * The image of a large shard: its whole state after any transaction, in the binary form
- * (base/records/items/snapshot-forms.ts). Its file ends in `.checkpoint`. A master or a command loads it
- * in place of a snapshot and the deltas after that, which saves it time and memory.
+ * Reads and writes images. An image is a binary snapshot of a large shard after any transaction
+ * (base/records/items/snapshot-forms.ts), stored in a `.checkpoint` file. Loading it takes less
+ * time and memory than loading a regular snapshot and the incremental ones after it.
  *
- * Images are derived data. A reader ignores one that is damaged or not of this log.
+ * Images are only a cache. Readers ignore an image that is damaged or belongs to a different log.
  */
 import { messageOf } from '../../../base/errors/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -24,7 +24,10 @@ const listImages = ({ ports, epoch }: ReaderContext, shard: number): number[] =>
     .flatMap((name) => NAME.exec(name)?.[1] ?? [])
     .map(Number);
 
-/** Null unless the newest image that the reader may use is valid, and no snapshot is newer. */
+/**
+ * Loads the newest usable image. Returns null if there is none, it is invalid, or a snapshot is
+ * newer.
+ */
 export const loadImage = async (
   context: ReaderContext,
   shard: number,
@@ -46,13 +49,14 @@ export const loadImage = async (
   );
   if (!restored.ok || restored.state.number !== number) return null;
   const { state } = restored;
-  // The name of a segment is random, so it identifies the transaction before it.
+  // Check that the image belongs to this log. At a snapshot boundary it suffices that the next
+  // segment (transaction directory) exists, because its name is random.
   const isOfLog =
     number === snapshot ? names.includes(state.segment) : isInLog(context, state, state);
   return isOfLog ? state : null;
 };
 
-/** Replaces the shard's image by one of `state` as it is now. A failure is only logged. */
+/** Replaces the shard's image with one of the current `state`. A failure is only logged. */
 export const writeImage = async (
   context: LedgerContext,
   state: ShardState,

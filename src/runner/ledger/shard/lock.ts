@@ -63,7 +63,7 @@ export const acquireShardLock = async (
   const nextPauseMs = doublingPauses(1, PAUSE_MS_MAX);
   for (;;) {
     const askedMs = ports.clock.now();
-    // A lock by names creates a file, and throws if it cannot.
+    // With `--lock names`, locking creates a file, and throws if that fails.
     const outcome = await descriptor.tryExclusive().catch((error: unknown) => {
       if (!mayGoOnAfter(error)) throw error;
       return null;

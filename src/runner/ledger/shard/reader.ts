@@ -1,9 +1,10 @@
 /**
- * Reads the log of one shard: the newest snapshot and the transactions after it. Masters and
- * outside readers both use it.
+ * Reads the log of one shard: the newest snapshot and the transactions after it, which are grouped
+ * into directories called segments. Both masters and outside readers use it.
  *
- * An unreadable transaction is reported (E_RECORD), never skipped. A number is read only once it is
- * known to exist: from a listing, from a peer's published position, or because linking it failed.
+ * An unreadable transaction is reported (E_RECORD), never skipped. A transaction is read only once
+ * it is known to exist: from a listing, from a peer's published position, or because writing that
+ * number failed.
  */
 import { pacer } from '../../../base/async/pacer.ts';
 import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
@@ -32,7 +33,7 @@ const RESTORE_REMEDY =
   'the work that it recorded is then repeated)';
 
 const READ_PAUSE_MS_MAX = 100;
-/** The most transactions that are read in parallel. */
+/** The maximum number of transactions read in parallel. */
 const PARALLEL_READS_MAX = 32;
 
 /**
@@ -115,7 +116,10 @@ export class ShardReader {
     return true;
   }
 
-  /** Replays only the transactions between the deltas. */
+  /**
+   * Applies the available deltas (incremental snapshots), replaying only the transactions in the
+   * gaps between them.
+   */
   async #readDeltas(): Promise<void> {
     const { deltasUntil = 0 } = this.#context;
     if (deltasUntil <= this.state.number) return;
@@ -144,7 +148,10 @@ export class ShardReader {
     return this.#skipTo(await this.snapshots.newest(this.#state.number));
   }
 
-  /** Null unless this process has read the shard already. A state of another job is not decoded. */
+  /**
+   * Copies the shard's state if this process has already read it. Returns null if it has not, or if
+   * that state belongs to another job.
+   */
   async #copyKnown(): Promise<ShardState | null> {
     const { ports, deltasUntil = Infinity } = this.#context;
     const known = ports.knownStates?.()[this.#state.shard];
@@ -171,15 +178,15 @@ export class ShardReader {
       const highest = highestNumber(names ?? [], TRANSACTION_NAME);
       this.listedUntil = names === null ? 0 : Math.max(highest, this.state.rolled);
       await this.readUntil(Math.min(until, highest));
-      // A missing segment may have been retired.
+      // A missing segment may have been removed by compaction.
       if (names === null && (await this.loadNewerSnapshot())) continue;
       if (this.segmentPath === path) return;
     }
   }
 
   /**
-   * Reads up to a number that is known to exist, and waits a bounded time for files that are not
-   * visible yet. Stops early once the rest `isNeedless`.
+   * Reads up to a transaction that is known to exist, waiting a bounded time for files that are not
+   * visible yet. Stops early if `isNeedless` returns true.
    */
   async readUntil(target: number, isNeedless?: () => boolean): Promise<void> {
     const { clock } = this.#context.ports;

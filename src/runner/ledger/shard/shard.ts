@@ -1,16 +1,18 @@
 /**
- * Writes the log of one shard by group commit, with optimistic concurrency:
+ * Writes the log of one shard, using group commit and optimistic concurrency. A transaction is
+ * written by hard-linking its file under the next number. If writers A and B are both at state n:
  *
- *   writer A                writer B
- *   state at n              state at n
- *   links n+1: created      links n+1: it exists, and the call returns A's bytes
- *   applies n+1             applies A's n+1, prepares its requests again, links n+2
+ * 1. A links n+1 successfully, and applies it.
+ * 2. B's link fails because n+1 exists, and the call returns A's bytes.
+ * 3. B applies A's transaction, prepares its own requests again, and links n+2.
+ *
+ * Transactions are grouped into directories called segments, and a `roll` operation switches to a
+ * new segment.
  *
  * A request resolves only after its transaction is durable. An unreadable transaction stops the
- * ledger with E_RECORD (reader.ts).
- *
- * After a failed file operation the transaction may or may not exist. The shard then rejects every
- * request with that error, and the recovery of the next view finds out.
+ * ledger with E_RECORD (reader.ts). After a failed file operation, the transaction may or may not
+ * exist. The shard then rejects every request with that error, and recovery in the next view
+ * determines the outcome.
  */
 import { invariant } from '../../../base/errors/assert.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
@@ -75,20 +77,23 @@ export class ShardLog {
   readonly #reader: ShardReader;
   readonly #compaction: Compaction;
   readonly #deltas: DeltaWriter;
-  /** True while this writer replays a log whose missing deltas it writes. */
+  /** True during recovery if this writer also backfills missing deltas (incremental snapshots). */
   #isMending = false;
   #queue: Submission[] = [];
   #writer: Writer;
   #running: Promise<void> | null = null;
   /** When a transaction of another writer was last applied. */
   #othersAtMs = Number.NEGATIVE_INFINITY;
-  /** The view whose lock was not acquired when last tried: its holder may be stopped. */
+  /**
+   * The view in which the last attempt to take the lock failed, which suggests that its holder has
+   * stalled.
+   */
   #stuckLockView: number | null = null;
   #lostRaces = 0;
   #locked = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
   /**
-   * The number being linked, and the digest of the transaction that was applied under it meanwhile,
-   * or ''.
+   * The transaction number being written, and the digest of whichever transaction has since been
+   * applied under it ('' if none).
    */
   #contested: { readonly number: number; digest: string } | null = null;
 
@@ -119,14 +124,14 @@ export class ShardLog {
   }
 
   /**
-   * The shard's owner calls this periodically. It starts a new segment and a snapshot when they are
-   * due, and retires covered segments. A reader that has not read those continues from a snapshot.
+   * The shard's owner calls this periodically. It starts a new segment and writes a snapshot when
+   * due, and removes old segments. A reader that still needed those continues from a snapshot.
    */
   compact(isImporting = false): void {
     if (this.#context.halted()) return;
     const { pending, leased, committing } = this.state;
-    // Do not delay the end of a job with a snapshot. An import still writes to the log when all
-    // items are done.
+    // Do not delay the end of a job with a snapshot. An input scan counts as activity, because it
+    // writes to the log even when all items are done.
     const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
     if (isOpen && this.#compaction.requestRollIfDue(this.state)) this.wake();
     if (isOpen) this.#compaction.writeImageIfDue(this.state, isImporting);
@@ -213,9 +218,9 @@ export class ShardLog {
   }
 
   /**
-   * The lock gives fairness, never safety. It is taken while other writers are visible, and
-   * periodically even without them: a slow writer loses every race for the next number, so it never
-   * appears in the log.
+   * The lock provides only fairness, not safety. It is taken while other writers are visible, and
+   * also periodically when none are, because a slow writer that loses every race never appears in
+   * the log.
    */
   #shouldLock(): boolean {
     const now = this.#context.ports.clock.now();
@@ -230,7 +235,10 @@ export class ShardLog {
     return true;
   }
 
-  /** A lock that timed out is only tried once, or a stopped holder would delay every claim. */
+  /**
+   * After a timeout, later calls try the lock without waiting. Otherwise a stalled holder would
+   * delay every claim.
+   */
   async #lock(): Promise<LockDescriptor | null> {
     const { shard } = this.state;
     const view = viewOf(this.state, this.#writer);
@@ -250,8 +258,8 @@ export class ShardLog {
     const { shard } = this.state;
     const lock = this.#shouldLock() ? await this.#lock() : null;
     try {
-      // Catch up first, because a transaction that is prepared on a stale state is synced and then
-      // refused.
+      // Catch up first. A transaction based on stale state would be written and synced, only to be
+      // rejected.
       if (this.#isContended || this.#context.isFollowed?.(shard) === false)
         await this.#reader.readListed();
       while (!this.#context.halted()) {
@@ -279,7 +287,8 @@ export class ShardLog {
           if (lock === null) return;
           continue;
         }
-        // A command may exit as soon as it has its answer.
+        // Finish writing deltas before replying, because a CLI process may exit as soon as it gets
+        // the reply.
         if (this.#writer.outside === true) await this.#deltas.settled();
         const answered = new Set(submissions.slice(0, prepared.outcomes.length));
         for (const [index, outcome] of prepared.outcomes.entries())
@@ -293,9 +302,9 @@ export class ShardLog {
   }
 
   /**
-   * Creates the directory of the next segment under a random name, which is never created again
-   * even if the roll fails. It reads the newest transactions first, or the segment's start number
-   * would usually be outdated.
+   * Creates the next segment's directory under a random name, which is never reused even if the
+   * roll fails. It reads the newest transactions first, because the segment's start number would
+   * otherwise usually be stale.
    */
   async #openSegment(): Promise<string | null> {
     if (!this.#compaction.wantsRoll) return null;
@@ -397,7 +406,8 @@ export class ShardLog {
     if (isPassed()) return winner.ok && winner.digest === own.digest;
     if (winner.ok) this.#reader.apply(winner.value, { path, bytes: outcome.bytes.length });
     else await this.#reader.readUntil(number + 1);
-    // If the file holds this writer's bytes, the link succeeded, whatever the port reported.
+    // If the file holds this writer's bytes, the link succeeded, even though the file system
+    // reported a conflict.
     return contested.digest === own.digest;
   }
 

@@ -1,14 +1,14 @@
 /**
- * The snapshot files of one shard: writes them, loads the newest valid one, and retires the
- * segments that they cover.
+ * Manages a shard's snapshot files: writes them, loads the newest valid one, and retires (removes)
+ * the segments that they cover. A segment is a directory of transactions. For example, with
+ * snapshot-1200.jsonl and snapshot-2400.jsonl:
  *
- *   <shard>/1-…/          transactions 1 .. 1200      retired, because both snapshots cover it
- *   <shard>/1201-…/       transactions 1201 .. 2400   kept in case snapshot 2400 is damaged
- *   <shard>/2401-…/       transactions 2401 …         the current segment
- *   <shard>/snapshot-1200.jsonl, snapshot-2400.jsonl
+ * - `<shard>/1-…/` (transactions 1 to 1200) is retired, because both snapshots cover it.
+ * - `<shard>/1201-…/` (1201 to 2400) is retained in case snapshot 2400 is damaged.
+ * - `<shard>/2401-…/` is the current segment.
  *
  * A segment is durably renamed before any file in it is removed, and its name is never reused. So
- * no writer can link a transaction number a second time, however stale its state is.
+ * no writer can create a transaction number a second time, however stale its state is.
  *
  * Snapshots are best effort: only the length of the log depends on them.
  */
@@ -132,7 +132,8 @@ export class Snapshots {
       const path = layout.segment(epoch, shard, name);
       if (await saveEndings(directory, { epoch, shard, segment: name }, pace))
         await directory.retire(path, layout.retiredSegment(epoch, shard, name));
-      // The server refuses this if the segment only appears empty to this client.
+      // This is safe even if the segment only appears empty to this client, because the server then
+      // refuses to remove it.
       else await directory.removeDirectory(path);
     }
     for (const name of (await this.list()) ?? []) {

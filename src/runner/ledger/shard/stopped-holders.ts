@@ -1,4 +1,7 @@
-/** Finds the masters that were killed after they had been asked to stop, as in an eviction [P-136]. */
+/**
+ * Finds masters that were killed after being asked to stop, as when a scheduler preempts them.
+ * Their items count as interrupted rather than lost [P-136].
+ */
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { isStopAnnounced } from '../../../coordinator/members/rules/register.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -6,8 +9,8 @@ import type { ShardState } from '../rules/ledger.ts';
 import type { LedgerPorts } from '../types.ts';
 
 /**
- * The holders of the shard's leases that are not among `members`, and whose registers say that they were
- * stopping. A register that cannot be read says nothing, so its master counts as one that has died.
+ * The shard's lease holders that are not in `members` and whose registers (state files) show that
+ * they were stopping. A master whose register cannot be read is assumed to have crashed.
  */
 export const stoppedHolders = (
   { directory, clock }: LedgerPorts,
@@ -17,7 +20,7 @@ export const stoppedHolders = (
   const holders = new Set([...state.leased].flatMap((item) => state.items.get(item)?.owner ?? []));
   for (const member of members) holders.delete(member);
   if (holders.size === 0) return [];
-  // A name is read only after a listing, because a client remembers names that it has missed.
+  // List the directory before reading, because clients cache failed lookups.
   const listed = new Set(directory.listFresh(layout.registers));
   return [...holders].filter((incarnation) => {
     if (!listed.has(`${incarnation}.json`)) return false;

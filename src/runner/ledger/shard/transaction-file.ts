@@ -1,20 +1,20 @@
 /**
- * Creates the file of a transaction. A failed create-once is retried with the same bytes, which
- * their nonce makes safe. One cause is a segment that this client cannot see yet:
+ * Creates a transaction's file. A failed attempt is retried with the same bytes, which is safe
+ * because they include a unique nonce. Resolves to null if the log has advanced past this number in
+ * the meantime.
  *
- *   writer A, on its own client           writer B
- *   creates the directory of a segment    .
- *   links n, which names that segment     reads n, and so learns of the segment
- *   .                                     links n+1 in it: ENOENT
+ * One cause of failure is a segment (a directory of transactions) that this client cannot see yet:
  *
- * The result is null if another transaction took the number meanwhile. A segment may be retired as
- * soon as two snapshots cover it, even if some writer has not read it:
+ * 1. Writer A creates a segment, and writes transaction n, which refers to it.
+ * 2. Writer B, on another client, reads n and links n+1 in the new segment. It gets ENOENT.
  *
- *   writer A, rarely in this shard        writer B
- *   prepares n                            links n … n+3000, and writes two snapshots
- *   .                                     retires the segment of n
- *   links n: ENOENT, or EEXIST with no file to read back
- *   loads the snapshot, and prepares its requests again
+ * Another is a segment that was removed. That can happen as soon as two snapshots cover it, even if
+ * some writer has not read it:
+ *
+ * 1. Writer A, which rarely uses this shard, prepares n.
+ * 2. Writer B writes n … n+3000 and two snapshots, and removes the segment of n.
+ * 3. A links n, and gets ENOENT, or EEXIST with no file to read back.
+ * 4. A loads the snapshot and prepares its requests again.
  */
 import { isFlockstepError } from '../../../base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';

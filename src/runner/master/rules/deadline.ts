@@ -16,23 +16,28 @@ const RESERVE_MS_MAX = 60_000;
 export const reserveMs = (totalMs: number): number =>
   Math.min(totalMs / 2, RESERVE_MS_MAX, Math.max(RESERVE_MS_MIN, totalMs / RESERVE_DIVISOR));
 
-/** A grace must leave this share of the time for work. */
+/** The kill grace period must leave at least this fraction of the time for work. */
 const WORK_SHARE_MIN = 0.2;
 
-/** The time between TERM and KILL that fits into a time limit: all of `graceMs`, or half of the time. */
+/**
+ * The delay between TERM and KILL under a time limit: `graceMs` if it fits, and otherwise half of
+ * the usable time.
+ */
 export const graceWithin = (totalMs: number, graceMs: number): number => {
   const usableMs = totalMs - reserveMs(totalMs);
   return graceMs <= (1 - WORK_SHARE_MIN) * usableMs ? graceMs : Math.floor(usableMs / 2);
 };
 
-/** A stop that is meant to be immediate waits this long for measurements. */
+/** Even an immediate stop gives an exploration this long to finish measuring coverage. */
 const MEASURING_MS = 5_000;
-/** This share of the reserve is left for storing the measured children, and for leaving. */
+/**
+ * This fraction of the reserved time is set aside for storing the measured children and exiting.
+ */
 const LEAVING_SHARE = 0.25;
 
 /**
- * How long an exploration may measure children after it has begun to kill its commands. `limit` is the
- * master's time limit, and what is left of it.
+ * How long an exploration may keep measuring children after it starts killing its commands. `limit`
+ * holds the master's total and remaining time.
  */
 export const measuringMs = (
   graceMs: number,
@@ -41,7 +46,8 @@ export const measuringMs = (
   const usualMs = graceMs + MEASURING_MS;
   if (limit === null) return usualMs;
   const reserve = reserveMs(limit.totalMs);
-  // The time limit of a master that has started a little earlier stops this one too.
+  // Allow some slack, because this master may be stopped by the time limit of another that started
+  // slightly earlier.
   const isNearLimit = limit.leftMs <= reserve + usualMs;
   return isNearLimit ? Math.max(0, limit.leftMs - LEAVING_SHARE * reserve) : usualMs;
 };

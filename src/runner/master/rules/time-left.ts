@@ -25,8 +25,8 @@ interface Sample {
 }
 
 /**
- * The items that have ended between two counts. A run that begins also reopens items, and selects
- * failed ones that were set aside: neither is work.
+ * The number of items that finished between two counts. It excludes the changes at the start of a
+ * run, which reopens items and reselects failed ones without doing any work.
  */
 export const endedBetween = (before: Counters, after: Counters): number => {
   const selected = Math.max(0, (before.setAside ?? 0) - (after.setAside ?? 0));
@@ -35,7 +35,7 @@ export const endedBetween = (before: Counters, after: Counters): number => {
 };
 
 export class TimeLeft {
-  /** One sample at the start, and one for each change in the number of ended items. */
+  /** One sample at the start, and one for each change in the number of finished items. */
   readonly #samples: Sample[] = [];
   #latest: Counters | null = null;
   /** The number of leased items when items were last pending. */
@@ -71,7 +71,7 @@ export class TimeLeft {
     const last = this.#samples.at(-1);
     if (first === undefined || last === undefined || this.#latest === null) return null;
     const ended = last.ended - first.ended;
-    // Until each worker has ended an item, the samples are biased towards quick items.
+    // Until each worker has finished an item, the samples are biased towards quick items.
     if (ended < Math.max(ITEMS_MIN, this.#concurrency) || nowMs - first.atMs < ELAPSED_MS_MIN)
       return null;
     const msPerItem = (last.atMs - first.atMs) / ended;

@@ -1,16 +1,20 @@
 /**
- * How commands share devices (GPUs). A need is a whole number of devices, or a fraction of one. A
- * load is the part of one device that commands hold, in millionths, so that sums are exact.
+ * Computes how commands share devices (GPUs). A command's `need` is a whole number of devices, or a
+ * fraction of one. A device's `load` is the fraction of it that is in use, in millionths so that
+ * sums are exact.
  */
 const WHOLE = 1_000_000;
 
 export const isFraction = (need: number): boolean => need > 0 && need < 1;
 
-/** What a command adds to each of its devices. Rounded down, so that three thirds fit. */
+/**
+ * The load that a command adds to each of its devices. It is rounded down, so that three thirds fit
+ * on one device.
+ */
 export const loadOf = (need: number): number =>
   isFraction(need) ? Math.floor(need * WHOLE + 1e-6) : WHOLE;
 
-/** How many commands with this need fit onto so many devices. */
+/** The number of commands with this need that fit on `devices` devices. */
 export const commandsOn = (devices: number, need: number): number =>
   isFraction(need) ? devices * Math.floor(WHOLE / loadOf(need)) : Math.floor(devices / need);
 

@@ -1,17 +1,14 @@
 /**
- * Says when a master may claim items, start commands and write to the ledger, as a pure state
- * machine. The state is a phase, a set of holds and the state of the claim.
+ * The gate: a pure state machine that decides when a master may claim items, start commands and
+ * write to the ledger. Its state consists of a phase, a set of holds (reasons to suspend work), and
+ * whether a claim is in flight.
  *
- *                      claim   start   write
- *   running, no hold   yes     yes     yes
- *   draining           no      no      yes
- *   hold `view`        no      no      no
- *   hold `ballot`      no      no      no
- *   hold `requests`    no      no      yes
- *   hold `user`        no      no      yes
+ * - Running without a hold: the master may claim, start and write.
+ * - Draining (shutting down), or under a `requests` or `user` hold: it may only write.
+ * - Under a `view` or `ballot` hold: it may do none of these.
  *
- * Running commands continue in every state. Guarantee: draining never ends, each hold is lifted only
- * by its own event, and at most one claim is in flight.
+ * Running commands continue in every state. Guarantee: draining is irreversible, each hold is
+ * lifted only by its own event, and at most one claim is in flight.
  */
 import { check } from '../../../base/errors/assert.ts';
 import { merged } from '../../../base/errors/merged.ts';
@@ -19,9 +16,9 @@ import { merged } from '../../../base/errors/merged.ts';
 export type Hold =
   /** The ledger has not been read, or this master may have been evicted from its view. */
   | 'view'
-  /** This master has voted that it is idle, in a quiescence ballot. */
+  /** This master has declared itself idle in a vote on ending the job. */
   | 'ballot'
-  /** Stored requests may exist that this master has not followed. */
+  /** The request log may contain requests that this master has not yet acted on. */
   | 'requests'
   /** A user has paused the job. */
   | 'user';
@@ -31,8 +28,8 @@ export interface Gate {
   readonly holds: ReadonlySet<Hold>;
   readonly claim: 'none' | 'in-flight';
   /**
-   * `alone` after the claim of an item that was lost repeatedly with its masters. The master then
-   * takes no other lease, so another death can be blamed on this item.
+   * `alone` after claiming an item whose previous masters repeatedly died while holding it. This
+   * master then takes no other lease, so that another crash can be attributed to the item.
    */
   readonly leases: 'shared' | 'alone';
 }
@@ -54,10 +51,13 @@ export const isDraining = ({ phase }: Gate): boolean => phase === 'draining';
 
 export const isClaiming = ({ claim }: Gate): boolean => claim === 'in-flight';
 
-/** Whether new changes of the ledger may begin. Those of attempts in progress wait in the ledger. */
+/**
+ * Whether new ledger changes may start. Changes from attempts already in progress are queued by the
+ * ledger itself.
+ */
 export const mayWrite = ({ holds }: Gate): boolean => !holds.has('view') && !holds.has('ballot');
 
-/** Whether new items and leases are accepted or exchanged. */
+/** Whether the master may accept new items and leases, or hand leases over to other masters. */
 export const mayTakeWork = (gate: Gate): boolean => mayWrite(gate) && !isDraining(gate);
 
 export const mayStart = (gate: Gate): boolean => !isDraining(gate) && gate.holds.size === 0;

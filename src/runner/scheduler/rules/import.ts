@@ -1,10 +1,11 @@
 /**
- * The states of one master's import of inputs (input-import.ts), as a pure state machine. A share is
- * scanned, waits for the other masters, is scanned a second time with all inputs, and is reported.
- * The share of a dropped master may arrive during any of these steps, so each has its own field.
+ * A pure state machine for one master's import of inputs (input-import.ts). The master scans its
+ * share of the inputs, waits for the other masters, scans all inputs a second time, and reports the
+ * counts. It may inherit a dropped master's share at any point, so the steps can overlap and each
+ * has its own field.
  *
- * Guarantee: the import stays open from the scan of a share to the end of the second scan, unless it
- * is ended or a watched input is idle. An import that has ended waits for no other master.
+ * Guarantee: the import stays open from the scan of a share to the end of the second scan, unless
+ * it is stopped or a watched input is idle. A stopped import never waits for other masters.
  */
 import { check } from '../../../base/errors/assert.ts';
 import type { Share } from '../../../base/records/items/input-share.ts';
@@ -19,7 +20,7 @@ export interface ImportState {
   readonly scannedShare: Share | null;
   /** `counting` while the second scan waits for the names that other masters add. */
   readonly names: 'ignored' | 'counting';
-  /** `due` while the user has not been told what was found. */
+  /** `due` until the number of inputs found has been reported to the user. */
   readonly report: 'made' | 'due';
 }
 
@@ -27,7 +28,7 @@ export type ImportEvent =
   | { readonly kind: 'scan-began' | 'second-scan-began' | 'scan-ended' }
   | { readonly kind: 'share-scanned'; readonly share: Share }
   | { readonly kind: 'counting-began' | 'reported' }
-  /** A watching scan has found all that there is now. */
+  /** The scan of a watched directory has found every input that currently exists. */
   | { readonly kind: 'paused'; readonly hasFound: boolean }
   | { readonly kind: 'watch'; readonly watch: ImportState['watch'] }
   | { readonly kind: 'end' };
@@ -49,7 +50,10 @@ export const awaitsOthers = ({ phase, scans, scannedShare }: ImportState): boole
 export const isOpen = (state: ImportState): boolean =>
   (state.scans > 0 && state.watch === 'active') || awaitsOthers(state);
 
-/** True while the names that other masters add must be read, because the listings differed. */
+/**
+ * True while this master must read the names that other masters add, because their listings
+ * differed.
+ */
 export const needsNames = ({ phase, names }: ImportState): boolean =>
   phase === 'importing' && names === 'counting';
 
@@ -72,7 +76,7 @@ export const stepImport = (state: ImportState, event: ImportEvent): ImportState 
     case 'paused':
       return { ...state, report: event.hasFound ? 'due' : 'made' };
     case 'watch':
-      // Each input that a scan finds passes here.
+      // Avoid copying the state: this event occurs for every input that a scan finds.
       return state.watch === event.watch ? state : { ...state, watch: event.watch };
     case 'end':
       return { ...state, phase: 'ended' };

@@ -1,6 +1,7 @@
 /**
- * Names done items in a request without a key for each. A script that resumes names nearly all items
- * of its last run, so the request lists the few that it has not named.
+ * Compactly encodes the set of done items that an `add` request reuses (stored as `kept`). A
+ * resumed Python script requests nearly all items of its previous run, so the request can list the
+ * few exceptions instead of every key.
  */
 import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
@@ -8,7 +9,7 @@ import type { Addition } from '../../../base/records/record-kinds.ts';
 
 export type KeptSet = NonNullable<Addition['kept']>;
 
-/** Keeps a list far below its limit of bytes. */
+/** The maximum number of keys in one set, which keeps a stored list far below its size limit. */
 export const KEPT_KEYS_MAX = 1_000_000;
 
 export const keysIn = ({ keys, since }: KeptSet): number =>
@@ -21,9 +22,9 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
 };
 
 /**
- * Names the items with these `keys` as briefly as possible: either one by one, or as "all items since
- * selection n, except these". The set may include further items only if they are `named`. The exceptions
- * also list items that are not done, because one may be done when the request is applied.
+ * Encodes `keys` in the shorter of two forms: an explicit list, or "all items since selection n,
+ * except these". The set may cover additional items only if they are in `named`. Unfinished items
+ * are listed as exceptions too, because they may be done by the time the request is applied.
  */
 export const keptSetOf = (
   states: readonly ShardState[],
@@ -52,22 +53,26 @@ export const keptSetOf = (
   return selection === Infinity ? { keys: older } : { keys: older, since: { selection, except } };
 };
 
-/** Names these items by their keys, in sets that each fit into a list. */
+/** Splits `keys` into explicit sets of at most `REUSED_KEYS_MAX` keys each. */
 export const listedSets = (keys: readonly string[]): KeptSet[] =>
   Array.from({ length: Math.ceil(keys.length / KEPT_KEYS_MAX) }, (_, part) => ({
     keys: keys.slice(part * KEPT_KEYS_MAX, (part + 1) * KEPT_KEYS_MAX),
   }));
 
-/** A set as it is applied, perhaps several selections after its request. */
+/**
+ * A set with the context needed to apply it, possibly several selections after its request was
+ * stored.
+ */
 export interface AppliedSet extends KeptSet {
   /**
-   * True for a selection that another script has begun since the request. `since` does not cover its
-   * items, so that script lists those that were covered (frontends/executor/earlier-calls.ts).
+   * Returns true for a selection that a different script started after the request. `since` does
+   * not cover the items in such a selection, so that script first stores an explicit list of the
+   * items that were covered (frontends/executor/earlier-calls.ts).
    */
   readonly isForeign?: (selection: number) => boolean;
 }
 
-/** The done items of the set, and whether each is in the present selection. */
+/** Yields the done items of the set, and whether each is in the current selection. */
 export function* doneIn(
   states: readonly ShardState[],
   { keys, since, isForeign }: AppliedSet,
@@ -82,7 +87,7 @@ export function* doneIn(
     }
 }
 
-/** The done items of the set that are not in the present selection yet. */
+/** Yields the done items of the set that are not yet in the current selection. */
 export function* unselectedIn(states: readonly ShardState[], set: AppliedSet): Generator<string> {
   for (const { item, isCurrent } of doneIn(states, set)) if (!isCurrent) yield item;
 }

@@ -18,13 +18,13 @@ export const NO_REQUESTS: RequestState = {
   stoppedSubmission: '',
 };
 
-/** These requests change the ledger. The others change only the state. */
+/** True for requests that change items in the ledger. The others change only the `RequestState`. */
 export const isOnItems = ({ kind }: SteeringRequest): boolean =>
   kind === 'cancel' || kind === 'add' || kind === 'retry';
 
 /**
- * The state before the first entry of a job. Stops and a removal are kept, because they bind masters of
- * any job.
+ * The state before a job's first log entry. Stops and the `removal` marker carry over from the
+ * previous job, because they apply to the masters of any job in the directory.
  */
 export const stateOfNewJob = (
   { lastStop, lastStopNow, stoppedSubmission, removal }: RequestState,
@@ -78,20 +78,21 @@ export const stateOfView = (
 };
 
 export interface Beginning {
-  /** The end of the log when the master began. */
+  /** The last log position when the master started. */
   readonly position: number;
-  /** The end of the log when its first view opened; null until then. */
+  /** The last log position when the master's first view opened; null until then. */
   readonly memberSince: number | null;
-  /** The digest of the submission whose batch job has started the master. */
+  /** The digest of the `flockstep submit` record whose batch job started the master. */
   readonly submission?: string | undefined;
 }
 
 export type Stop = 'leave' | 'drain' | 'now';
 
 /**
- * A stop binds a master if it was stored after the master, or its submission, began [P-249]. One that
- * was stored before the master became a member makes it leave alone, because the other members may
- * belong to a later run.
+ * Returns how a master must stop, or null if no stop applies. A stop applies if it was stored after
+ * the master started, or after its batch job was submitted [P-249]. If it was stored before the
+ * master became a member, only this master leaves, because the other members may belong to a later
+ * run.
  */
 export const stopFor = (
   { lastStop, lastStopNow, stoppedSubmission }: RequestState,

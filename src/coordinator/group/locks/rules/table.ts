@@ -20,12 +20,12 @@ export interface QueuedRequest {
 
 interface MemberRequests {
   readonly bySerial: Map<number, QueuedRequest>;
-  /** The requests that hold their lock, although the member may not know it yet. */
+  /** Requests that have been granted, but whose member has not yet confirmed the grant. */
   readonly unconfirmed: Set<QueuedRequest>;
   heldCount: number;
 }
 
-/** This divides the safe integers among nine million views. */
+/** The size of each view's token range. The safe integers have room for nine million views. */
 export const TOKENS_PER_VIEW = 1_000_000_000;
 
 /**
@@ -38,17 +38,17 @@ export const nextToken = (last: number, view: number): number | null => {
 };
 
 export class LockTable {
-  /** By key, each in the order of its tokens. No queue is empty. */
+  /** The queue of each lock key, in token order. Empty queues are removed. */
   private readonly queues = new Map<string, Set<QueuedRequest>>();
   private readonly members = new Map<string, MemberRequests>();
   private lastToken = 0;
 
-  /** `reported` has the requests to which earlier roots gave a token. */
+  /** `reported` lists the requests that received a token from a previous root. */
   constructor(reported: readonly QueuedRequest[]) {
     for (const request of reported.toSorted((a, b) => a.token - b.token)) this.enqueue(request);
   }
 
-  /** A repeated request keeps its place. */
+  /** Queues a request. A retransmitted request keeps its place in the queue. */
   add(
     member: string,
     { serial, key, mayWait }: { serial: number; key: string; mayWait: boolean },
@@ -81,7 +81,7 @@ export class LockTable {
     else this.grant(next);
   }
 
-  /** Removes the requests of all other members. */
+  /** Removes the requests of every member that is not in `ids`. */
   retainMembers(ids: readonly string[]): void {
     for (const [member, { bySerial }] of this.members) {
       if (ids.includes(member)) continue;
@@ -90,7 +90,7 @@ export class LockTable {
     }
   }
 
-  /** Records that the member knows of this grant. */
+  /** Records that the member has received this grant. */
   confirm(member: string, serial: number): void {
     const { bySerial, unconfirmed } = this.requestsOf(member);
     const request = bySerial.get(serial);

@@ -1,10 +1,11 @@
 /**
- * Decides what to do with an incoming call. The checks run in a fixed order: file size, shape of
- * the text, schema and canonical integers, RPC fields, credential and verifier, mailbox, position
- * of the header, session, and finally the slot (judge.ts).
+ * Decides what the replier (the callee side of RPC) does with an incoming call. The checks run in a
+ * fixed order: file size, shape of the text, schema and canonical integers, RPC fields, credential
+ * and verifier, mailbox, position of the header, session, and finally the slot (slot-decision.ts).
  *
- * A refused call renews no lease, and changes its session only in the case of [P-205]. Mail that is
- * not a call to this replier in this job is never answered.
+ * A refused call does not renew the caller's lease, and changes its session only when it uses a
+ * slot that is being retired [P-205]. A message that is not a call to this replier in this job is
+ * never answered.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import {
@@ -55,7 +56,10 @@ import { whyUnparsable } from '../../../../base/strings/wire-text.ts';
 import { parseJson } from '../../../../base/strings/json.ts';
 import { renewLease } from './leases.ts';
 
-/** Limit on one sender's published refusals that belong to no slot of its sessions. */
+/**
+ * The maximum number of published refusals per sender that are not tied to a slot in one of its
+ * sessions.
+ */
 export const STRAY_REFUSALS_MAX = 8;
 
 interface Admitted {
@@ -84,7 +88,7 @@ const allowRefusal = (state: ReplierState, mailName: MailName, { to, name }: Ans
   return true;
 };
 
-/** Records that the driver has withdrawn the refusal of the call `name`. */
+/** Records that the refusal of the call `name` has been withdrawn. */
 export const refusalWithdrawn = (state: ReplierState, to: string, name: string): void => {
   const names = state.strayRefusals.get(to);
   if (names?.delete(name) === true && names.size === 0) state.strayRefusals.delete(to);
@@ -244,8 +248,8 @@ const admitInSession = (
       if (entry.record.dead) return refused(STATUS.DEADSESSION);
       renewLease(state, entry.record, nowMs);
       const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
-      // Before an `outside` step begins, the slot records a durable intent, so that recovery knows
-      // it may have acted.
+      // Before an `outside` step starts, record a durable intent in the slot, so that crash
+      // recovery can detect that the step may have run.
       const isOutside = run.steps.some(({ step }) => state.rules.shape(step)?.effect === 'outside');
       if (isOutside) run.before = entry.slots[slot] ?? null;
       const intent = isOutside
@@ -305,7 +309,7 @@ const admitMail = (
     const saved = salvage(arrival.mail.text);
     if (saved === null) return noise(state, 'a record of another kind');
     const addressee = { from: arrival.from, name: arrival.name, ...saved };
-    // The file may just be incomplete, so the driver should wait before it refuses.
+    // The file may still be being written, so `mayGrow` asks the replier to wait before it refuses.
     return answerWith({ ...acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS), mayGrow: true });
   }
   if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
@@ -313,7 +317,7 @@ const admitMail = (
   return admitCall(state, arrival, mailName, call, nowMs);
 };
 
-/** Decides what to do with one piece of mail that was announced as a call to this replier. */
+/** Decides what to do with one incoming message that claims to be a call to this replier. */
 export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
   const mailName = parseMailName(arrival.name);
   if (mailName === null) return noise(state, 'not a name of mail');

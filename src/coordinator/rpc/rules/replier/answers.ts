@@ -1,6 +1,6 @@
 /**
- * Builds replies and refusals. The header's limits (highest, target, generation) are always
- * current, even when the body is replayed from the reply cache.
+ * Builds RPC replies and refusals. The slot limits in a reply's header are always current, even
+ * when its body is replayed from the reply cache.
  */
 import {
   PROGRAM_VERSION,
@@ -123,7 +123,7 @@ export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBod
   answer(state, 'refusal', call, { accepted: SUCCESS, body });
 
 /**
- * Refuses a request that may have been executed. BADSESSION leaves that open, whereas DEADSESSION
+ * Refuses a request that may or may not have been executed. Uses BADSESSION, because DEADSESSION
  * would promise that it was not executed.
  */
 export const inDoubt = (
@@ -133,7 +133,7 @@ export const inDoubt = (
   changes: readonly Change[] = [],
 ): Answer => headerRefused(state, call, address, STATUS.BADSESSION, changes);
 
-/** Builds the reply to a request that was executed, just now or before a retry. */
+/** Builds the reply to a request that was executed, either just now or on an earlier attempt. */
 export const replied = (
   state: ReplierState,
   call: Addressee,

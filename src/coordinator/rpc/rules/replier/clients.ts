@@ -1,4 +1,7 @@
-/** Helpers that the control steps and the leases share. */
+/**
+ * Helpers shared by lease expiry and the control steps, the built-in RPCs that register callers
+ * (clients) and create or destroy their sessions.
+ */
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';
 import type { Change, ClientRecord } from './table.ts';
@@ -28,7 +31,7 @@ export const hex8 = (value: number): string => value.toString(16).padStart(8, '0
 
 export type Ended = Omit<Decided, 'result'>;
 
-/** Ends sessions. Returns the changes to apply, and what the driver must clean up. */
+/** Ends sessions. Returns the changes to apply, and the sessions whose messages must be removed. */
 export const endSessions = (state: ReplierState, sessions: readonly string[]): Ended => {
   for (const session of sessions) state.live.delete(session);
   const gone = sessions.map((session) => ({

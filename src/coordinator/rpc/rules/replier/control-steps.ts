@@ -1,9 +1,10 @@
 /**
- * The steps that create and destroy clients and sessions: EXCHANGE_ID, CREATE_SESSION,
- * DESTROY_SESSION and DESTROY_CLIENTID (RFC 8881, sections 18.35 to 18.37 and 18.50).
+ * The built-in RPC steps that create and destroy clients (registered callers) and their sessions.
+ * They follow NFSv4.1's EXCHANGE_ID, CREATE_SESSION, DESTROY_SESSION and DESTROY_CLIENTID (RFC
+ * 8881, sections 18.35 to 18.37 and 18.50).
  *
  * Each step returns all its changes as one list. Client and session ids are never reused, because
- * they contain the replier's life number and a counter.
+ * they combine a counter with the journal generation (`life`), which changes at every restart.
  */
 import { succeeded } from './answers.ts';
 import { createSession } from './create-session.ts';

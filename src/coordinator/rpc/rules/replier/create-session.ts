@@ -1,9 +1,10 @@
 /**
- * CREATE_SESSION in its four phases: find the client, check the sequence id against the client's
- * one-slot table, confirm the client, create the session.
+ * Implements NFSv4.1's CREATE_SESSION in its four phases: find the client (the registered caller),
+ * check the sequence id, confirm the client, and create the session. Each client has a dedicated
+ * slot that deduplicates these requests.
  *
- * A stale client id, invalid arguments, a misordered sequence id and DELAY leave the slot
- * unchanged. Every other outcome advances the slot and is cached, in the same list of changes as
+ * A stale client id, invalid arguments, a misordered sequence id and DELAY leave that slot
+ * unchanged. Every other outcome advances it and is cached, in the same commit as the changes to
  * the client and the session.
  */
 import { hash } from 'node:crypto';
@@ -32,11 +33,13 @@ import type { ClientRecord, SessionLimits, SessionRecord } from './table.ts';
 import { succeeded } from './answers.ts';
 
 const PERSIST = 1;
-/** No useful reply or request fits into less. */
+/**
+ * The smallest size limits that a caller may request. No useful reply or request would fit in less.
+ */
 const REPLY_BYTES_MIN = 256;
 const REQUEST_BYTES_MIN = 1024;
 
-/** The limits of a client's one-slot table. */
+/** The limits of a client's dedicated slot for session creation. */
 const CREATION_LIMITS = {
   operationsMax: 1,
   requestBytesMax: 0,
@@ -47,8 +50,8 @@ const CREATION_LIMITS = {
 } as const;
 
 /**
- * The work digest of a CREATE_SESSION. It excludes the principal (RFC 8881, section 18.36.4, phase
- * 2).
+ * The digest that identifies retries of a CREATE_SESSION. It excludes the principal (RFC 8881,
+ * section 18.36.4, phase 2).
  */
 const creationDigestOf = (args: object): string =>
   hash('sha256', `flockstep-call-creation-v1\0${sortedText(args)}`, 'hex');

@@ -1,15 +1,16 @@
 /**
- * Takes an admitted request from its first step to its answer. The driver gets the next step, runs
- * it and feeds back its outcome. All changes of the request form one list, which is committed
- * atomically.
+ * Executes an admitted RPC request, from its first step to its answer. The driver
+ * (coordinator/rpc/replier.ts) gets the next step, runs it and feeds back its outcome. All of the
+ * request's changes to the session table are committed atomically.
  *
  *   run = admit(…)                 the slot is running, in memory only
- *   while (step = nextStep(run))   control steps run here, procedures in the driver
+ *   while (step = nextStep(run))   session control steps run here, procedures in the driver
  *     feed(run, outcome)
- *   answer = finish(run)           slot, effects and reply; or abandon(run), or doubt(run)
+ *   answer = finish(run)           slot, effects and reply; or abandonRun, or markInDoubt
  *
- * `journal` and control steps change the table at once, so from the first of them until `finish`
- * the driver must not yield. Only such steps may therefore follow; any other gets NOT_ONLY_OP.
+ * `journal` procedures and control steps modify the table immediately, so the driver must not yield
+ * between the first such step and `finish`. Only steps of those two kinds may therefore follow one;
+ * any other fails with NOT_ONLY_OP.
  */
 import {
   bodyText,
@@ -86,11 +87,17 @@ export const beginRun = (
   return run;
 };
 
-/** Whether the session ended during the run, by a forced destroy or a restart of its requester. */
+/**
+ * Whether the session ended during the run, because it was forcibly destroyed or its caller
+ * restarted.
+ */
 const isGone = (state: ReplierState, run: Run): boolean =>
   run.address !== null && state.live.get(run.address.session)?.runs.get(run.address.slot) !== run;
 
-/** The size that the body may have including the next step, and the status for exceeding it. */
+/**
+ * The maximum size of the reply's body after the next step, and the status to return if it is
+ * exceeded.
+ */
 const roomFor = (
   state: ReplierState,
   run: Run,
@@ -124,7 +131,9 @@ const addResult = (state: ReplierState, run: Run, added: StepResult): boolean =>
   return fits;
 };
 
-/** Makes a procedure's text fit for a reply: bounded, without NUL or lone surrogates. */
+/**
+ * Sanitizes a procedure's message for a reply: truncates it, and replaces NULs and lone surrogates.
+ */
 const plainText = (text: string): string =>
   Buffer.from(text.replaceAll('\0', ' ').slice(0, TEXT_MAX)).toString();
 
@@ -200,7 +209,7 @@ const release = (state: ReplierState, run: Run): void => {
 
 /**
  * Completes a run: updates the slot, commits the effects and builds the reply. Returns null if the
- * session ended meanwhile, in which case nothing of the request is kept.
+ * session has ended in the meantime, in which case the request is discarded.
  */
 export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | null => {
   const status = run.results.at(-1)?.status ?? STATUS.OK;
@@ -238,7 +247,7 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
 
 /**
  * Cancels a run whose procedure threw before it had any effect, so that the request can be retried.
- * Returns the changes that undo a durable intent.
+ * If the slot was durably marked as running, returns the changes that undo that.
  */
 export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
   check(!run.isOutside, 'a run that began an outside step is never abandoned');

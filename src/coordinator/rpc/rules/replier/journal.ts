@@ -1,11 +1,12 @@
 /**
- * The format of a replier's journal: one sealed JSON line per commit, and snapshot lines that hold
- * the whole table and supersede all earlier lines. Snapshots omit sessions that are not persistent.
- * recovery.ts reads the lines back.
+ * The format of the journal in which an RPC callee stores its table of clients and sessions. Each
+ * commit is one JSON line that includes its own digest. A snapshot line holds the whole table,
+ * except for non-persistent sessions, and supersedes all earlier lines. recovery.ts reads the lines
+ * back.
  *
  * Each commit lists the ids and procedures that it touches (its scope), and repeats the scope of
- * the previous line. A damaged line's successor therefore shows what was lost. The seal detects
- * damage but not forgery: writers to the journal are trusted.
+ * the previous line. If a line is damaged, the next one therefore shows what was lost. The digest
+ * detects corruption but not forgery: writers to the journal are trusted.
  */
 import { sealText } from '../../../../base/records/envelope.ts';
 import { CALL_COMMIT } from '../../../../base/records/generated/call-commit.ts';
@@ -66,7 +67,9 @@ export const scopeOf = (changes: readonly Change[]): LineScope => {
   return { clients: [...clients], sessions: [...sessions], procedures: [...procedures] };
 };
 
-/** Serializes one commit: the durable changes of all requests that finished in one turn. */
+/**
+ * Serializes one commit: the durable changes of all requests that finished in one event loop turn.
+ */
 export const commitLine = (before: JournalPosition, changes: readonly Change[]): JournalLine => {
   const position = { number: before.number + 1, scope: scopeOf(changes) };
   const line = sealText({
@@ -101,7 +104,7 @@ export const snapshotLine = (before: JournalPosition, table: CallTable): Journal
   return { line, position };
 };
 
-/** A smaller journal is never compacted. */
+/** A journal below this size is never compacted. */
 export const COMPACTION_BYTES_MIN = 1024 * 1024;
 const COMPACTION_FACTOR = 4;
 

@@ -1,14 +1,16 @@
 /**
- * Judges one request against its slot: RFC 8881, section 18.46, as a pure function with a fixed
- * order of checks [P-201]. It also serves the one-slot table of session creation.
+ * Evaluates one RPC request against its slot, to decide whether it is new, a retry or invalid.
+ * Implements RFC 8881, section 18.46, as a pure function with a fixed order of checks [P-201]. Also
+ * used for the dedicated slot that deduplicates session creation.
  *
- * Only the verdicts `new` and `retired` carry a next record, so a refused request cannot advance a
- * slot. No decision depends on an xid, a time, a name, or on which of two sequence ids is greater.
+ * Only the decisions `new` and `retired` carry an updated slot record, so a refused request cannot
+ * advance a slot. No decision depends on a transaction id (xid), a time, a name, or on which of two
+ * sequence ids is greater.
  */
 import { STATUS, type Status } from '../status.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 
-/** The replier's entry for one slot. */
+/** The callee's entry for one slot. */
 export interface SlotRecord {
   /** The sequence id of the last admitted request, or 0 before the first. */
   readonly sequence: number;
@@ -23,7 +25,7 @@ export interface SlotRecord {
    * - in-doubt: an `outside` effect may or may not have happened, and the request never runs again.
    */
   readonly state: 'free' | 'running' | 'done' | 'uncached' | 'in-doubt';
-  /** The work digest of that request, or '' if the slot was never used. */
+  /** The digest of that request's content, or '' if the slot was never used. */
   readonly workDigest: string;
   /** The canonical text of the cached reply body, or '' unless the state is `done`. */
   readonly body: string;
@@ -53,7 +55,7 @@ export interface SlotLimits {
 export interface SlotRequest {
   readonly slot: number;
   readonly sequence: number;
-  /** The highest slot on which the requester has an outstanding request. */
+  /** The highest slot on which the caller has an outstanding request. */
   readonly highest: number;
   readonly cacheThis: boolean;
   readonly workDigest: string;
@@ -66,8 +68,8 @@ export interface SlotRequest {
 
 export type SlotDecision =
   /**
-   * Execute the request. `next` is the slot's record while it runs, and the only one that may be
-   * written for it.
+   * Execute the request. `next` is the only record that may be written to the slot while the
+   * request runs.
    */
   | { readonly kind: 'new'; readonly next: SlotRecord }
   /** Replay the cached body. */
@@ -90,7 +92,7 @@ export type SlotDecision =
 
 const refused = (status: Status): SlotDecision => ({ kind: 'refused', status });
 
-/** Judges a request that repeats the slot's last sequence id. */
+/** Evaluates a request that repeats the slot's last sequence id. */
 const judgeRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
   // An unused slot has no request to retry, so its initial sequence id counts as misordered.
   if (record.workDigest === '') return refused(STATUS.SEQ_MISORDERED);
@@ -105,7 +107,7 @@ const judgeRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
     case 'in-doubt':
       return { kind: 'in-doubt' };
     case 'free':
-      // The slot was retired after the requester had confirmed the reply.
+      // The slot was retired after the caller had confirmed the reply.
       return refused(STATUS.SEQ_MISORDERED);
   }
 };
@@ -126,7 +128,7 @@ export const judge = (
   if (record === null || request.slot >= limits.slots) return refused(STATUS.BADSLOT);
   if (request.sequence === record.sequence) return judgeRetry(record, request);
   if (request.sequence !== successor(record.sequence)) return refused(STATUS.SEQ_MISORDERED);
-  // A correct requester does not reuse a slot before it has the reply.
+  // A correct caller does not reuse a slot before it has the reply.
   if (record.state === 'running') return refused(STATUS.SEQ_MISORDERED);
   if (record.state === 'in-doubt') return { kind: 'in-doubt' };
   if (request.slot > limits.enforcedHighest) {

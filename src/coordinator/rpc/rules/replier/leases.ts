@@ -1,7 +1,8 @@
 /**
- * Expires client leases, and chooses clients and sessions to evict.
+ * Expires idle RPC clients (registered callers), and chooses clients and sessions to evict. As in
+ * NFSv4.1, each client has a lease that its requests renew; these are unrelated to leases on items.
  *
- * Leases use only the replier's monotonic clock, never wall time or file times, and a restart gives
+ * Leases use only the callee's monotonic clock, never wall time or file times, and a restart gives
  * every client a full lease. A client is never removed while one of its requests is executing.
  */
 import { endClients, type Ended } from './clients.ts';
@@ -21,8 +22,8 @@ export const renewLease = (state: ReplierState, record: SessionRecord, nowMs: nu
 };
 
 /**
- * Removes the clients whose lease has expired. The driver commits `changes`, then removes the mail
- * of `gone`.
+ * Removes the clients whose leases have expired. `Replier` commits the returned `changes`, and then
+ * removes the messages of the sessions in `gone`.
  */
 export const expire = (state: ReplierState, nowMs: number): Ended => {
   const boundMs = state.rules.leaseMs + state.rules.graceMs;

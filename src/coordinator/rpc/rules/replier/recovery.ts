@@ -1,14 +1,15 @@
 /**
- * Rebuilds the replier's table from the lines of its journal [P-216].
+ * Rebuilds an RPC callee's table of clients and sessions from its journal [P-216]. Each line
+ * records its scope: the clients, sessions and procedures that it changes.
  *
  * The result is the table after all committed lines, minus the sessions and clients that damaged
  * lines touched, which the report lists. A last line without a newline was not committed. Recovery
- * refuses if a damaged line changed a procedure's state or its scope is unknown, because it would
- * otherwise continue from a state that never existed. A damaged snapshot is harmless while the
+ * fails if a damaged line changed a procedure's state or its scope is unknown, because it would
+ * otherwise continue from a state that never existed. A damaged snapshot is harmless as long as the
  * lines that it replaced still exist.
  *
- * Only at the end of the journal can a line be a torn write that was never acknowledged. If such a
- * line is entirely unreadable, all sessions are dropped and the procedures' states are kept.
+ * Only a line at the end of the journal can be a torn write that was never acknowledged. If such a
+ * line is entirely unreadable, all sessions are dropped and the procedures' states are retained.
  */
 import { openText } from '../../../../base/records/envelope.ts';
 import { CALL_COMMIT, type CallCommit } from '../../../../base/records/generated/call-commit.ts';
@@ -63,7 +64,7 @@ export type Recovery =
   | { readonly kind: 'refused'; readonly reason: string; readonly damaged: readonly DamagedLine[] };
 
 export interface RecoveryOptions {
-  /** The number of the life that is starting. */
+  /** The journal generation that is starting. It increases each time the journal is opened. */
   readonly life: number;
   readonly reduce: Reducer;
 }
@@ -88,8 +89,8 @@ const openLine = (text: string, line: number): Item => {
 };
 
 /**
- * Opens a line. A damaged newline joins two records, so try to split it: each part has its own
- * seal.
+ * Parses a line. If it is invalid, it may be two records joined by a corrupted newline, so try
+ * splitting it. Each part is verified by its own digest.
  */
 const openItems = (text: string, line: number): Item[] => {
   const item = openLine(text, line);
@@ -136,7 +137,7 @@ const readLeniently = (text: string): JournalPosition | null => {
     return null;
   const changes = line.changes as Change[];
   if (!changes.every((change: Change | null) => CHANGE_KINDS.has(change?.kind))) return null;
-  // The damage may have left a change in any shape, on which `scopeOf` throws.
+  // A damaged change can have any shape, so `scopeOfChanges` may throw.
   const isSame = callForeign(() => sameScope(scopeOf(changes), scope)).value;
   return isSame === true ? { number, scope } : null;
 };
@@ -185,7 +186,7 @@ class Fold {
     };
   }
 
-  /** Processes one line. Returns the reason if recovery must refuse, otherwise null. */
+  /** Processes one line. Returns the reason if recovery must fail, otherwise null. */
   private take(item: Item): string | null {
     switch (item.kind) {
       case 'damaged': {
@@ -334,9 +335,9 @@ export const recover = (input: JournalContents, options: RecoveryOptions): Recov
   new Fold(options).recover(input);
 
 /**
- * Builds the state from a recovered table. A slot that is still `running` had begun an `outside`
- * effect, so it becomes in doubt and its session dead. `changes` must be durable before any mail is
- * read.
+ * Builds the state from a recovered table. A slot that is still `running` may have performed an
+ * `outside` effect, so it is marked in doubt, and its session dead. `changes` must be durable
+ * before any call is read.
  */
 export const restarted = (
   table: CallTable,
@@ -362,7 +363,7 @@ export const restarted = (
   }
   applyChanges(table, changes, rules.reduce);
   const state = newReplierState(table, rules);
-  // The replier's downtime must not count against its clients, so each gets a full lease.
+  // The callee's downtime must not make its clients expire, so each gets a full lease.
   for (const clientId of table.clients.keys()) state.leases.set(clientId, nowMs);
   for (const session of table.sessions.keys()) liveSession(state, session).usedAtMs = nowMs;
   return { state, changes };

@@ -1,9 +1,10 @@
 /**
- * Adjusts how many slots a session may use. A session grows when it uses its highest slot. To
- * shrink it, the replier lowers the target, and then either gets an acknowledgement or enforces it.
- * Each change has a generation, so that a delayed reply cannot restore an older limit.
+ * Adjusts how many slots an RPC session may use. A session grows when it uses its highest slot. To
+ * shrink a session, the callee lowers its target, and then either waits for the caller's
+ * acknowledgement or enforces the target. Each change has a generation number, so that a delayed
+ * reply cannot restore an older limit.
  *
- * A cached reply above the target is released here only after the requester has acknowledged the
+ * A cached reply above the target is released here only after the caller has acknowledged the
  * newest generation and reported that it uses no higher slot. A slot's sequence id and digest last
  * as long as the session.
  */
@@ -24,8 +25,8 @@ const slotsInUse = (state: ReplierState, except: readonly string[] = []): number
 };
 
 /**
- * Releases the cached replies above a slot. Intent records stay, because their `outside` effect may
- * have begun.
+ * Releases the cached replies above a slot. Running and in-doubt slots are left alone, because
+ * their `outside` effects may have started.
  */
 const retire = ({ record: { session }, slots }: SessionEntry, above: number): Change[] =>
   slots.flatMap((record, slot): Change[] =>
@@ -43,8 +44,8 @@ const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
 });
 
 /**
- * The changes to a session after one of its requests has executed: an acknowledged limit, or else
- * growth.
+ * The changes to a session after one of its requests has executed: applies a limit that the request
+ * acknowledged, or else grows the session if it is full.
  */
 export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Change[] => {
   const { record } = entry;
@@ -67,9 +68,7 @@ export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Ch
   return [{ kind: 'session', record: withTarget(record, record.targetHighest + added) }];
 };
 
-/**
- * Sets the target highest slot, which the requester adopts once it sees it. Slot 0 always remains.
- */
+/** Sets the target highest slot, which the caller adopts once it sees it. Slot 0 always remains. */
 export const setTarget = (
   state: ReplierState,
   session: string,
@@ -83,7 +82,7 @@ export const setTarget = (
   return applyAndCollect(state, [{ kind: 'session', record: withTarget(record, bounded) }]);
 };
 
-/** Lowers the enforced highest slot to the target, for a requester that does not comply. */
+/** Lowers the enforced highest slot to the target, for a caller that does not comply. */
 export const enforce = (state: ReplierState, session: string): readonly Change[] => {
   const record = state.table.sessions.get(session)?.record;
   if (record === undefined || record.enforcedHighest === record.targetHighest) return [];
@@ -92,8 +91,8 @@ export const enforce = (state: ReplierState, session: string): readonly Change[]
 };
 
 /**
- * Grants slots to a new session from the free budget, and at least one. If that is less than it
- * wants, the targets of sessions above the fair share are lowered.
+ * Grants a new session as many slots as the budget allows, and at least one. If that is fewer than
+ * requested, lowers the targets of the sessions that exceed their fair share.
  */
 export const grantSlots = (
   state: ReplierState,

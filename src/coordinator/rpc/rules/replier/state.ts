@@ -1,13 +1,13 @@
 /**
- * The replier's state, and the types that admission, execution, control steps, leases and resizing
- * share.
+ * The state of a replier (the callee side of RPC), and the types shared by the files in this
+ * directory. As in NFSv4.1, a client is a registered caller, which holds a lease and has sessions.
  *
- * One replier owns a state, and the functions of this folder modify it in place. They are
- * deterministic: time, randomness and the results of procedures are arguments. Their driver is
- * coordinator/rpc/replier.ts, and must follow these rules:
+ * The functions in this directory modify the state in place. They are deterministic: time,
+ * randomness and the results of procedures are passed as arguments. Their driver,
+ * coordinator/rpc/replier.ts, must follow these rules:
  *
  * - Publish an answer only when its changes and those of all earlier answers are durable, in order.
- *   Even an answer without changes may replay what an earlier one has just decided.
+ *   Even an answer without changes may replay the result of an earlier one.
  * - Commit the changes of one answer atomically. If that fails, discard the state and recover it
  *   from the journal.
  * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
@@ -33,12 +33,12 @@ import {
 } from './table.ts';
 import type { Authenticated } from '../authentication.ts';
 
-/** The parts of a procedure that admission needs. */
+/** The parts of a procedure that are needed to validate a call before running it. */
 export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resultBytesMin'>;
 
 /**
- * The limits of a session cap what it may negotiate. A request above `requestBytesMax` is never read,
- * and `replyBytesMax` excludes the envelope.
+ * The replier's limits. The inherited fields cap what a session may negotiate. A request above
+ * `requestBytesMax` is never read, and `replyBytesMax` excludes the envelope.
  */
 export interface ReplierLimits extends Omit<SessionLimits, 'slots'> {
   readonly slotsMax: number;
@@ -88,7 +88,10 @@ export interface ReplierState {
   /** The time of each client's last lease renewal, on this process's monotonic clock. */
   readonly leases: Map<string, number>;
   readonly live: Map<string, LiveSession>;
-  /** For each sender, the names of published refusals that belong to no slot of its sessions. */
+  /**
+   * For each sender, the names of the published refusals that are not tied to a slot in one of its
+   * sessions.
+   */
   readonly strayRefusals: Map<string, Set<string>>;
   readonly counters: ReplierCounters;
   /** While true, requests for new sessions get DELAY. Only the conformance tests set it. */
@@ -98,16 +101,16 @@ export interface ReplierState {
 /** The call that an answer is for. */
 export interface Addressee {
   readonly from: string;
-  /** The call's mail name. */
+  /** The call's message name. */
   readonly name: string;
   readonly xid: number;
   readonly workDigest: string;
 }
 
-/** A request that is executing, either in a slot or as an opening. */
+/** A request that is executing, either in a session's slot or outside any session. */
 export interface Run extends Addressee {
   readonly principal: Principal;
-  /** Null for an opening. */
+  /** Null for a request outside any session. */
   readonly address: SlotAddress | null;
   readonly highest: number;
   readonly cacheThis: boolean;
@@ -123,15 +126,20 @@ export interface Run extends Addressee {
   /** The size of the reply's body so far. */
   bytes: number;
   hasEnded: boolean;
-  /** A `journal` or control step has run, so no asynchronous step may follow before the commit. */
+  /**
+   * True once a `journal` or session control step has run. No asynchronous step may then follow
+   * before the commit.
+   */
   isDeciding: boolean;
   /** An `outside` step has begun. */
   isOutside: boolean;
-  /** The slot's record before the durable intent replaced it. */
+  /**
+   * The slot's previous record, if the slot was durably marked as running for an `outside` step.
+   */
   before: SlotRecord | null;
 }
 
-/** A session that has ended, and whose mail can be removed. */
+/** A session that has ended, and whose messages can be removed. */
 export interface GoneSession {
   readonly session: string;
   readonly requester: string;
@@ -149,7 +157,7 @@ export interface Answer {
   /** A reply completes its request. A refusal does not, and has a separate file name. */
   readonly as: 'reply' | 'refusal';
   readonly to: string;
-  /** The mail name of the call that this answers. */
+  /** The message name of the call that this answers. */
   readonly name: string;
   readonly reply: ReplyFields;
   readonly changes: readonly Change[];
@@ -159,12 +167,14 @@ export interface Answer {
 }
 
 export type Admission =
-  /** Do not answer. Set the mail aside or remove it. */
+  /** Do not answer. Quarantine or remove the message. */
   | { readonly kind: 'noise'; readonly reason: string }
   /** Do not answer yet: the request is executing, or its effect is being applied. */
   | { readonly kind: 'silent'; readonly reason: string }
   | { readonly kind: 'answer'; readonly answer: Answer; readonly isCached?: boolean }
-  /** Run the steps with `nextStep`. A non-empty `intent` must be durable before the first. */
+  /**
+   * Run the steps with `nextStep`. Any changes in `intent` must be durable before the first step.
+   */
   | { readonly kind: 'execute'; readonly run: Run; readonly intent: readonly Change[] };
 
 export interface Arrival {

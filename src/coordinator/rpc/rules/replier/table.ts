@@ -1,11 +1,12 @@
 /**
- * The replier's table of clients, sessions and slots, and the changes that modify it.
+ * The table of clients (registered callers), sessions and slots that a replier (the callee side of
+ * RPC) maintains, and the changes that modify it.
  *
  * The table is the last snapshot plus all later commits. A request's changes share one commit, so
- * its sequence id, effect and reply become durable together or not at all. execution.ts decides which
- * changes a request makes, and coordinator/rpc/journal.ts stores them.
+ * its sequence id, effect and reply become durable together or not at all. execution.ts decides
+ * which changes a request makes, and coordinator/rpc/journal.ts stores them.
  *
- * One replier owns a table and modifies it in place, because a copy per call would be too slow.
+ * The table is modified in place, because a copy per call would be too slow.
  */
 import { check } from '../../../../base/errors/assert.ts';
 import type { Principal } from '../envelope.ts';
@@ -15,28 +16,28 @@ import { FREE_SLOT, type SlotLimits, type SlotRecord } from './judge.ts';
 export type SessionLimits = Omit<SlotLimits, 'enforcedHighest'>;
 
 export interface ClientRecord {
-  /** 16 hex digits: the life (8) and a counter (8), so that an id is never reused. */
+  /** 16 hex digits: the journal generation (8) and a counter (8), so that an id is never reused. */
   readonly clientId: string;
   readonly owner: string;
-  /** Identifies one life of the owner. */
+  /** A random value that changes when the owner restarts. */
   readonly verifier: string;
   readonly principal: Principal;
   readonly confirmed: boolean;
-  /** The one-slot table of CREATE_SESSION. */
+  /** The dedicated slot that deduplicates this client's CREATE_SESSION requests. */
   readonly creation: SlotRecord;
 }
 
 export interface SessionRecord {
-  /** 32 hex digits: the life (8), a counter (8) and a random part (16). */
+  /** 32 hex digits: the journal generation (8), a counter (8) and a random part (16). */
   readonly session: string;
   readonly clientId: string;
-  /** The endpoint to whose mailbox the session is bound. */
+  /** The only endpoint that may use this session. */
   readonly requester: string;
   readonly persistent: boolean;
   readonly limits: SessionLimits;
   /**
-   * The highest slot that new requests may use. `targetHighest` is the one that the replier asks
-   * for.
+   * The highest slot that new requests may use. `targetHighest` is the limit that the caller is
+   * asked to adopt voluntarily.
    */
   readonly enforcedHighest: number;
   readonly targetHighest: number;
@@ -61,8 +62,7 @@ export interface PendingEffect {
 
 export interface CallTable {
   /**
-   * The replier's life number. It increases with each start, and is durable before any mail is
-   * read.
+   * The journal generation. It increases with each start, and is durable before any call is read.
    */
   life: number;
   clientsMade: number;

@@ -1,14 +1,16 @@
 /**
- * Handles the answers to a session's requests.
+ * Handles the answers that an RPC caller receives within a session.
  *
- * A call ends `refused` only if no copy of its bytes, however delayed, was or will be admitted
- * [P-223]. That holds for size and count limits (which never grow), a sequence id used by other
- * work, DEADSESSION (which is permanent and decided from the slot's record), and an RPC refusal by
- * the replier life that was known when the call was sent.
+ * A call gets the outcome `refused` only if no copy of it, however delayed, was or ever will be
+ * executed [P-223]. That is certain in four cases:
+ * - It exceeds a size or count limit, since these never grow.
+ * - Another request has used its sequence id.
+ * - The answer is DEADSESSION, which is permanent and based on the slot's record.
+ * - The RPC layer refused it, and the callee has not restarted since the call was sent.
  *
- * DELAY is retried, SEQ_MISORDERED is probed with a lone header, and BADSLOT is retried for a
- * bounded time. BADSESSION gives `unknown`, because the work may have been executed before the
- * table was lost.
+ * DELAY is retried, and BADSLOT is retried for a limited time. SEQ_MISORDERED triggers a probe: a
+ * request with only a header. BADSESSION gives `unknown`, because the call may have been executed
+ * before the callee lost the session.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { bodyFor, matchAnswer, openAnswer, type Match } from './match.ts';
@@ -68,16 +70,13 @@ const takeOk = (work: Transition, out: Outstanding, reply: OpenedReply): void =>
   work.state.session = { ...work.session, lastReplyAt: work.now };
   work.state.attempts = 0;
   release(work, out, true);
-  // A lone header has used up the sequence id, so the original call can never be admitted.
+  // If the probe used up the sequence id, the original call can never be executed.
   if (isOfHeader) refuse(work, out, 'SEQ_MISORDERED');
   else takeBody(work, out, body);
   if (reply.header?.dead === true) drain(work, 'the peer answers retries only');
 };
 
-/**
- * Handles SEQ_MISORDERED. It probes once with a lone header, and never guesses another sequence id
- * [P-225].
- */
+/** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
 const takeMisordered = (work: Transition, out: Outstanding): void => {
   if (out.call !== null && !out.wasProbed) return probeSequence(work, out);
   settleUnknown(work, out, 'the peer expects another sequence id for this call');
@@ -86,7 +85,7 @@ const takeMisordered = (work: Transition, out: Outstanding): void => {
 };
 
 const takeFalseRetry = (work: Transition, out: Outstanding): void => {
-  // The lone header found other work under the sequence id, most likely the original call.
+  // The probe found that another request has used this sequence id, most likely the original call.
   if (out.original !== null) return returnToCall(work, out);
   release(work, out, true);
   work.count('flagged');
@@ -95,9 +94,9 @@ const takeFalseRetry = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Retries a refused call while the session drains. A stray copy of its bytes could still be
- * admitted, so the call keeps its sequence id until it is answered, or ends `unknown` with the
- * session.
+ * Retries a refused call while the session drains (finishes its calls before being replaced). A
+ * delayed copy could still be executed, so the call keeps its sequence id until it is answered, or
+ * becomes `unknown` when the session ends.
  */
 const retryWhileDraining = (work: Transition, out: Outstanding, status: number): void => {
   backOff(work, out);
@@ -142,11 +141,13 @@ const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: 
   if (name.startsWith('PROG_'))
     return loseSession(work, 'PROG_UNAVAIL', `the peer answered ${name}`);
   if (name === 'SYSTEM_ERR') return backOff(work, out);
-  // One life always judges the same bytes alike, but an earlier life may have admitted them.
+  // Within one journal generation (`life`), the callee always treats the same request the same way.
+  // If it has restarted, it may have executed the call before the restart.
   if (life === out.life) refuse(work, out, name);
   else settleUnknown(work, out, `the peer answered ${name}`);
   release(work, out, false);
-  // Do not reuse the sequence id, because a later life might still admit the old bytes.
+  // Do not reuse the sequence id, because the callee might still execute the old request after a
+  // restart.
   drain(work, `the peer answered ${name}`);
 };
 
@@ -156,7 +157,7 @@ const matchSlot = (out: Outstanding, reply: OpenedReply): Match => {
   // During a probe, the answer to the original call may still arrive.
   const former = matchAnswer(reply, out, out.original.sent);
   if (former !== 'fits') return match;
-  // Anything but success is the refusal that is being probed.
+  // Ignore anything but success: it is the same refusal that triggered the probe.
   return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 
@@ -179,8 +180,8 @@ const takeSlot = (work: Transition, out: Outstanding, reply: OpenedReply): void 
 };
 
 /**
- * Handles a reply or refusal with the name of one of this requester's calls. It is ignored unless
- * it matches.
+ * Handles a reply or refusal that is named after an outstanding call. It is ignored unless its
+ * content also matches the call.
  */
 export const takeMail = (work: Transition, name: string, envelope: EnvelopeText): void => {
   const { opening } = work.state;

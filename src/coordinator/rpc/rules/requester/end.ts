@@ -1,9 +1,11 @@
 /**
- * Ends a session on the requester's side, in one of two ways.
+ * Ends an RPC session on the caller's side, in one of two ways.
  *
  * A draining session accepts no new calls, and waits up to `drainMs` for outstanding ones. It is
- * then destroyed and replaced. A session is lost when the peer no longer knows it: outstanding
- * calls end `unknown`, except guarded ones, which are resent.
+ * then destroyed and replaced.
+ *
+ * A lost session is one that the peer no longer recognizes. Its outstanding calls get the outcome
+ * `unknown`, except for guarded calls (those that are safe to repeat), which are resent.
  */
 import { destroySession, noteAttempt } from './handshake.ts';
 import { sessionLine } from './outbox.ts';

@@ -1,14 +1,16 @@
 /**
- * The requester's handshake: exchange-id, create-session and destroy-session. One opening is
- * outstanding at a time, and it is retried with the same bytes until it is answered.
+ * The caller's side of the NFSv4.1-style session handshake: exchange-id, create-session and
+ * destroy-session. These requests, called openings, are sent outside any session. Only one is
+ * outstanding at a time, and it is retransmitted unchanged until it is answered.
  *
- * After losing a session, the requester sends CREATE_SESSION with its known client id. On
+ * After losing a session, the caller sends CREATE_SESSION with its known client id. On
  * STALE_CLIENTID it sends EXCHANGE_ID, then CREATE_SESSION again. The sequence id of CREATE_SESSION
  * advances on every answer except DELAY and STALE_CLIENTID. If the two sides still disagree on it,
- * a new verifier makes the peer start a new client.
+ * the caller picks a new verifier (a random instance id), so that the peer registers it as a new
+ * client.
  *
- * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls end
- * `refused`, because they were never posted.
+ * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls get the
+ * outcome `refused`, because they were never sent.
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type OpenedReply } from '../envelope.ts';
@@ -100,8 +102,8 @@ export const noteAttempt = (work: Transition, status: string, text: string): voi
   const attempts = work.state.attempts + 1;
   if (attempts > work.config.timing.attemptsMax)
     return failHandshake(work, status, `no session after ${attempts - 1} attempts: ${text}`);
-  // The first two failures are normal after the replier has lost its table, so they need no
-  // backoff.
+  // Two failures are normal after the peer has lost its state (first the session is unknown, then
+  // the client), so they need no backoff.
   work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
 };
 
@@ -191,7 +193,7 @@ export const takeOpening = (work: Transition, opening: Opening, reply: OpenedRep
   if (body === null || result === undefined) return work.count('ignored');
   if (result.status === STATUS.DELAY) return backOffOpening(work, opening);
   endOpening(work);
-  // For destroy-session any other status will do, because the session is never used again.
+  // The status of destroy-session is ignored, because the session is never used again.
   if (opening.step === 'exchange-id') takeExchanged(work, result.status, result.result);
   else if (opening.step === 'create-session') takeCreated(work, result.status, result.result);
 };

@@ -1,7 +1,8 @@
 /**
- * Matches answers to calls [P-207]. The xid, work digest, session, slot, sequence id, endpoints and
- * epoch must all match, and so must the verifier if a key is used. The 32-bit xid alone, or the
- * slot and sequence id alone, could deliver one call's answer to another.
+ * Matches answers to calls [P-207]. The xid (transaction id), work digest (the hash of the
+ * request's content), session, slot, sequence id, endpoints and epoch must all match, and the
+ * signature must be valid if a key is used. Matching on the 32-bit xid alone, or on the slot and
+ * sequence id alone, could deliver one call's answer to another.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { ACCEPT, STATUS } from '../status.ts';
@@ -19,7 +20,9 @@ import type { RequesterConfig, Sent } from './state.ts';
 /** 'other-call': the session, slot and sequence id match, but another call has used them too. */
 export type Match = 'fits' | 'other-call' | 'ignored';
 
-/** Opens an answer. Returns null unless its epoch, endpoints and verifier are the expected ones. */
+/**
+ * Parses an answer. Returns null unless its epoch, endpoints and signature are the expected ones.
+ */
 export const openAnswer = (
   config: RequesterConfig,
   { text, source }: EnvelopeText,
@@ -35,8 +38,8 @@ const isOf = (reply: OpenedReply, sent: Sent): boolean =>
   reply.xid === sent.xid && reply.workDigest === sent.workDigest;
 
 /**
- * Whether the RPC layer refused the call. The replier may then have been unable to read the work
- * digest.
+ * Whether the RPC layer refused the call, in which case the callee may have been unable to read the
+ * work digest.
  */
 const isRpcRefusal = (reply: OpenedReply): boolean =>
   reply.header === null && reply.accepted?.status !== ACCEPT.SUCCESS;

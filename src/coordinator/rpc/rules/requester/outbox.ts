@@ -1,14 +1,14 @@
 /**
- * The format of a requester's outbox. It lets the next life resend outstanding calls with the same
- * bytes, and never reuse a sequence id [P-227].
+ * The format of an RPC caller's outbox, its journal of outstanding calls. The outbox lets the next
+ * process resend those calls byte for byte, and never reuse a sequence id [P-227].
  *
- * Each line is a sealed JSON object. `session` records the session's state. `posted` must be
- * durable before its call is posted. `settled` need not be: without it, the call is just resent and
- * its reply replayed.
+ * Each line is a JSON object that includes its own digest. A `session` line records the session's
+ * state. A `posted` line must be durable before its call is sent. A `settled` line need not be
+ * durable: if it is lost, the call is resent and gets the cached reply.
  *
- * Recovery either knows every call that may have been posted, or treats the outbox as lost, so that
- * the requester starts with a new verifier and session. The outbox holds neither queued calls nor
- * the partial results of a call that continued after DELAY.
+ * Recovery either finds every call that may have been sent, or treats the outbox as lost, in which
+ * case the caller registers again with a new session. The outbox holds neither queued calls nor the
+ * partial results of a call that continued after DELAY.
  */
 import { openText, sealText, UNKNOWN_VERSION } from '../../../../base/records/envelope.ts';
 import { openCall, type Call } from '../envelope.ts';
@@ -65,7 +65,10 @@ export const sessionLine = (
   });
 };
 
-/** The lines that recovery needs for the current state: at most 1 + slots. */
+/**
+ * The lines that recovery needs for the current state: one for the session, and one per outstanding
+ * call.
+ */
 export const snapshotLines = (config: RequesterConfig, state: RequesterState): string[] => {
   if (state.session === null) return [];
   const posted = outstandingIn(state).map(({ session, slot, sequence, text }) =>
@@ -146,8 +149,8 @@ const foldLine = (fold: Fold, text: string): string => {
 };
 
 /**
- * Recovers the outbox of an earlier life. A cut last line was not durable, so its call was never
- * posted.
+ * Recovers the outbox of a previous process. A truncated last line was never durable, so its call
+ * was never sent.
  */
 export const recoverOutbox = (
   config: Pick<RequesterConfig, 'epoch' | 'endpoint' | 'peer'>,

@@ -1,11 +1,11 @@
 /**
- * The requester for one peer, as a pure function from (state, event, now) to (state, effects, next
- * wake-up).
+ * The requester (the caller side of RPC) for one peer, as a pure function from (state, event, now)
+ * to (state, effects, next wake-up).
  *
  * A slot carries one call at a time, no two calls share a sequence id, and a retry repeats the same
  * bytes. An answer reaches only its own call. Every call is settled exactly once, and as `refused`
- * only if it was not and will not be executed. A call that is cancelled or times out after sending
- * ends `unknown`, and keeps its slot until it is answered or the session ends.
+ * only if it was not and will not be executed. A call that is cancelled or times out after being
+ * sent is settled as `unknown`, and keeps its slot until it is answered or the session ends.
  *
  * An answer is not guaranteed: if the peer stays silent, a call without a deadline waits until the
  * event `peer-gone`.
@@ -60,7 +60,7 @@ const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'c
   enqueue(work, [{ ...call, results: [], notBefore: 0, mayHaveRun: false }], false);
 };
 
-/** Ends a call whose caller has cancelled it or reached its deadline. */
+/** Settles a call that was cancelled or has reached its deadline. */
 const giveUp = (work: Transition, id: number, status: string, text: string): void => {
   const { queue, delayed } = work.state;
   const hasId = (call: PendingCall | null): boolean => call?.id === id;
@@ -101,7 +101,8 @@ const passTime = (work: Transition): void => {
 
 const takeConflict = (work: Transition, name: string): void => {
   if (work.state.opening?.name === name) {
-    // Names of openings include a random tag, so another process must be writing as this endpoint.
+    // Handshake requests have random names, so a conflict means that another process is writing as
+    // this endpoint.
     endOpening(work);
     return noteAttempt(work, 'CONFLICT', `other mail already has the name ${name}`);
   }
@@ -115,7 +116,7 @@ const close = (work: Transition): void => {
   failWaiters(work, 'CLOSED', 'this requester was closed');
   for (const out of outstandingIn(work.state)) {
     abandon(work, out, 'this requester was closed');
-    // With an outbox, the call stays posted for the next life to resume.
+    // If calls are journaled in an outbox, leave this one posted for the next process to resume.
     if (!work.config.durable) work.withdraw(out.name);
   }
   endOpening(work);
@@ -133,8 +134,8 @@ const dispatch = (work: Transition): void => {
     const free = lowestFree(session);
     if (free < 0) return;
     if (!isTrusted(work, session)) {
-      // Probe the session first. If it is lost, a real call would end `unknown`, but a lone header
-      // loses nothing.
+      // Probe an idle session with a header-only request first. If the peer has dropped the
+      // session, a real call would get the outcome `unknown`.
       if (session.slots.every(({ out }) => out?.call !== null)) sendNew(work, free, null);
       return;
     }
@@ -145,7 +146,7 @@ const dispatch = (work: Transition): void => {
   }
 };
 
-/** Does the work that the state now allows. It runs after every event. */
+/** Sends queued calls, and opens or ends the session as needed. Runs after every event. */
 const proceed = (work: Transition): void => {
   if (work.state.closed) return;
   const { session } = work.state;

@@ -1,9 +1,10 @@
 /**
- * Builds a requester's initial state, from its outbox if there is one.
+ * Builds an RPC caller's initial state, from its outbox (its journal of outstanding calls) if there
+ * is one.
  *
  * With an outbox, outstanding calls are resent with the same bytes and sequence ids. New calls wait
- * until the peer has accepted a header, because the session may be gone. Without an outbox, the
- * requester uses a new verifier and session, and never guesses an old sequence id.
+ * until the peer has accepted a request, because the session may be gone. Without an outbox, the
+ * caller registers again with a new session, and never guesses an old sequence id.
  */
 import type { RecoveredOutbox, RecoveredCall } from './outbox.ts';
 import {
@@ -17,7 +18,10 @@ import {
 import { mailNameText, type CallStep } from '../envelope.ts';
 import { successor } from '../sequence.ts';
 
-/** An unanswered call of an earlier life. Its outcome is settled under `id`, which is negative. */
+/**
+ * An unanswered call from a previous process. Its `id` is negative, so that it cannot collide with
+ * a new call's.
+ */
 export interface ResumedCall {
   readonly id: number;
   readonly slot: number;
@@ -92,9 +96,9 @@ export const resumeRequester = (
 };
 
 /**
- * The names of finished calls whose files may remain, because the process may have died between the
- * `settled` line and the withdrawal. For each slot, that is the last sequence id, or the next one
- * if the call left it unused.
+ * The names of finished calls whose files may be left over, if the process died after recording a
+ * call as settled but before removing its file. Each slot has two candidates: its last sequence id,
+ * and the next one, because a refused call may not have used up its id.
  */
 export const leftoverNames = ({ session }: RequesterState): readonly string[] =>
   (session?.slots ?? []).flatMap(({ sequence, out }, slot) =>

@@ -1,9 +1,11 @@
 /**
- * The requester's side of the slot table: assigns slots, builds headers and follows the limits that
- * the peer announces.
+ * The caller's side of the RPC slot table: assigns slots, builds headers and follows the limits
+ * that the peer announces.
  *
  * A call takes the lowest free slot, and a slot carries one call at a time. A slot's next sequence
- * id is used only after the previous one was answered. Older limits never replace newer ones.
+ * id is used only after the previous one has been answered. Older limits never replace newer ones.
+ * If the caller has an outbox (a journal of outstanding calls), each request is recorded there
+ * before it is sent.
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type CallStep, type ReplyHeader, type SlotAddress } from '../envelope.ts';
@@ -12,7 +14,10 @@ import { sealSteps, type Transition } from './transition.ts';
 import type { Outstanding, Session, PendingCall } from './state.ts';
 import { successor } from '../sequence.ts';
 
-/** Frees a slot or replaces its request. It keeps its sequence id, unless `used` is the next one. */
+/**
+ * Frees a slot or replaces its request. If `used` is given, it becomes the slot's last used
+ * sequence id.
+ */
 const putSlot = (work: Transition, index: number, out: Outstanding | null, used?: number): void => {
   const { session } = work;
   const sequence = used ?? session.slots[index]?.sequence ?? 0;
@@ -86,8 +91,8 @@ const send = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Sends a call, or a lone header if `call` is null, in a free slot. Returns '', or the status if it
- * is too large.
+ * Sends a call in a free slot, or a header-only request if `call` is null. Returns '', or the error
+ * status if the call is too large.
  */
 export const sendNew = (work: Transition, index: number, call: PendingCall | null): string => {
   const { session } = work;
@@ -126,7 +131,7 @@ export const backOff = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Retries the same work and sequence id after a backoff, with the current highest slot in its
+ * Retries the same steps and sequence id after a backoff, with the current highest slot in the
  * header.
  */
 export const backOffWithNewHeader = (work: Transition, out: Outstanding): void => {
@@ -136,8 +141,8 @@ export const backOffWithNewHeader = (work: Transition, out: Outstanding): void =
 };
 
 /**
- * Replaces the call by a lone header with the same sequence id, to learn whether the peer expects
- * that id.
+ * Replaces the call with a header-only probe that has the same sequence id, to find out whether the
+ * peer expects that id.
  */
 export const probeSequence = (work: Transition, out: Outstanding): void => {
   work.withdraw(out.name);
@@ -151,7 +156,7 @@ export const probeSequence = (work: Transition, out: Outstanding): void => {
   });
 };
 
-/** Resends the original call, after the lone header has found its sequence id used. */
+/** Resends the original call after a probe has found its sequence id already used. */
 export const returnToCall = (work: Transition, out: Outstanding): void => {
   check(out.original !== null, 'the slot is being probed');
   work.withdraw(out.name);
@@ -172,14 +177,14 @@ export const sendAgain = (work: Transition, out: Outstanding): void => {
   work.post(out.name, out.text);
 };
 
-/** Frees a slot. `used` says whether the request has used up its sequence id. */
+/** Frees a slot. `used` is true if the request has used up its sequence id. */
 export const release = (work: Transition, out: Outstanding, used: boolean): void => {
   work.withdraw(out.name);
   putSlot(work, out.slot, null, used ? out.sequence : undefined);
   work.record(() => settledLine(out.session, out.slot, out.sequence, used));
 };
 
-/** Settles the call as `unknown`, unless it is a lone header or was already settled. */
+/** Settles the call as `unknown`, unless it is a header-only request or was already settled. */
 export const settleUnknown = (
   work: Transition,
   out: Outstanding,
@@ -199,8 +204,8 @@ export const abandon = (work: Transition, out: Outstanding, text: string): void 
 };
 
 /**
- * Acknowledges new limits with a lone header, once no slot above the target is in use. This is
- * needed only if no call has carried the acknowledgement.
+ * Acknowledges new limits with a header-only request, once no slot above the target is in use. This
+ * is needed only if no call has carried the acknowledgement.
  */
 export const reportLimits = (work: Transition): void => {
   if (!isReportDue(work.session)) return;

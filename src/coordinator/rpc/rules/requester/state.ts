@@ -1,8 +1,9 @@
 /**
- * A requester's state for one peer: at most one session, its slots, and the queued calls.
+ * The state of a requester (the caller side of RPC) for one peer: at most one session, its slots,
+ * and the queued calls.
  *
  * The state is immutable. requester.ts applies events to it, using slots.ts, handshake.ts and
- * answers.ts. The driver is coordinator/rpc/requester.ts.
+ * answers.ts. The I/O is in coordinator/rpc/requester.ts.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import type {
@@ -22,11 +23,11 @@ export interface RequesterTiming {
   readonly retryMs: number;
   readonly retryMsMax: number;
   /**
-   * A session that has been silent for this long is probed with a lone header before it gets a
-   * call.
+   * A session that has been idle for this long is probed with a header-only request before it is
+   * used for a call.
    */
   readonly trustMs: number;
-  /** How long a draining session waits for its outstanding calls. */
+  /** How long a session that is being replaced waits for its outstanding calls. */
   readonly drainMs: number;
   /** How many handshake attempts may fail before the queued calls are refused. */
   readonly attemptsMax: number;
@@ -55,12 +56,14 @@ export interface RequesterConfig {
   readonly epoch: string;
   readonly principal: Principal;
   readonly credential: Call['credential'];
-  /** Fills in a call's verifier. */
+  /** Signs a call by filling in its `verifier` field. */
   readonly sign: (call: OpenedCall) => OpenedCall;
   readonly isAuthentic: (reply: OpenedReply) => boolean;
   readonly asked: SessionLimits;
   readonly persistent: boolean;
-  /** Whether to emit outbox lines. */
+  /**
+   * Whether to record calls in the outbox, a journal from which a later process can resume them.
+   */
   readonly durable: boolean;
   readonly timing: RequesterTiming;
 }
@@ -80,7 +83,7 @@ export type CallOutcome =
    * DEADLINE.
    */
   | { readonly kind: 'refused'; readonly status: string; readonly text: string }
-  /** The call may have been executed, may be later, or never. */
+  /** The call may have been executed, may still be executed, or may never be. */
   | { readonly kind: 'unknown'; readonly text: string; readonly known: Known | null };
 
 /** A call that has not been settled yet. */
@@ -95,7 +98,10 @@ export interface PendingCall {
   readonly cacheThis: boolean;
   readonly deadlineAt: number;
   readonly notBefore: number;
-  /** The call was outstanding in a session that was lost, so it can no longer end `refused`. */
+  /**
+   * True if the call was outstanding in a session that was lost, so its outcome can no longer be
+   * `refused`.
+   */
   readonly mayHaveRun: boolean;
 }
 
@@ -105,7 +111,7 @@ export interface Sent {
   readonly workDigest: string;
 }
 
-/** A sealed call. */
+/** An encoded call, including its digest. */
 export interface Sealed {
   readonly text: string;
   readonly sent: Sent;
@@ -121,13 +127,16 @@ interface Unanswered extends Sealed {
 }
 
 export interface Outstanding extends Unanswered, SlotAddress {
-  /** Null for a lone header, which is a request without further steps. */
+  /** Null for a header-only request, such as a probe. */
   readonly call: PendingCall | null;
   /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
   readonly abandoned: boolean;
-  /** The peer's newest known life when the request was first sent. */
+  /**
+   * The peer's journal generation, as known when the request was first sent. It changes when the
+   * peer restarts.
+   */
   readonly life: number;
-  /** The original request, while a lone header probes in its place. */
+  /** The original request, while a probe has taken its place. */
   readonly original: Sealed | null;
   readonly wasProbed: boolean;
 }
@@ -146,7 +155,9 @@ export interface Session {
   readonly enforcedHighest: number;
   readonly targetHighest: number;
   readonly resizeGeneration: number;
-  /** The newest generation that was acknowledged with a highest slot within its target. */
+  /**
+   * The latest `resizeGeneration` that was acknowledged while no slot above its target was in use.
+   */
   readonly reportedGeneration: number;
   /** When the peer last accepted one of the session's headers. */
   readonly lastReplyAt: number;
@@ -172,12 +183,15 @@ export interface RequesterCounters {
 }
 
 export interface RequesterState {
-  /** 32 random hex digits, from which new verifiers are derived. */
+  /**
+   * 32 random hex digits, from which new values of `verifier` (this requester's instance id) are
+   * derived.
+   */
   readonly seed: string;
   readonly draws: number;
   /** The state of the jitter's random generator. It is never 0. */
   readonly jitter: number;
-  /** Identifies this life of the requester in the names of its openings. */
+  /** Identifies this requester instance in the names of its handshake requests. */
   readonly tag: string;
   readonly openings: number;
   readonly xid: number;
@@ -187,7 +201,7 @@ export interface RequesterState {
   readonly opening: Opening | null;
   readonly openAt: number;
   readonly attempts: number;
-  /** The peer's newest life that an answer has shown. */
+  /** The peer's highest journal generation seen in any answer. */
   readonly life: number;
   readonly queue: readonly PendingCall[];
   /** A lower bound on the deadlines in `queue`. */
@@ -215,7 +229,7 @@ export type RequesterEffect =
   | { readonly kind: 'record'; readonly line: string }
   | { readonly kind: 'settle'; readonly id: number; readonly outcome: CallOutcome };
 
-/** The random values that a new life needs. */
+/** The random values that a new requester needs. */
 export type RequesterDraw = Pick<RequesterState, 'seed' | 'tag' | 'verifier' | 'xid' | 'jitter'>;
 
 export const initialRequester = (random: RequesterDraw): RequesterState => ({

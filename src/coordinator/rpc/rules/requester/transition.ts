@@ -1,6 +1,6 @@
 /**
- * One transition of the requester in progress. It collects the new state and the ordered effects,
- * and provides backoff, sealing and settling.
+ * Accumulates one transition of the RPC caller's state machine: the new state and the ordered
+ * effects. Also provides helpers for backoff, encoding requests and settling calls.
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../../base/errors/assert.ts';
@@ -40,7 +40,10 @@ export class Transition {
     this.now = now;
   }
 
-  /** For code that runs only within a session, such as that for an outstanding request. */
+  /**
+   * The current session. Use this only where a session must exist, such as when handling an
+   * outstanding request.
+   */
   get session(): Session {
     check(this.state.session !== null, 'the requester has a session');
     return this.state.session;
@@ -63,7 +66,10 @@ export class Transition {
     this.effects.push({ kind: 'withdraw', name });
   }
 
-  /** Adds a line to the outbox. Without an outbox, the line is not built. */
+  /**
+   * Adds a line to the outbox, the optional journal of outstanding calls. Without an outbox, the
+   * line is not built.
+   */
   record(line: () => string): void {
     if (this.config.durable) this.effects.push({ kind: 'record', line: line() });
   }
@@ -94,7 +100,7 @@ export class Transition {
     this.set({ draws, verifier: hash('sha256', text, 'hex').slice(0, 32), client: null });
   }
 
-  /** Seals a request with the next xid. */
+  /** Encodes and signs a request with the next transaction id (xid). */
   seal(steps: readonly CallStep[]): Sealed {
     const { xid } = this.state;
     this.state.xid = successor(xid);
@@ -102,7 +108,10 @@ export class Transition {
   }
 }
 
-/** Seals a request with the given xid. Retries reuse the text, so they have the same bytes. */
+/**
+ * Encodes and signs a request with the given xid. Retries reuse the text, so they have the same
+ * bytes.
+ */
 export const sealSteps = (
   config: RequesterConfig,
   xid: number,
