@@ -11,7 +11,7 @@ import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'n
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readResults } from '../src/library/api/results.ts';
-import { placed } from '../src/host/inputs/files/order.ts';
+import { numberingFields } from '../src/host/inputs/files/order.ts';
 import { openJob } from '../src/jobs/reader/open.ts';
 import { Ledger } from '../src/runner/ledger/ledger.ts';
 import { readJob } from '../src/runner/ledger/selection/job-record.ts';
@@ -100,7 +100,7 @@ const addItems = async (ledger: Ledger, column: string, items: number): Promise<
       const number = from + index;
       const name = `${number}`;
       const values = [{ name: column, value: name }];
-      const place = placed({ number, position: number }, values);
+      const place = numberingFields({ number, position: number }, values);
       return newItemOf({ name, id: digestOfValues(values), bytes: name.length, ...place });
     });
     await ledger.add(batch);

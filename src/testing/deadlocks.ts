@@ -13,7 +13,7 @@ import { describeLock } from '../base/records/lock-names.ts';
 import { RealWork } from './real-work.ts';
 import type { SimulatedWorld } from './sim/index.ts';
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /**
  * A deadlock also requires this much real time without activity, because Node does not list all
  * pending work (zlib's, for example).
@@ -130,7 +130,7 @@ export class DeadlockWatch {
     const { scheduler } = this.world;
     const owner = scheduler.createOwner('deadlock watch');
     for (;;) {
-      await scheduler.delay(owner, LOOK_MS, 'looked');
+      await scheduler.delay(owner, POLL_MS, 'looked');
       const pending = this.realWork.pending();
       if (pending.length > 0) this.lastRealWork = this.now();
       if (!this.areMembersStuck()) continue;

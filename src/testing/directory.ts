@@ -20,9 +20,9 @@ import { memberFiles } from '../host/fs/member-files.ts';
 import { writeWithParents } from '../host/fs/user-files.ts';
 import { within } from '../base/async/waiting.ts';
 
-const ENDING_MS_MAX = 60_000;
+const CLOSE_TIMEOUT_MS = 60_000;
 
-const cannot = (what: string): never => {
+const rejectUnsupported = (what: string): never => {
   refuseUsage(`members in a directory share this process, so they cannot be ${what}`);
 };
 
@@ -73,13 +73,13 @@ export const startInDirectory = async (
     channels.push(channel);
     ends.push(entered.then((member) => member.ended).catch(handledElsewhere));
     return Object.assign(await entered, {
-      kill: () => cannot('killed'),
-      pause: () => cannot('paused'),
+      kill: () => rejectUnsupported('killed'),
+      pause: () => rejectUnsupported('paused'),
     });
   };
   const close = async (): Promise<void> => {
     for (const channel of channels) channel.close();
-    await within(clock, ENDING_MS_MAX, Promise.all(ends));
+    await within(clock, CLOSE_TIMEOUT_MS, Promise.all(ends));
   };
   const members = await Promise.all(
     Array.from({ length: options.masters }, (_, rank) => start(rank)),

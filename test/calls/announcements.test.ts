@@ -12,13 +12,13 @@ import {
   type WaitingMail,
 } from '../../src/coordinator/rpc/rules/announcements.ts';
 import { FRAME } from '../../src/base/records/record-kinds.ts';
-import { openText, sealText } from '../../src/base/records/envelope.ts';
+import { parseSealedRecord, sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
   decodeLine,
   encodeLine,
   encodeText,
-  frameText,
+  canonicalFrameText,
   type FrameBody,
 } from '../../src/coordinator/members/rules/register.ts';
 
@@ -187,7 +187,7 @@ test('a frame with the text of its announcements is the frame with the announcem
           name: nameOf(index),
           envelope: index % 3 === 2 ? null : (JSON.parse(sealText(body)) as object),
         }));
-        const spliced = frameText(frame(null), sequence, JSON.stringify(entries));
+        const spliced = canonicalFrameText(frame(null), sequence, JSON.stringify(entries));
         const whole = { ...frame(entries), sequence };
         assert.equal(spliced, JSON.stringify(whole));
         const line = encodeText(spliced, 65_536, Buffer.alloc(65_536));
@@ -258,7 +258,7 @@ test('an envelope is read again as it was sent, whatever its first reader has do
 test('a record that was parsed with its frame is checked against its schema and its digest', () => {
   const reasonFor = (record: object): string => {
     const { text, source } = readEnvelope(through(record) as object);
-    const opened = openText(text, FRAME, source);
+    const opened = parseSealedRecord(text, FRAME, source);
     return opened.ok ? '' : opened.reason;
   };
   const sealed = (view: number): object => JSON.parse(sealText({ ...frame(null), view })) as object;

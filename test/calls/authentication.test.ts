@@ -13,14 +13,14 @@ import {
   isVerified,
   keyFingerprint,
   mayUse,
-  principalOf,
-  signed,
+  parseCredential,
+  signEnvelope,
   VERIFIER,
   type Credential,
 } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
-  openCall,
-  openReply,
+  parseSealedCall,
+  parseSealedReply,
   PROCEDURE_STEPS,
   PROGRAM,
   PROGRAM_VERSION,
@@ -39,7 +39,7 @@ const KEY = Buffer.from('0123456789abcdef0123456789abcdef');
 const OTHER = Buffer.from('0123456789abcdef0123456789abcdeF');
 
 const callBy = (credential: Credential): Omit<Call, 'digest'> => {
-  const named = principalOf(credential);
+  const named = parseCredential(credential);
   const work = {
     program: PROGRAM,
     version: PROGRAM_VERSION,
@@ -79,7 +79,7 @@ const reply: Omit<Reply, 'digest'> = {
 
 test('the verifier is HMAC-SHA256 over domain and envelope without verifier and digest', () => {
   const call = callBy(credential);
-  const opened = openCall(sealCall(signed(call, KEY)));
+  const opened = parseSealedCall(sealCall(signEnvelope(call, KEY)));
   assert.ok(opened.ok);
   const { verifier: _verifier, ...rest } = call;
   const right = createHmac('sha256', KEY)
@@ -95,7 +95,7 @@ test('the verifier is HMAC-SHA256 over domain and envelope without verifier and 
 });
 
 test('a call with the right key is let in with its principal', () => {
-  const opened = openCall(sealCall(signed(callBy(credential), KEY)));
+  const opened = parseSealedCall(sealCall(signEnvelope(callBy(credential), KEY)));
   assert.ok(opened.ok);
   assert.deepEqual(authenticate(opened.value, { endpoint: 'rank-1', key: KEY }), {
     ok: true,
@@ -104,12 +104,12 @@ test('a call with the right key is let in with its principal', () => {
 });
 
 test('without the right key: BADVERF, in every way of not having it', () => {
-  const good = signed(callBy(credential), KEY);
+  const good = signEnvelope(callBy(credential), KEY);
   const badVerf = { ok: false, status: AUTH.BADVERF };
   const judge = (call: Omit<Call, 'digest'>, key: Uint8Array | null = KEY) =>
     authenticate(call, { endpoint: 'rank-1', key });
-  assert.deepEqual(judge(signed(callBy(credential), OTHER)), badVerf);
-  assert.deepEqual(judge(signed(callBy(credential), null)), badVerf);
+  assert.deepEqual(judge(signEnvelope(callBy(credential), OTHER)), badVerf);
+  assert.deepEqual(judge(signEnvelope(callBy(credential), null)), badVerf);
   assert.deepEqual(judge(good, OTHER), badVerf);
   // A verifier that cannot be judged is no verifier.
   assert.deepEqual(judge(good, null), badVerf);
@@ -127,7 +127,7 @@ test('without the right key: BADVERF, in every way of not having it', () => {
 });
 
 test('every field of the envelope is under the verifier', () => {
-  const good = signed(callBy(credential), KEY);
+  const good = signEnvelope(callBy(credential), KEY);
   const changes: Partial<Call>[] = [
     { epoch: 'f'.repeat(64) },
     { from: 'rank-2' },
@@ -146,13 +146,13 @@ test('every field of the envelope is under the verifier', () => {
 });
 
 test('replies are signed too, and a call is no reply', () => {
-  const good = openReply(sealReply(signed(reply, KEY)));
+  const good = parseSealedReply(sealReply(signEnvelope(reply, KEY)));
   assert.ok(good.ok);
   assert.ok(isVerified(good.value, KEY));
   for (const change of [{ body: {} }, { xid: 9 }, { life: 2 }, { denied: null, accepted: null }])
     assert.equal(isVerified({ ...good.value, ...change }, KEY), false, JSON.stringify(change));
-  assert.equal(isVerified(signed(reply, null), KEY), false);
-  assert.ok(isVerified(signed(reply, null), null));
+  assert.equal(isVerified(signEnvelope(reply, null), KEY), false);
+  assert.ok(isVerified(signEnvelope(reply, null), null));
 });
 
 test('credentials: none, malformed and too long are BADCRED, unknown flavors REJECTEDCRED', () => {
@@ -167,7 +167,7 @@ test('credentials: none, malformed and too long are BADCRED, unknown flavors REJ
     assert.equal(JSON.stringify(made.body).length, bytes);
     return made;
   };
-  assert.ok(principalOf(ofBytes(CREDENTIAL_BYTES_MAX)).ok);
+  assert.ok(parseCredential(ofBytes(CREDENTIAL_BYTES_MAX)).ok);
   const cases: [Credential, number][] = [
     [{ flavor: 0, body: {} }, AUTH.BADCRED],
     [{ flavor: 0, body }, AUTH.BADCRED],
@@ -184,7 +184,7 @@ test('credentials: none, malformed and too long are BADCRED, unknown flavors REJ
     [{ flavor: 1, body: { ...body, machine: null } }, AUTH.BADCRED],
   ];
   for (const [wrong, status] of cases)
-    assert.deepEqual(principalOf(wrong), { ok: false, status }, JSON.stringify(wrong));
+    assert.deepEqual(parseCredential(wrong), { ok: false, status }, JSON.stringify(wrong));
 });
 
 test('a credential always fits: the name of a machine is cut, whatever is in it', () => {
@@ -198,12 +198,12 @@ test('a credential always fits: the name of a machine is cut, whatever is in it'
   ]) {
     const made = credentialOf({ id: 'rank-65535', groups: ['a', 'b'] }, machine);
     assert.ok(Buffer.byteLength(JSON.stringify(made.body)) <= CREDENTIAL_BYTES_MAX, machine);
-    assert.ok(principalOf(made).ok, machine.slice(0, 4));
+    assert.ok(parseCredential(made).ok, machine.slice(0, 4));
   }
 });
 
 test("a master's mailbox is its own: others are TOOWEAK, with the right key too", () => {
-  const good = signed(callBy(credential), KEY);
+  const good = signEnvelope(callBy(credential), KEY);
   assert.deepEqual(authenticate(good, { endpoint: 'rank-2', key: KEY }), {
     ok: false,
     status: AUTH.TOOWEAK,
@@ -224,7 +224,7 @@ test('faults are judged in order: credential, verifier, mailbox', () => {
   };
   assert.equal(judge(unsigned, 'rank-9'), AUTH.REJECTEDCRED);
   assert.equal(judge(callBy(credential), 'rank-9'), AUTH.BADVERF);
-  assert.equal(judge(signed(callBy(credential), KEY), 'rank-9'), AUTH.TOOWEAK);
+  assert.equal(judge(signEnvelope(callBy(credential), KEY), 'rank-9'), AUTH.TOOWEAK);
 });
 
 test('the file of the key: only its own, closed, regular, 32 to 4096 bytes', (context) => {

@@ -7,9 +7,12 @@ import { createHash } from 'node:crypto';
 import { Journal, type JournalPoint } from '../../src/coordinator/rpc/journal.ts';
 import type { ReplierPoint } from '../../src/coordinator/rpc/replier-options.ts';
 import { type ReplierStatistics, Replier } from '../../src/coordinator/rpc/replier.ts';
-import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { ReplierState } from '../../src/coordinator/rpc/rules/replier/state.ts';
-import { applyChange, type Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
+import {
+  applyChange,
+  type CallTableChange,
+} from '../../src/coordinator/rpc/rules/replier/table.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import {
@@ -385,7 +388,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   }
 
   private openAnswer(as: SeenAnswer['as'], text: string): SeenAnswer {
-    const opened = openReply(text);
+    const opened = parseSealedReply(text);
     assert(opened.ok, opened.ok ? '' : opened.reason);
     return { as, reply: opened.value };
   }
@@ -396,7 +399,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     await this.sim.sleep(TICK_MS);
   }
 
-  private async preset(change: Change): Promise<void> {
+  private async preset(change: CallTableChange): Promise<void> {
     const life = this.replier.current;
     assert(life !== null);
     applyChange(life.state.table, change, () => assert.fail('no effect'));

@@ -1,11 +1,11 @@
 /** Records and random histories of changes for tests of the journal. */
 import * as fc from 'fast-check';
-import type { SlotRecord } from '../../src/coordinator/rpc/rules/replier/judge.ts';
+import type { SlotRecord } from '../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import type {
-  Change,
+  CallTableChange,
   ClientRecord,
   PendingEffect,
-  Reducer,
+  EffectReducer,
   SessionRecord,
 } from '../../src/coordinator/rpc/rules/replier/table.ts';
 
@@ -53,7 +53,7 @@ export const pendingOf = (index: number): PendingEffect => ({
 });
 
 /** A procedure whose state is a sum. */
-export const reduceSum: Reducer = (_procedure, state, effect) =>
+export const reduceSum: EffectReducer = (_procedure, state, effect) =>
   ((state as number | undefined) ?? 0) + (effect as { add: number }).add;
 
 /** Plain objects, as JSON gives them. */
@@ -89,7 +89,7 @@ const session: fc.Arbitrary<SessionRecord> = record({
   acknowledgedGeneration: u32,
   dead: fc.boolean(),
 }).map(({ index, client: owner, ...rest }) => ({ ...sessionOf(index, owner), ...rest }));
-const change: fc.Arbitrary<Change> = fc.oneof(
+const change: fc.Arbitrary<CallTableChange> = fc.oneof(
   client.map((made) => ({ kind: 'client', client: made }) as const),
   id.map((index) => ({ kind: 'client-gone', clientId: hex(index, 16) }) as const),
   session.map((made) => ({ kind: 'session', record: made }) as const),
@@ -107,7 +107,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
 );
 
 /** Commits of a history. */
-export const changesArbitrary: fc.Arbitrary<Change[][]> = fc.array(
+export const changesArbitrary: fc.Arbitrary<CallTableChange[][]> = fc.array(
   fc.array(change, { maxLength: 4 }),
   { maxLength: 12 },
 );

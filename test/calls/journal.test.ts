@@ -8,12 +8,12 @@ import {
   snapshotLine,
   type JournalPosition,
 } from '../../src/coordinator/rpc/rules/replier/journal.ts';
-import { recover, type Recovery } from '../../src/coordinator/rpc/rules/replier/recovery.ts';
+import { recover, type JournalRecovery } from '../../src/coordinator/rpc/rules/replier/recovery.ts';
 import {
   applyChanges,
   emptyTable,
   type CallTable,
-  type Change,
+  type CallTableChange,
 } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { golden } from '../support/golden.ts';
 import { changesArbitrary, clientOf, reduceSum, sessionOf, slotOf } from './journal-changes.ts';
@@ -28,7 +28,7 @@ interface Written {
   readonly position: JournalPosition;
 }
 
-const write = (commits: readonly (readonly Change[])[]): Written => {
+const write = (commits: readonly (readonly CallTableChange[])[]): Written => {
   let position = JOURNAL_START;
   const table = emptyTable(LIFE);
   const lines = commits.map((changes) => {
@@ -41,24 +41,24 @@ const write = (commits: readonly (readonly Change[])[]): Written => {
 };
 
 /** Recovery by the life after the one that wrote. */
-const read = (lines: readonly string[], isCut = false): Recovery => {
+const read = (lines: readonly string[], isCut = false): JournalRecovery => {
   const outcome = recover({ lines, isCut }, { life: LIFE + 1, reduce: reduceSum });
   if (outcome.kind === 'refused') return outcome;
   assert.equal(outcome.table.life, LIFE + 1);
   return { ...outcome, table: { ...outcome.table, life: LIFE } };
 };
 
-const recovered = (outcome: Recovery): Extract<Recovery, { kind: 'recovered' }> => {
+const recovered = (outcome: JournalRecovery): Extract<JournalRecovery, { kind: 'recovered' }> => {
   if (outcome.kind === 'refused') throw new assert.AssertionError({ message: outcome.reason });
   return outcome;
 };
 
-const refusal = (outcome: Recovery): string => {
+const refusal = (outcome: JournalRecovery): string => {
   assert.equal(outcome.kind, 'refused');
   return outcome.kind === 'refused' ? outcome.reason : '';
 };
 
-const base: readonly (readonly Change[])[] = [
+const base: readonly (readonly CallTableChange[])[] = [
   [{ kind: 'client', client: clientOf(1) }],
   [{ kind: 'session', record: sessionOf(1, 1) }],
   [{ kind: 'session', record: sessionOf(2, 1) }],
@@ -199,7 +199,7 @@ test('a damaged last line: its scope when it can be read, else every session', (
   }
 });
 
-const effect: readonly Change[] = [
+const effect: readonly CallTableChange[] = [
   { kind: 'slot', session: S1, slot: 0, record: slotOf(2) },
   { kind: 'effect', procedure: 'sum', effect: { add: 5 } },
 ];

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import {
   credentialOf,
-  signed,
-  principalOf,
+  signEnvelope,
+  parseCredential,
 } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROCEDURE_STEPS,
@@ -15,7 +15,12 @@ import {
   workDigestOf,
   type CallStep,
 } from '../../src/coordinator/rpc/rules/envelope.ts';
-import { ACCEPT, statusName, STATUS, type Status } from '../../src/coordinator/rpc/rules/status.ts';
+import {
+  ACCEPT,
+  statusName,
+  STATUS,
+  type RpcStatus,
+} from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
 import { REPLIER, type RowWorld, type SeenAnswer } from './world.ts';
@@ -76,13 +81,13 @@ export class Peer {
       workDigest: '',
       ...change,
     };
-    const named = principalOf(call.credential);
+    const named = parseCredential(call.credential);
     const principal = named.ok ? named.principal : { flavor: 0, id: '', groups: [] };
     return { ...call, workDigest: change.workDigest ?? workDigestOf(call, principal) };
   }
 
   text(steps: readonly CallStep[], change: Partial<CallFields> = {}): string {
-    const call = signed(this.fields(steps, change), this.world.options.key ?? null);
+    const call = signEnvelope(this.fields(steps, change), this.world.options.key ?? null);
     return sealCall(change.verifier === undefined ? call : { ...call, verifier: change.verifier });
   }
 
@@ -256,13 +261,13 @@ export const resultOf = (answer: SeenAnswer): object => {
 };
 
 /** The header was refused so. */
-export const headerSays = (answer: SeenAnswer, status: Status): void => {
+export const headerSays = (answer: SeenAnswer, status: RpcStatus): void => {
   assert.equal(answer.as, 'refusal', JSON.stringify(answer.reply));
   assert.equal(statusName(answer.reply.header?.status ?? -1), statusName(status));
 };
 
 /** The last step that ran ended so. */
-export const bodySays = (answer: SeenAnswer, status: Status): ReplyBody => {
+export const bodySays = (answer: SeenAnswer, status: RpcStatus): ReplyBody => {
   const body = bodyOf(answer);
   assert.equal(statusName(body.status), statusName(status), JSON.stringify(body));
   return body;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { sealText } from '../../src/base/records/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { NOISE_MAX } from '../../src/coordinator/rpc/folders.ts';
+import { NOISE_MAX } from '../../src/coordinator/rpc/mail-directories.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import { EPOCH, randomSession, type MemberPorts } from '../support/mail-world.ts';
 import { heard, MAX, realWorld, small, text } from './mail-subjects.ts';

@@ -4,24 +4,31 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openCall, RPC_VERSION, sealCall } from '../../src/coordinator/rpc/rules/envelope.ts';
+import {
+  parseSealedCall,
+  RPC_VERSION,
+  sealCall,
+} from '../../src/coordinator/rpc/rules/envelope.ts';
 import { headerRefused } from '../../src/coordinator/rpc/rules/replier/answers.ts';
 import { endClients } from '../../src/coordinator/rpc/rules/replier/clients.ts';
-import { FREE_SLOT, type SlotRecord } from '../../src/coordinator/rpc/rules/replier/judge.ts';
+import {
+  FREE_SLOT,
+  type SlotRecord,
+} from '../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import type {
-  Admission,
+  AdmissionDecision,
   ReplierRules,
   ReplierState,
-  Run,
+  RequestRun,
 } from '../../src/coordinator/rpc/rules/replier/state.ts';
 import type {
-  Change,
+  CallTableChange,
   ClientRecord,
   SessionEntry,
 } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { stepRequester } from '../../src/coordinator/rpc/rules/requester/requester.ts';
 import { successor, U32_MAX } from '../../src/coordinator/rpc/rules/sequence.ts';
-import { STATUS, type Status } from '../../src/coordinator/rpc/rules/status.ts';
+import { STATUS, type RpcStatus } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import {
   isStepSequence,
@@ -43,22 +50,22 @@ interface Arriving {
   readonly call: Call;
   readonly nowMs: number;
   /** The real `admit`, with some fields of the call or of the rules changed. */
-  readonly admit: (call?: Partial<Call>, rules?: Partial<ReplierRules>) => Admission;
+  readonly admit: (call?: Partial<Call>, rules?: Partial<ReplierRules>) => AdmissionDecision;
 }
 
 interface InSession extends Arriving {
   readonly header: StepSequence;
   readonly entry: SessionEntry;
-  readonly running: Run | undefined;
-  readonly refuse: (status: Status) => Admission;
+  readonly running: RequestRun | undefined;
+  readonly refuse: (status: RpcStatus) => AdmissionDecision;
   readonly changeSlot: (change: (record: SlotRecord) => Partial<SlotRecord>) => void;
 }
 
 /** Runs `hook` before `admit`, or in its place if the hook returns an admission. */
-const onCall = (hook: (arriving: Arriving) => Admission | void): Wrapped => ({
+const onCall = (hook: (arriving: Arriving) => AdmissionDecision | void): Wrapped => ({
   admit: (state, arrival, nowMs) => {
     const { name, mail } = arrival;
-    const opened = mail.kind === 'text' ? openCall(mail.text) : null;
+    const opened = mail.kind === 'text' ? parseSealedCall(mail.text) : null;
     if (opened?.ok !== true) return replier.admit(state, arrival, nowMs);
     const { digest: _, ...fields } = opened.value;
     const admit: Arriving['admit'] = (otherFields, otherRules) => {
@@ -71,7 +78,7 @@ const onCall = (hook: (arriving: Arriving) => Admission | void): Wrapped => ({
 });
 
 /** Like `onCall`, for calls of a session that exists. */
-const inSession = (hook: (request: InSession) => Admission | void): Wrapped =>
+const inSession = (hook: (request: InSession) => AdmissionDecision | void): Wrapped =>
   onCall((arriving) => {
     const { state, name, call } = arriving;
     const header: unknown = call.steps[0]?.arguments;
@@ -104,14 +111,14 @@ const changeClients = (
 const hasStep = (call: Call, name: string): boolean => call.steps.some(({ step }) => step === name);
 
 /** Changes the fields of a run before it is finished. */
-const finishingAs = (change: (entry: SessionEntry) => Partial<Run>): Wrapped => ({
+const finishingAs = (change: (entry: SessionEntry) => Partial<RequestRun>): Wrapped => ({
   finish: (state, run, nowMs) => {
     const entry = state.table.sessions.get(run.address?.session ?? '');
     return replier.finish(state, Object.assign(run, entry && change(entry)), nowMs);
   },
 });
 
-const keepingOnly = (isKept: (run: Run) => boolean): Wrapped => ({
+const keepingOnly = (isKept: (run: RequestRun) => boolean): Wrapped => ({
   finish: (state, run, nowMs) => {
     const answer = replier.finish(state, run, nowMs);
     const { address, workDigest } = run;
@@ -319,7 +326,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
         if (answer === null) return null;
         const resets = answer.changes
           .filter((change) => change.kind === 'slot' && change.record.state === 'free')
-          .map((change) => ({ ...change, record: FREE_SLOT }) as Change);
+          .map((change) => ({ ...change, record: FREE_SLOT }) as CallTableChange);
         replier.applyChanges(state.table, resets, state.rules.reduce);
         return { ...answer, changes: [...answer.changes, ...resets] };
       },

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
-import { openCall } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedCall } from '../../src/coordinator/rpc/rules/envelope.ts';
 import {
   postedLine,
   recoverOutbox,
@@ -178,7 +178,7 @@ test('a failed append posts nothing until the outbox is open again', async () =>
   await world.advance(500);
   assert.deepEqual(did(call.outcome), ['later']);
   assert.equal(world.journal.life, 2);
-  const opened = openCall(latest(world).text);
+  const opened = parseSealedCall(latest(world).text);
   assert.ok(opened.ok);
   await world.close();
 });

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { defineProcedure } from '../../src/library/api/master.ts';
-import { registryOf, type ProcedureSpec } from '../../src/coordinator/rpc/procedures.ts';
+import {
+  buildProcedureRegistry,
+  type ProcedureSpec,
+} from '../../src/coordinator/rpc/procedures.ts';
 import { goldenError } from '../support/golden.ts';
 
 const TEXT = {
@@ -105,6 +108,6 @@ test('each class of effect has its functions', async (t) => {
 
 test('one name, one procedure', async (t) => {
   const made = [await defineProcedure(echo), await defineProcedure(counter)];
-  assert.deepEqual([...registryOf(made).keys()], ['echo', 'counter']);
-  assert.throws(() => registryOf([...made, ...made]), goldenError(t, 'E_USAGE'));
+  assert.deepEqual([...buildProcedureRegistry(made).keys()], ['echo', 'counter']);
+  assert.throws(() => buildProcedureRegistry([...made, ...made]), goldenError(t, 'E_USAGE'));
 });

@@ -24,7 +24,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MailKind } from '../../src/base/ports/mail.ts';
-import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
 import { reportedIn } from './mailbox-files.ts';
@@ -333,7 +333,7 @@ export class ProcessWorld implements RowWorld {
   }
 
   private openAnswer(as: SeenAnswer['as'], text: string): SeenAnswer {
-    const opened = openReply(text);
+    const opened = parseSealedReply(text);
     assert(opened.ok, opened.ok ? '' : opened.reason);
     return { as, reply: opened.value };
   }

@@ -4,17 +4,21 @@
  */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { authenticate, signed } from '../../src/coordinator/rpc/rules/authentication.ts';
-import { openReply, parseMailName, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { authenticate, signEnvelope } from '../../src/coordinator/rpc/rules/authentication.ts';
+import {
+  parseSealedReply,
+  parseMailName,
+  sealReply,
+} from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import type {
-  Answer,
+  ReplierAnswer,
   ReplierRules,
   ReplierState,
-  Run,
+  RequestRun,
   StepToRun,
 } from '../../src/coordinator/rpc/rules/replier/state.ts';
-import type { Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
+import type { CallTableChange } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import type * as Replier from './replier-functions.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import {
@@ -63,7 +67,7 @@ export class PureWorld implements RowWorld {
   readonly #opened = new Map<string, ('return' | 'throw')[]>();
   readonly #lying: Mail[] = [];
   readonly #executing = new Set<Mail>();
-  readonly #commits: (readonly Change[])[] = [];
+  readonly #commits: (readonly CallTableChange[])[] = [];
   readonly #published = new Map<string, SeenAnswer>();
   #state: ReplierState;
   #nowMs = 5_000;
@@ -120,7 +124,7 @@ export class PureWorld implements RowWorld {
     // Recovery asks for the mark and applies what is missing.
     for (const { mark } of table.pending.values()) this.#marks.add(mark);
     for (const mark of table.pending.keys())
-      this.#commits.push(this.#functions.applied(state, mark));
+      this.#commits.push(this.#functions.recordApplied(state, mark));
     this.#isDown = false;
     return state;
   }
@@ -135,7 +139,7 @@ export class PureWorld implements RowWorld {
     });
   }
 
-  #commit(changes: readonly Change[]): void {
+  #commit(changes: readonly CallTableChange[]): void {
     if (changes.length === 0) return;
     const crashAt = this.#crashAt;
     this.#crashAt = null;
@@ -144,13 +148,13 @@ export class PureWorld implements RowWorld {
     if (crashAt !== null) throw new Crash(crashAt);
   }
 
-  #publish(answer: Answer): void {
+  #publish(answer: ReplierAnswer): void {
     this.#commit(answer.changes);
     for (const { session } of answer.gone) this.#cleanUp(session);
     const { key = null } = this.options;
     const { reply } = answer;
-    const body = signed({ ...reply, verifier: { flavor: 0, body: '' } }, key);
-    const opened = openReply(sealReply(body));
+    const body = signEnvelope({ ...reply, verifier: { flavor: 0, body: '' } }, key);
+    const opened = parseSealedReply(sealReply(body));
     assert(opened.ok, opened.ok ? '' : opened.reason);
     const received = { as: answer.as, reply: opened.value };
     this.#published.set(this.#place(answer.as, answer.to, answer.name), received);
@@ -174,7 +178,7 @@ export class PureWorld implements RowWorld {
       if (place.includes(` ${session}.`)) this.#published.delete(place);
   }
 
-  async #step(run: Run, mail: Mail, step: StepToRun): Promise<void> {
+  async #step(run: RequestRun, mail: Mail, step: StepToRun): Promise<void> {
     const { feed } = this.#functions;
     const procedure = this.#procedures.get(step.procedure);
     assert(procedure !== undefined);
@@ -202,8 +206,8 @@ export class PureWorld implements RowWorld {
     }
   }
 
-  async #execute(run: Run, mail: Mail): Promise<void> {
-    const { abandon, applied, doubt, feed, finish, nextStep } = this.#functions;
+  async #execute(run: RequestRun, mail: Mail): Promise<void> {
+    const { abandon, recordApplied, markInDoubt, feed, finish, nextStep } = this.#functions;
     const life = this.#life;
     let step: StepToRun | null = null;
     try {
@@ -213,7 +217,7 @@ export class PureWorld implements RowWorld {
       if (life !== this.#life || error instanceof assert.AssertionError) return;
       mail.attempts += 1;
       if (run.isOutside) {
-        const answer = doubt(this.#state, run);
+        const answer = markInDoubt(this.#state, run);
         if (answer !== null) this.#publish(answer);
         return;
       }
@@ -230,7 +234,7 @@ export class PureWorld implements RowWorld {
     for (const change of answer.changes)
       if (change.kind === 'pending') {
         this.#marks.add(change.pending.mark);
-        this.#commit(applied(this.#state, change.pending.mark));
+        this.#commit(recordApplied(this.#state, change.pending.mark));
       }
     this.#publish({ ...answer, changes: [] });
   }
@@ -420,7 +424,7 @@ export class PureWorld implements RowWorld {
     this.#commit(this.#functions.enforce(this.#state, session));
   }
 
-  #preset(change: Change): void {
+  #preset(change: CallTableChange): void {
     this.#functions.applyChanges(this.#state.table, [change], this.#rules.reduce);
     this.#commits.push(structuredClone([change]));
   }

@@ -10,11 +10,14 @@ import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import type { ReplierLife } from '../../src/coordinator/rpc/replier-life.ts';
+import type { ReplierGeneration } from '../../src/coordinator/rpc/replier-generation.ts';
 import { Journal } from '../../src/coordinator/rpc/journal.ts';
 import { Replier } from '../../src/coordinator/rpc/replier.ts';
 import type { ReplierState } from '../../src/coordinator/rpc/rules/replier/state.ts';
-import { applyChange, type Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
+import {
+  applyChange,
+  type CallTableChange,
+} from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import { ChildClock, rest } from './child-clock.ts';
@@ -120,7 +123,7 @@ const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
 /** While the journal is being read anew, what was before. */
-let known: ReplierLife | null = null;
+let known: ReplierGeneration | null = null;
 const stateNow = (): ReplierState => {
   known = replier.current ?? known;
   assert(known !== null, 'there was a state');
@@ -176,7 +179,7 @@ const settle = async (): Promise<void> => {
   copied.clear();
 };
 
-const preset = async (change: Change): Promise<void> => {
+const preset = async (change: CallTableChange): Promise<void> => {
   const life = replier.current;
   assert(life !== null);
   applyChange(life.state.table, change, () => assert.fail('no effect'));

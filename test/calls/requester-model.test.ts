@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { openCall } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedCall } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import { did } from './requester-row.ts';
 import { work, type Handle, type RequesterWorld, type WorldWish } from './requester-world.ts';
@@ -109,7 +109,7 @@ class Run {
     if (how === 0) return { kind: 'lose-reply' };
     if (how === 1) return { kind: 'step-delay', index: 0 };
     if (how === 2) return { kind: 'step-delay', index: 1 };
-    const opened = openCall(text);
+    const opened = parseSealedCall(text);
     assert.ok(opened.ok);
     const isOpening = opened.value.steps[0]?.step !== 'sequence';
     const honest = HONEST[how - 3] ?? null;

@@ -1,6 +1,6 @@
 /** What rows about the requester are made of. */
 import assert from 'node:assert/strict';
-import { openReply, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedReply, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { CallOutcome } from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
@@ -69,7 +69,7 @@ export const forge = (world: RequesterWorld, post: PostedCall, change: Partial<R
   });
 
 export const reseal = (text: string, change: (reply: Reply) => Partial<Reply>): string => {
-  const opened = openReply(text);
+  const opened = parseSealedReply(text);
   assert.ok(opened.ok);
   const { digest: _digest, ...body } = opened.value;
   return sealReply({ ...body, ...change(opened.value) });

@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stemOf } from '../../src/coordinator/rpc/folders.ts';
+import { stemOf } from '../../src/coordinator/rpc/mail-directories.ts';
 import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type {
   CallOutcome,

@@ -4,7 +4,11 @@
  * ports in memory (memory), and a process of its own on real files (processes).
  */
 import assert from 'node:assert/strict';
-import { openCall, openReply, type CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
+import {
+  parseSealedCall,
+  parseSealedReply,
+  type CallStep,
+} from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { stepRequester } from '../../src/coordinator/rpc/rules/requester/requester.ts';
 import type {
   CallOutcome,
@@ -118,7 +122,7 @@ export abstract class WorldBase {
   protected put(name: string, text: string): 'posted' | 'conflict' {
     const before = this.lying.get(name);
     if (before !== undefined && before !== text) return 'conflict';
-    const opened = openCall(text);
+    const opened = parseSealedCall(text);
     assert.ok(opened.ok);
     this.checkNumber(name, opened.value);
     this.lying.set(name, text);
@@ -150,7 +154,7 @@ export abstract class WorldBase {
     const answer = this.replier.arrive(name, text);
     if (answer === null) return;
     this.answers.set(`${answer.kind} ${name}`, answer.text);
-    const opened = openReply(answer.text);
+    const opened = parseSealedReply(answer.text);
     assert.ok(opened.ok);
     if (FOR_GOOD.has(opened.value.header?.status ?? 0)) this.reusable.add(name);
   }

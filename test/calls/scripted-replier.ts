@@ -3,7 +3,7 @@
  * properly unless the test's script says otherwise for one arrival.
  */
 import {
-  openCall,
+  parseSealedCall,
   sealReply,
   type CallStep,
   type StepResult,
@@ -112,7 +112,7 @@ export class ScriptedReplier {
   }
 
   arrive(name: string, text: string): Answered | null {
-    const opened = openCall(text);
+    const opened = parseSealedCall(text);
     if (!opened.ok) throw new Error(`a call that cannot be opened: ${opened.reason}`);
     const call = opened.value;
     this.arrivals += 1;

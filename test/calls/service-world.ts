@@ -1,5 +1,5 @@
 /** Whole masters in the simulated world that call each other while an item keeps their job open. */
-import { procedureOf } from '../../src/coordinator/rpc/procedures.ts';
+import { compileProcedure } from '../../src/coordinator/rpc/procedures.ts';
 import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import { loadSchemaCompiler } from '../../src/coordinator/rpc/schema.ts';
 import type { Calls } from '../../src/coordinator/rpc/service.ts';
@@ -45,7 +45,7 @@ const compile = await loadSchemaCompiler();
 
 export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): readonly Procedure[] => {
   return [
-    procedureOf(
+    compileProcedure(
       {
         name: 'echo',
         effect: 'none',
@@ -58,7 +58,7 @@ export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): reado
       },
       compile,
     ),
-    procedureOf(
+    compileProcedure(
       {
         name: 'count',
         effect: 'journal',
@@ -73,7 +73,7 @@ export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): reado
       },
       compile,
     ),
-    procedureOf(
+    compileProcedure(
       {
         name: 'refuse',
         effect: 'none',
@@ -83,7 +83,7 @@ export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): reado
       },
       compile,
     ),
-    procedureOf(
+    compileProcedure(
       {
         name: 'slow',
         effect: 'none',
@@ -97,7 +97,7 @@ export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): reado
       },
       compile,
     ),
-    procedureOf(
+    compileProcedure(
       {
         name: 'hang',
         effect: 'outside',

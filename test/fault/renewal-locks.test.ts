@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { locateJob } from '../../src/jobs/reader/locate.ts';
 import { gatherFacts } from '../../src/jobs/reader/why/facts.ts';
-import { whyRecord } from '../../src/display/text/why-record.ts';
+import { buildWhyRecord } from '../../src/display/text/why-record.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { breakJob, NO_TIMEOUTS } from '../support/renewal-failure.ts';
 import type { Job } from '../support/renewal-job.ts';
@@ -74,7 +74,7 @@ describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, 
         text,
       });
       const seen = await gatherFacts(locateJob(dir, {}), () => undefined);
-      const [cause] = whyRecord(seen, []).causes;
+      const [cause] = buildWhyRecord(seen, []).causes;
       assert.match(cause?.text ?? '', /exit status 70, because the proof of the lock failed/);
       assert.match(cause?.text ?? '', text);
     });

@@ -3,7 +3,11 @@
  * commands of a user and the batch jobs. They share a simulated directory, and run in virtual time.
  */
 import assert from 'node:assert/strict';
-import type { BatchJob, BatchSystem, SubmitOptions } from '../../src/jobs/batch/batch-system.ts';
+import type {
+  BatchJob,
+  BatchSystem,
+  BatchSubmitOptions,
+} from '../../src/jobs/batch/batch-system.ts';
 import { OwnTicket } from '../../src/jobs/batch/own-ticket.ts';
 import { asRefusal } from '../../src/jobs/batch/program.ts';
 import {
@@ -136,7 +140,7 @@ export class BatchWorld {
     return answer;
   }
 
-  private enqueue(options: readonly string[], { ticket, after = [] }: SubmitOptions): string {
+  private enqueue(options: readonly string[], { ticket, after = [] }: BatchSubmitOptions): string {
     if (this.jobs.size >= this.jobsMax)
       throw asRefusal(new FlockstepError('E_BATCH', 'sbatch: QOSMaxSubmitJobPerUserLimit'));
     const id = `${this.submissions}.${this.between(0, 1e6)}`;

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Journal } from '../../src/coordinator/rpc/journal.ts';
-import { procedureOf } from '../../src/coordinator/rpc/procedures.ts';
+import { compileProcedure } from '../../src/coordinator/rpc/procedures.ts';
 import { REPLIER_SETTINGS } from '../../src/coordinator/rpc/replier-options.ts';
 import { Replier } from '../../src/coordinator/rpc/replier.ts';
 import { Requester } from '../../src/coordinator/rpc/requester.ts';
@@ -110,7 +110,7 @@ class Cluster {
     ports: SimulatedPorts,
     journal: Journal,
   ): Replier {
-    const fill = procedureOf(
+    const fill = compileProcedure(
       {
         name: 'fill',
         effect: 'none',

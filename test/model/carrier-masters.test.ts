@@ -10,7 +10,7 @@ import type { Frame } from '../../src/base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { PeerRegister } from '../../src/coordinator/members/peers.ts';
-import type { CarrierOption } from '../../src/coordinator/members/rules/carrier.ts';
+import type { CarrierOption } from '../../src/coordinator/members/rules/write-mode.ts';
 import {
   NO_FAULTS,
   simulate,

@@ -18,7 +18,7 @@ import {
 import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { amount } from '../support/long.ts';
 import { RequestFollower } from '../../src/runner/steering/follower.ts';
-import { ledgerOpener } from '../../src/runner/steering/ledger-opener.ts';
+import { createLedgerOpener } from '../../src/runner/steering/ledger-opener.ts';
 
 const STRIDE = amount('FLOCKSTEP_SWEEP_STRIDE', 7, 1);
 const TTL_MS = 4_000;
@@ -146,7 +146,7 @@ test('P-321: a ledger that a later view has opened stays closed for an earlier o
     const { ports } = world.createMaster({ client: 2 });
     const log = new RequestFollower();
     await log.begin(ports);
-    const opener = ledgerOpener(ports, log);
+    const opener = createLedgerOpener(ports, log);
     assert.deepEqual(
       [1, 2, 3].map((view) => opener.isOpenIn(view)),
       [false, true, true],

@@ -5,7 +5,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../../src/base/async/queues.ts';
-import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/runner/explore/log.ts';
+import {
+  CoverageLog,
+  readLastCoverageEntry,
+  SEGMENT_ENTRIES,
+} from '../../src/runner/explore/log.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
@@ -368,7 +372,7 @@ test('P-253: a master that starts reads one segment of the log, and one that fol
       assert.equal(await follower.append({ ...entryFor(follower), at: 1 }), false);
       for (const { map } of [joiner, follower])
         assert.deepEqual([map.number, map.capture()], [entries, writer.map.capture()]);
-      assert.equal((await lastEntry(ports, epoch))?.number, entries);
+      assert.equal((await readLastCoverageEntry(ports, epoch))?.number, entries);
     });
     if (exit.kind === 'threw') throw exit.error;
   }));

@@ -1,13 +1,13 @@
 /** The follower and the listing of results agree with a replay of all transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { columnsOf } from '../../src/frontends/cli/commands/results-columns.ts';
+import { selectColumns } from '../../src/frontends/cli/commands/results-columns.ts';
 import { csvText } from '../support/results-text.ts';
 import { findResults, mentionOf } from '../../src/jobs/reader/results/item-query.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';
 import { ListingBuilder, statusesOf } from '../../src/jobs/reader/results/listing.ts';
-import { resultOf } from '../../src/jobs/reader/results/rows.ts';
+import { buildResultRow } from '../../src/jobs/reader/results/rows.ts';
 import { samplesOf } from '../../src/jobs/reader/results/samples.ts';
 import { LedgerFollower, type FollowPosition } from '../../src/runner/ledger/follower.ts';
 import { countsOf } from '../../src/runner/ledger/rules/counts.ts';
@@ -146,7 +146,10 @@ const rowsOfReplay = (history: JobHistory, listsRetained: boolean): ItemResult[]
     const { item, state, status, ending } = facts;
     const isLost = status === 'failed' && ending === undefined && (lossesAlone(state) ?? 0) > 0;
     const published = status === 'done' && state.record !== '' ? outputLayout.result(item) : null;
-    const row = resultOf(item, { ...facts, path: isLost ? outputLayout.failure(item) : published });
+    const row = buildResultRow(item, {
+      ...facts,
+      path: isLost ? outputLayout.failure(item) : published,
+    });
     const time = Number(state.watchedNs ?? ending?.result.watchedNs ?? 0);
     return {
       row: { ...row, ...facts.mark },
@@ -181,7 +184,7 @@ const byKey = (rows: Iterable<ItemResult>): ItemResult[] =>
   [...rows].toSorted((a, b) => (a.item < b.item ? -1 : 1));
 
 const csvOf = (rows: ItemResult[], samples: ItemResult[]): string => {
-  const columns = columnsOf(samples, {
+  const columns = selectColumns(samples, {
     wanted: undefined,
     isForPeople: false,
     recordOf: () => null,

@@ -10,7 +10,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { paceFor } from '../../src/coordinator/members/rules/pace.ts';
+import { memberIntervalsFor } from '../../src/coordinator/members/rules/intervals.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';
@@ -21,7 +21,7 @@ const SETTLE_MS = 20_000;
 const WINDOW_MS = 20_000;
 const COMMAND_MS = 60_000;
 const MEMBER_TTL_MS = 30_000;
-const BEATS = 1000 / paceFor(MEMBER_TTL_MS, false).beatMs;
+const BEATS = 1000 / memberIntervalsFor(MEMBER_TTL_MS, false).beatMs;
 
 /** Counts a second of each master, by rank; null: the one that runs the command. */
 const idleRates = async (size: number): Promise<(Counts | null)[]> =>

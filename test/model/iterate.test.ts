@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
-import { verdictOf } from '../../src/coordinator/group/iterate/meeting.ts';
+import { decideAfterMeeting } from '../../src/coordinator/group/iterate/meeting.ts';
 import { amount } from '../support/long.ts';
 import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
 
@@ -264,8 +264,8 @@ test('a member that cannot read the state is no failure of the others', () => {
   const reader = { type: 'standing', program, damaged: 'a.value' } as const;
   const failure = { message: 'a member recovers', isConsequence: true };
   const other = { type: 'standing', program, failure } as const;
-  assert.equal(verdictOf([other, reader], other).kind, 'compute');
-  assert.equal(verdictOf([other, { type: 'standing', program }], other).kind, 'failed');
+  assert.equal(decideAfterMeeting([other, reader], other).kind, 'compute');
+  assert.equal(decideAfterMeeting([other, { type: 'standing', program }], other).kind, 'failed');
 });
 
 test('a member that joins once the last state is stored holds up nobody', () =>

@@ -11,7 +11,7 @@ import { shardOf, type ShardState } from '../../src/runner/ledger/rules/ledger.t
 import { countsOf, firstOpenIn } from '../../src/runner/ledger/rules/counts.ts';
 import { Selector } from '../../src/runner/ledger/selection/selector.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { identityOf } from '../../src/base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
 import { numberIn } from '../../src/base/records/items/values.ts';
 import { History, SHARDS } from '../support/ledger-history.ts';
@@ -96,8 +96,8 @@ const assertFailures = async (
 const assertSearches = async (history: History, states: readonly ShardState[]): Promise<void> => {
   const all = history.replays.flatMap(({ items }) => [...items]);
   const input = history.someInput();
-  const identity = identityOf(input) ?? '';
-  const keys = all.filter(([, state]) => identityOf(state) === identity).map(([item]) => item);
+  const identity = inputIdentityOf(input) ?? '';
+  const keys = all.filter(([, state]) => inputIdentityOf(state) === identity).map(([item]) => item);
   const found = states.flatMap(({ items }) => items.keysOf(identity, nameDigest(identity)));
   assert.deepEqual(new Set(found), new Set(keys));
   const logs = states.map((state) => ({ state }));

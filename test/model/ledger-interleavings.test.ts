@@ -13,14 +13,18 @@ import {
   emptyShard,
   type ShardState,
 } from '../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type Outcome, type Request } from '../../src/runner/ledger/rules/requests.ts';
+import {
+  prepare,
+  type LedgerOutcome,
+  type LedgerRequest,
+} from '../../src/runner/ledger/rules/requests.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);
 const members = [incarnationOf(0), incarnationOf(1)];
 
 /** A step of a writer's program: a request, made from the leases it believes it holds. */
-type Instruction = (held: readonly string[]) => Request;
+type Instruction = (held: readonly string[]) => LedgerRequest;
 
 const claimOne: Instruction = () => ({ kind: 'claim', count: 1 });
 const nameOf = (grant: string): { item: string; token: number } => {
@@ -28,7 +32,7 @@ const nameOf = (grant: string): { item: string; token: number } => {
   return { item, token: Number(token) };
 };
 const held =
-  (make: (name: { item: string; token: number }) => Request): Instruction =>
+  (make: (name: { item: string; token: number }) => LedgerRequest): Instruction =>
   (grants) => {
     const last = grants.at(-1);
     return last === undefined ? { kind: 'claim', count: 1 } : make(nameOf(last));
@@ -38,7 +42,7 @@ const complete = held((name) => ({ kind: 'complete', ...name, result: someResult
 
 interface WriterState {
   readonly read: number;
-  readonly prepared: { readonly transaction: Transaction; readonly outcome: Outcome } | null;
+  readonly prepared: { readonly transaction: Transaction; readonly outcome: LedgerOutcome } | null;
   readonly counter: number;
   readonly held: readonly string[];
   readonly completed: readonly string[];
@@ -117,7 +121,7 @@ const advance = (search: Search, global: Global, index: number): Global | null =
   return { log, writers: replace(global.writers, index, changes) };
 };
 
-const reported = (writer: WriterState, outcome: Outcome): Partial<WriterState> => {
+const reported = (writer: WriterState, outcome: LedgerOutcome): Partial<WriterState> => {
   const counter = writer.counter + 1;
   if (outcome.kind === 'claim')
     return {

@@ -6,7 +6,7 @@ import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
 import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import { applyTransaction, emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/runner/ledger/rules/requests.ts';
+import { prepare, type LedgerRequest } from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
@@ -117,7 +117,7 @@ const actions: fc.Arbitrary<Action> = fc.oneof(
   },
 );
 
-const requestOf = (action: Exclude<Action, { kind: 'view' }>, token: number): Request => {
+const requestOf = (action: Exclude<Action, { kind: 'view' }>, token: number): LedgerRequest => {
   if (action.kind === 'add') return { kind: 'add', items: [newItem(action.item)] };
   if (action.kind === 'claim') return action;
   const name = { item: itemOf(action.item), token };
@@ -159,7 +159,7 @@ class Runner {
     );
   }
 
-  write(index: number, requests: Request[], judge: (outcome: unknown) => void): void {
+  write(index: number, requests: LedgerRequest[], judge: (outcome: unknown) => void): void {
     const prior = imageOf(this.state);
     const incarnation = incarnationOf(index);
     const writer = { incarnation, view: this.view, members: this.members.map(incarnationOf) };

@@ -1,7 +1,7 @@
 /** Mail alone starts no iteration of the main loop, and everything else still does. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NewsCheck } from '../../src/coordinator/lifecycle/news-check.ts';
+import { WakeupFilter } from '../../src/coordinator/lifecycle/wakeup-filter.ts';
 import type { PeerRegister } from '../../src/coordinator/members/peers.ts';
 import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
 import { JobInView } from '../../src/runner/master/view-work.ts';
@@ -35,10 +35,10 @@ test("a peer's new state, a nudge and a new caller are news for the main loop", 
     const all = [peer as unknown as PeerRegister];
     const partners = { all, changed: all, calling: [1], read: peer.poll };
     const wakeup = new DirectoryWakeup({ clock: { now: () => 0 }, watched: null });
-    const check = new NewsCheck(partners, wakeup);
+    const check = new WakeupFilter(partners, wakeup);
     partners.calling = calling;
     wakeup.nudge(isNudged ? undefined : 'mail');
-    return check.findsOnlyMail();
+    return check.findsOnlyRpcTraffic();
   };
   const cases = [{}, { patch: { stop: { kind: 'now' } } }, { isNudged: true }, { calling: [1, 2] }];
   assert.deepEqual(cases.map(findsOnlyMail), [true, false, false, false]);

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { slowClientsOf } from '../../src/jobs/reader/rules/slow-clients.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { recentDelays } from '../../src/coordinator/proof/delays.ts';
+import { readRecentDelays } from '../../src/coordinator/proof/delays.ts';
 import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { inspect } from '../../src/display/text/inspect/inspect.ts';
@@ -63,7 +63,7 @@ for (const slow of [2, 0])
       const { directory } = world.createMaster({ client: 1 }).ports;
       const recent = () => {
         const [epoch = ''] = directory.listFresh('epochs') ?? [];
-        return recentDelays(directory, { epoch, view: 1 }, 16);
+        return readRecentDelays(directory, { epoch, view: 1 }, 16);
       };
       await renew(world, masters, 1);
       assert.deepEqual(

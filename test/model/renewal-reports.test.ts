@@ -9,8 +9,8 @@ import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import { deferred } from '../../src/base/async/queues.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { inspect, textInspection } from '../../src/display/text/inspect/inspect.ts';
-import { Progress } from '../../src/display/text/progress.ts';
+import { inspect, formatInspection } from '../../src/display/text/inspect/inspect.ts';
+import { ProgressPrinter } from '../../src/display/text/progress.ts';
 import { procedures } from '../calls/service-world.ts';
 import { GRANTED_TWICE } from '../support/lock-failures.ts';
 import { putInputs } from '../support/simulated.ts';
@@ -52,7 +52,7 @@ const breakLock = (world: SimulatedWorld): void =>
 const printed = (events: readonly MasterEvent[]): string => {
   let text = '';
   const sink = { write: (more: string) => (text += more), columns: () => 80 };
-  const progress = new Progress({ mode: 'none', colour: false, sink, now: () => 0 });
+  const progress = new ProgressPrinter({ mode: 'none', colour: false, sink, now: () => 0 });
   for (const event of events) progress.onEvent(event);
   return text;
 };
@@ -102,7 +102,7 @@ test('after a failed renewal every master prints and counts the same figures', (
       const path = world.files.paths().find((each) => each.endsWith(name)) ?? name;
       const bytes = world.files.pristine(path) ?? new Uint8Array();
       const inspection = inspect(bytes, { name: '', clusterKey: null });
-      return textInspection(path, inspection).trimEnd().split('\n').at(-1);
+      return formatInspection(path, inspection).trimEnd().split('\n').at(-1);
     });
     assert.deepEqual(lastLines, [
       '  holds',

@@ -12,7 +12,7 @@ import { Replier } from '../../src/coordinator/rpc/replier.ts';
 import {
   bodyText,
   mailNameText,
-  openReply,
+  parseSealedReply,
   parseMailName,
   sealCall,
 } from '../../src/coordinator/rpc/rules/envelope.ts';
@@ -126,7 +126,7 @@ class Scene {
 
   /** Checks a reply at the moment at which it can be seen: its work is durable, and it is the only one. */
   #replied(name: string, text: string): void {
-    const opened = openReply(text);
+    const opened = parseSealedReply(text);
     assert.ok(opened.ok && opened.value.body !== null);
     const body = bodyText(opened.value.body as ReplyBody);
     const first = this.#bodies.get(name);
@@ -173,7 +173,7 @@ class Scene {
 
   reply(name: string): Reply | undefined {
     const text = this.mail.replies.get(name);
-    const opened = text === undefined ? undefined : openReply(text);
+    const opened = text === undefined ? undefined : parseSealedReply(text);
     return opened?.ok === true ? opened.value : undefined;
   }
 }

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
-import { paceFor } from '../../src/coordinator/members/rules/pace.ts';
+import { memberIntervalsFor } from '../../src/coordinator/members/rules/intervals.ts';
 import { SeededRandom, simulate } from '../../src/testing/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';
 import { isLong } from '../support/long.ts';
@@ -69,7 +69,7 @@ const rounds = async (context: TestContext, victim: number, ttlMs: number): Prom
   );
   for (const { seenMs, provedMs } of times) {
     // The TTL counts from the last sign of life.
-    const { beatMs } = paceFor(ttlMs, false);
+    const { beatMs } = memberIntervalsFor(ttlMs, false);
     assert.ok(seenMs >= ttlMs - beatMs, 'nobody is dropped before the TTL');
     const lateMs = HEARTBEAT_MS + ttlMs / LOOKS_IN_TTL + SLACK_MS;
     assert.ok(seenMs <= ttlMs + lateMs, `noticed after ${seenMs} ms`);

@@ -8,7 +8,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { View } from '../../src/base/records/generated/view.ts';
-import { neededChange, transitionFault } from '../../src/coordinator/members/rules/view-change.ts';
+import {
+  neededChange,
+  validateViewTransition,
+} from '../../src/coordinator/members/rules/view-change.ts';
 
 type Variant =
   'right' | 'overwrites' | 'claims first' | 'ledger admits anybody' | 'proposes blindly';
@@ -104,7 +107,7 @@ const stepsOf = (state: State, variant: Variant): State[] | string => {
       const number = variant === 'proposes blindly' ? views.length + 1 : view;
       if (number === view ? isFree || variant === 'overwrites' : number <= VIEWS_MAX) {
         const linked = { ...master.proposal, view: number };
-        const fault = transitionFault(views[number - 2] ?? founded, linked);
+        const fault = validateViewTransition(views[number - 2] ?? founded, linked);
         if (fault !== '') return `view ${number}: ${fault}`;
         const kept = [...views.slice(0, number - 1), linked, ...views.slice(number)];
         put({ proposal: null }, { views: kept, claim: null });

@@ -286,7 +286,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'code-cache-removes-any-file',
-    file: 'host/loader/code-folder.ts',
+    file: 'host/loader/cache-directory.ts',
     text: 'OWN_NAME.test(name)',
     replacement: 'true',
     tests: ['process/host/code-cache'],
@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'result-of-another-version-is-replaced',
     file: 'runner/commit/result-files.ts',
-    text: 'opened?.reason.startsWith(UNKNOWN_VERSION) !== true',
+    text: 'opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true',
     replacement: 'true',
     tests: ['unit/host/corpus-publish'],
     pattern: /a damaged published record/,
@@ -343,7 +343,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'long-output-of-a-failure-is-dropped',
     file: 'runner/commit/result-store.ts',
-    text: "hasContents || folder === 'results'",
+    text: "hasContents || directory === 'results'",
     replacement: 'true',
     tests: ['unit/host/result-store'],
     pattern: /is looked for/,
@@ -359,8 +359,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'content-of-a-released-stage-gets-no-durable-name',
     file: 'runner/commit/result-store.ts',
-    text: 'contents.\n    await this.#contentNames.sync();',
-    replacement: 'contents.',
+    text: 'files to `files/`.\n    await this.#contentNames.sync();',
+    replacement: 'files to `files/`.',
     tests: ['fault/losses'],
     pattern: /job upgraded loses/,
   },
@@ -415,8 +415,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'item-is-done-before-its-record-name-is-synced',
     file: 'runner/commit/result-store.ts',
-    text: 'has failed.\n    await this.#directories.sync();',
-    replacement: 'has failed.',
+    text: 'failed.\n    await this.#directories.sync();',
+    replacement: 'failed.',
     tests: ['fault/losses'],
     pattern: /job upgraded loses/,
   },
@@ -455,8 +455,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'out-that-was-made-again-passes-as-intact',
     file: 'runner/commit/stage.ts',
-    text: 'stillExists(markIn(this.#layout.attempt(item, token)))',
-    replacement: 'isDirectory(parentOf(markIn(this.#layout.attempt(item, token))))',
+    text: 'stillExists(markerFileIn(this.#layout.attempt(item, token)))',
+    replacement: 'isDirectory(parentOf(markerFileIn(this.#layout.attempt(item, token))))',
     tests: ['unit/host/corpus-publish'],
     pattern: /a removal is noticed/,
   },
@@ -510,7 +510,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'export-links-small-files-to-the-store',
     reverts: '8f67755d',
     file: 'jobs/export/tree.ts',
-    text: 'status.size > COPIED_BYTES_MAX &&',
+    text: 'status.size > SMALL_CONTENT_BYTES_MAX &&',
     replacement: '',
     tests: ['process/display/outputs'],
     pattern: /listed and exported/,
@@ -641,7 +641,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'group-pairs-a-failed-round-with-a-later-one',
     file: 'coordinator/group/collectives.ts',
-    text: 'await this.giveUp(error).catch(ignoreRefusal);',
+    text: 'await this.giveUp(error).catch(ignoreRequestFailure);',
     replacement: '',
     tests: ['model/group-histories'],
     pattern: /style skip/,
@@ -727,7 +727,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-runs-a-repeated-call',
-    file: 'coordinator/rpc/rules/replier/judge.ts',
+    file: 'coordinator/rpc/rules/replier/slot-decision.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'new', next: { ...record, state: 'running', body: '' } };",
     tests: ['process/docs/demonstration'],
@@ -735,7 +735,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-forgets-its-reply',
-    file: 'coordinator/rpc/rules/replier/judge.ts',
+    file: 'coordinator/rpc/rules/replier/slot-decision.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'uncached' };",
     tests: ['process/docs/demonstration'],
@@ -752,7 +752,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-replaces-another-batch',
     file: 'jobs/export/export.ts',
-    text: 'await this.makeWay();',
+    text: 'await this.moveAsideOldResults();',
     replacement: '',
     tests: ['process/jobs/export'],
     pattern: /plain name/,
@@ -808,7 +808,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-root-does-not-ask-for-the-last-outcome',
-    file: 'coordinator/group/round-keeper.ts',
+    file: 'coordinator/group/round-coordinator.ts',
     text: 'this.roster.ids.map((id) => this.ask(id))',
     replacement: '[]',
     tests: ['model/group-outcome'],
@@ -855,7 +855,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'clean-takes-inputs-that-makes-has-left-out',
     file: 'host/inputs/paths/clean-paths.ts',
-    text: 'await leftOutInput(old, place, line)',
+    text: 'await findExcludedInput(old, place, protection)',
     replacement: 'null',
     tests: ['unit/host/clean-paths'],
   },
@@ -876,8 +876,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'saved-file-is-dropped-for-another-copy',
     file: 'host/inputs/paths/kept-copies.ts',
-    text: 'copyNameOf(path, name, isEqual)',
-    replacement: 'copyNameOf(path, name, () => true)',
+    text: 'findBackupPath(path, name, isEqual)',
+    replacement: 'findBackupPath(path, name, () => true)',
     tests: ['process/host/user-files'],
   },
   {
@@ -898,15 +898,15 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'cached-status-hides-an-edit-from-clean',
     file: 'host/inputs/paths/trees.ts',
-    text: 'await readHead(bytes, 1)',
-    replacement: 'await readHead(bytes, 0)',
+    text: 'await hashFileHead(bytes, 1)',
+    replacement: 'await hashFileHead(bytes, 0)',
     tests: ['fault/client-caches'],
     pattern: /an edit in old output/,
   },
   {
     name: 'edited-output-is-overwritten',
     file: 'host/inputs/paths/ownership.ts',
-    text: 'return content === (await contentOf(path, status));',
+    text: 'return content === (await hashTreeEntry(path, status));',
     replacement: 'return true;',
     tests: ['unit/host/old-output'],
   },
@@ -943,8 +943,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'clean-removes-what-the-item-reads',
     file: 'host/inputs/paths/clean-paths.ts',
-    text: '[...line.paths, ...keptOf(item, old)]',
-    replacement: 'line.paths',
+    text: '[...protection.paths, ...protectedPathsOf(item, old)]',
+    replacement: 'protection.paths',
     tests: ['unit/host/clean-paths'],
   },
   {

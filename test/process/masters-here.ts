@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
 import { errorLine } from '../../src/frontends/terminal/output.ts';
-import { failedOutcome } from '../../src/frontends/run/run.ts';
+import { outcomeFromError } from '../../src/frontends/run/run.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { openHost } from '../../src/library/api/master.ts';
 import { runMaster } from '../../src/runner/master/master.ts';
@@ -32,7 +32,7 @@ export const masterHere = async (
   const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
   const running = openHost(settings, settings.master)
     .then((ports) => runMaster(settings.master, ports, control))
-    .catch(failedOutcome);
+    .catch(outcomeFromError);
   context.after(async () => {
     stop.abort();
     await running;

@@ -19,8 +19,8 @@ import {
 } from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { HEARTBEAT_MS, registerCapacityBytes } from '../../src/base/records/limits.ts';
-import { CarrierControl } from '../../src/coordinator/members/carrier.ts';
-import { makeExchange } from '../../src/coordinator/members/exchange.ts';
+import { WriteModeControl } from '../../src/coordinator/members/write-mode.ts';
+import { createExchange } from '../../src/coordinator/members/exchange.ts';
 import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
 import { OwnRegister } from '../../src/coordinator/members/register.ts';
 import { newFrameState } from '../../src/coordinator/members/rules/register.ts';
@@ -113,7 +113,7 @@ const service = await calls;
 
 const incarnationOf = (of: number): string => `${of}`.padStart(32, 'e');
 const { clock, directory, wakeup } = ports;
-const control = new CarrierControl({
+const control = new WriteModeControl({
   clock,
   option: 'auto',
   readsQuickly: ports.readsQuickly ?? (() => true),
@@ -157,7 +157,7 @@ setInterval(() => {
   peers.pollAll();
   own.beat();
 }, HEARTBEAT_MS).unref();
-const meet = makeExchange(
+const meet = createExchange(
   { rank, own, peers, directory, clock, wakeup, size: 2 },
   envelopeToken(exchangeToken(lockIdentity(EPOCH), 0n), 'd1'.repeat(32)),
   clock.now() + LIMIT_MS,

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
 import { Journal } from '../../src/coordinator/rpc/journal.ts';
-import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { recover } from '../../src/coordinator/rpc/rules/replier/recovery.ts';
 import type { CallTable } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
@@ -277,7 +277,7 @@ export class CallJob {
       // A record that a kill has cut was never posted.
       if (!line.endsWith('\t')) return [];
       const { text, ...rest } = JSON.parse(line) as Omit<Published, 'reply'> & { text: string };
-      const opened = openReply(text);
+      const opened = parseSealedReply(text);
       assert(opened.ok);
       return [{ ...rest, reply: opened.value }];
     });

@@ -1,5 +1,5 @@
 /** Examines a single crash. */
-import { Examiner, type Examined } from '../../src/host/fuzzing/crashes/examine.ts';
+import { CrashExaminer, type DiagnosedCrash } from '../../src/host/fuzzing/crashes/examine.ts';
 import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
 import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
 
@@ -8,8 +8,8 @@ export const examine = async (
   build: CoverageBuild,
   inputPath: string,
   directory: string,
-): Promise<Examined['diagnosis'] | 'unreproduced'> => {
-  const examiner = new Examiner(build, directory, new Processes());
+): Promise<DiagnosedCrash['diagnosis'] | 'unreproduced'> => {
+  const examiner = new CrashExaminer(build, directory, new Processes());
   try {
     return (await examiner.examine(inputPath)).examined?.diagnosis ?? 'unreproduced';
   } finally {

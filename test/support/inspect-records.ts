@@ -1,5 +1,5 @@
 /** Records for tests of `inspect`: whole ones, made as their writers make them. */
-import { signed } from '../../src/coordinator/rpc/rules/authentication.ts';
+import { signEnvelope } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROGRAM,
   PROGRAM_VERSION,
@@ -56,7 +56,7 @@ export const callOf = (
     ...change,
   };
   const principal = { flavor: 1, id: 'rank-1', groups: ['staff'] };
-  return `${sealCall(signed({ ...body, workDigest: workDigestOf(body, principal) }, key))}\n`;
+  return `${sealCall(signEnvelope({ ...body, workDigest: workDigestOf(body, principal) }, key))}\n`;
 };
 
 /** Text of a reply file. */

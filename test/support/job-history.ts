@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { RealDirectory } from '../../src/host/fs/directory.ts';
 import { findJobOver, type JobPorts, type JobReader } from '../../src/jobs/reader/open.ts';
-import { endingsOf, type Ending } from '../../src/runner/ledger/endings.ts';
+import { completionsOf, type CompletionRecord } from '../../src/runner/ledger/completions.ts';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import {
   applyTransaction,
@@ -61,7 +61,7 @@ export class JobHistory {
   readonly states = Array.from({ length: SHARDS }, (_, shard) =>
     emptyShard(EPOCH, shard, SHARDS, ORIGIN),
   );
-  readonly endings = new Map<string, Ending>();
+  readonly endings = new Map<string, CompletionRecord>();
   /** The paths that readers have read. */
   readonly reads: string[] = [];
   ledger!: Ledger;
@@ -77,7 +77,7 @@ export class JobHistory {
       if (!/\/ledger\/.*\/\d+\.json$/.test(path)) return;
       const transaction = JSON.parse(Buffer.from(bytes).toString()) as Transaction;
       assert.ok(applyTransaction(this.states[transaction.shard] as ShardState, transaction).ok);
-      for (const each of endingsOf(transaction))
+      for (const each of completionsOf(transaction))
         this.endings.set(`${each.item} ${each.token}`, each);
     };
   }

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import { rankOfOrigin } from '../../src/base/records/items/input-share.ts';
-import { identityOf } from '../../src/base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../src/base/records/items/item-input.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Transaction } from '../../src/base/records/record-kinds.ts';
 import { Replay } from './ledger-replay.ts';
@@ -114,7 +114,8 @@ export class History {
     );
     for (let rank = 0; rank < size; rank++) {
       const named = finished.filter(
-        (input) => rankOfOrigin(identityOf(input) ?? '', size) === rank && this.world.chance(0.9),
+        (input) =>
+          rankOfOrigin(inputIdentityOf(input) ?? '', size) === rank && this.world.chance(0.9),
       );
       await ledger.add(selector.noteKept(named));
       await this.#step(ledger);

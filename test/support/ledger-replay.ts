@@ -7,7 +7,7 @@ import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
 import { Draft, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
 import { priorityOf } from '../../src/runner/ledger/rules/order.ts';
 import { inSelection } from '../../src/runner/ledger/rules/selection.ts';
-import { identityOf } from '../../src/base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
 import type { ItemState, Operation, OperationOf } from '../../src/base/records/items/item.ts';
 import type { Transaction } from '../../src/base/records/record-kinds.ts';
@@ -75,7 +75,7 @@ export class Replay {
       const isFinished = state.phase === 'done' || state.phase === 'failed';
       if (!isFinished && !(pending === true && state.phase === 'pending')) continue;
       if (state.selection !== from || except.includes(item) || changes.has(item)) continue;
-      if (share && nameDigest(identityOf(state)).readUInt32BE(0) % share.size !== share.rank)
+      if (share && nameDigest(inputIdentityOf(state)).readUInt32BE(0) % share.size !== share.rank)
         continue;
       this.items.set(item, { ...state, selection });
       if (isFinished) this.kept[state.phase] += 1;

@@ -15,7 +15,7 @@ import { realRandom } from '../../src/host/process/random.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { Ledger } from '../../src/runner/ledger/ledger.ts';
-import { makeLedger } from '../../src/runner/ledger/selection/job-record.ts';
+import { createLedger } from '../../src/runner/ledger/selection/job-record.ts';
 
 const epoch = 'c'.repeat(64);
 const SHARDS = 4;
@@ -102,7 +102,7 @@ export const measureScale = async (items: number, parent = tmpdir()): Promise<Sc
   try {
     mkdirSync(join(root, layout.temporary));
     const origin = '0'.repeat(32);
-    await makeLedger(new RealDirectory(root), { epoch, shards: SHARDS, origin });
+    await createLedger(new RealDirectory(root), { epoch, shards: SHARDS, origin });
     const first = openLedger(root, 1, { snapshotEvery: 16 });
     await first.recover();
     const began = performance.now();

@@ -1,8 +1,8 @@
 /** What must hold between two states of a shard of which one follows the other. */
 import type { ShardState } from '../../src/runner/ledger/rules/ledger.ts';
-import type { ItemState, Phase } from '../../src/base/records/items/item.ts';
+import type { ItemState, ItemPhase } from '../../src/base/records/items/item.ts';
 
-const FINAL: ReadonlySet<Phase> = new Set(['done', 'failed']);
+const FINAL: ReadonlySet<ItemPhase> = new Set(['done', 'failed']);
 
 /** What of a state a later one is compared with: maps are changed in place, so it is a copy. */
 export interface ShardImage {

@@ -14,16 +14,16 @@ import type {
   ReplierMail,
 } from '../../src/base/ports/mail.ts';
 import {
-  MailFolders,
-  NoiseKeeper,
+  MailDirectories,
+  NoiseQuarantine,
   stemOf,
-  fileOf,
-  type FoldersContext,
-} from '../../src/coordinator/rpc/folders.ts';
+  mailFileName,
+  type MailDirectoriesContext,
+} from '../../src/coordinator/rpc/mail-directories.ts';
 
 const POLL_MS_DEFAULT = 20;
 
-export interface ListingMailContext extends FoldersContext {
+export interface ListingMailContext extends MailDirectoriesContext {
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly pollMs?: number;
 }
@@ -31,16 +31,16 @@ export interface ListingMailContext extends FoldersContext {
 export class ListingMail implements ReplierMail {
   readonly endpoint: string;
   private readonly context: ListingMailContext;
-  private readonly folders: MailFolders;
-  private readonly noise: NoiseKeeper;
+  private readonly folders: MailDirectories;
+  private readonly noise: NoiseQuarantine;
   /** By peer and stem of its refusal: the name of the call that waits for it. */
   private readonly calls = new Map<string, string>();
 
   constructor(context: ListingMailContext) {
     this.context = context;
     this.endpoint = context.endpoint;
-    this.folders = new MailFolders(context);
-    this.noise = new NoiseKeeper(this.folders);
+    this.folders = new MailDirectories(context);
+    this.noise = new NoiseQuarantine(this.folders);
   }
 
   /** Names in our mailboxes that were no mail, each counted once. */
@@ -78,7 +78,7 @@ export class ListingMail implements ReplierMail {
   }
 
   async setAside(announcement: Announcement): Promise<void> {
-    await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
+    await this.folders.setAside(announcement, mailFileName(announcement.kind, announcement.name));
   }
 
   wait(untilMs: number): Promise<void> {

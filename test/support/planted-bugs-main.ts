@@ -9,7 +9,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
-import { Examiner } from '../../src/host/fuzzing/crashes/examine.ts';
+import { CrashExaminer } from '../../src/host/fuzzing/crashes/examine.ts';
 import { invocationOf } from '../../src/host/fuzzing/crashes/invocation.ts';
 import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
 import {
@@ -37,7 +37,7 @@ const record = async (planted: PlantedBuild, root: string): Promise<Recording> =
     hangMs: 5_000,
     variables,
   };
-  const examiner = new Examiner(build, `${root}/examined`, new Processes());
+  const examiner = new CrashExaminer(build, `${root}/examined`, new Processes());
   const crashes: Recording['crashes'] = {};
   const renamed = (text: string): string =>
     text.replaceAll(root, '/src').replaceAll(homedir(), '/user');

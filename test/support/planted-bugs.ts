@@ -1,7 +1,7 @@
 /** The targets of unit/vectors/planted, the bugs that their comments mark, and their builds. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Evidence } from '../../src/host/fuzzing/crashes/cause.ts';
+import type { CrashEvidence } from '../../src/host/fuzzing/crashes/cause.ts';
 import type { Trait } from '../../src/host/fuzzing/crashes/invocation.ts';
 
 export const PLANTED = fileURLToPath(
@@ -13,7 +13,7 @@ export const REPORTS = `${PLANTED}/reports.json.gz`;
 export interface Recording {
   readonly traits: readonly Trait[];
   /** By input. */
-  readonly crashes: Record<string, Evidence>;
+  readonly crashes: Record<string, CrashEvidence>;
 }
 
 export interface PlantedBuild {

@@ -1,5 +1,9 @@
 /** A register as whoever reads it once sees it. */
-import { capacityOf, choose, decodeLine } from '../../src/coordinator/members/rules/register.ts';
+import {
+  capacityOf,
+  chooseNewestLine,
+  decodeLine,
+} from '../../src/coordinator/members/rules/register.ts';
 import type { LineReading } from '../../src/base/ports/directory.ts';
 
 export const readRegister = (bytes: Uint8Array): LineReading => {
@@ -8,7 +12,7 @@ export const readRegister = (bytes: Uint8Array): LineReading => {
     return bytes.length === 0
       ? { kind: 'blank' }
       : { kind: 'damaged', reason: `truncated to ${bytes.length} bytes` };
-  return choose(
+  return chooseNewestLine(
     decodeLine(bytes.subarray(0, capacity)),
     decodeLine(bytes.subarray(capacity, 2 * capacity)),
   );

@@ -1,5 +1,5 @@
 /** The lines that each format of `results` produces for some rows. */
-import type { Column } from '../../src/frontends/cli/commands/results-columns.ts';
+import type { ResultColumn } from '../../src/frontends/cli/commands/results-columns.ts';
 import {
   csvFormat,
   jsonFormat,
@@ -10,7 +10,7 @@ import {
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 
 type Rows = Iterable<ItemResult>;
-type Columns = readonly Column[];
+type Columns = readonly ResultColumn[];
 
 const render = (
   { scan, header, line }: RowFormat<ItemResult>,

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { collect } from '../../src/host/fs/collect.ts';
+import { removeWithinBudget } from '../../src/host/fs/collect.ts';
 import { openCoordinationForReading, openForReading } from '../../src/host/fs/open.ts';
 import { collectGarbage } from '../../src/jobs/gc/collection.ts';
 import { StoreCollection } from '../../src/jobs/gc/store-collection.ts';
@@ -194,7 +194,7 @@ export class StoreWorld {
     const ports = {
       ...portsOf(watched(openCoordinationForReading(this.path('out/.flockstep')))),
       output: watched(openForReading(this.path('out'))),
-      removeTree: watched({ removeTree: collect }).removeTree,
+      removeTree: watched({ removeTree: removeWithinBudget }).removeTree,
     };
     const options = { isDry: false, retire: false, unfinished: false };
     const wishes = {

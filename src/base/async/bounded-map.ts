@@ -21,7 +21,7 @@ export class BoundedMap<Value> extends Map<string, Value> {
    * Returns the key's value, computing it with `find` if it is missing. The entry then counts as
    * the newest.
    */
-  remembered(key: string, find: () => Value): Value {
+  getOrCompute(key: string, find: () => Value): Value {
     const value = this.get(key) ?? find();
     this.set(key, value);
     return value;

@@ -18,7 +18,7 @@ export const mustPropagate = (error: unknown): boolean =>
   (isError(error) && error.name === 'AbortError');
 
 /** Ignores an ordinary error, and rethrows any other. */
-export const contain = (error: unknown): void => {
+export const ignoreOrdinaryError = (error: unknown): void => {
   if (mustPropagate(error)) throw error;
 };
 
@@ -50,7 +50,7 @@ export type Bounded = <T>(
 export const FAIR_FRACTION = 0.25;
 
 /** The message for an operation that timed out. */
-export const notReturned = (what: string, isFair: boolean): string =>
+export const operationTimeoutMessage = (what: string, isFair: boolean): string =>
   isFair ? `${what} ${NOT_RETURNED}` : `${what} ${BEGAN_LATE}`;
 
 const EXPIRED: unique symbol = Symbol('expired');
@@ -97,7 +97,7 @@ export const boundedBy =
       const first = await Promise.race([running, expiry]);
       if (first !== EXPIRED) return first as Awaited<typeof running>;
       running.then(late).catch(onLateError);
-      throw new FlockstepError('E_LOCK', notReturned(what, isFair));
+      throw new FlockstepError('E_LOCK', operationTimeoutMessage(what, isFair));
     } finally {
       // Without a reason, each abort would construct an exception with a stack trace.
       timer.abort('settled');

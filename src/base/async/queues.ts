@@ -75,10 +75,10 @@ export class Batcher<Item = void, Outcome = void> {
   }
 }
 
-export type Limit = <T>(task: () => Promise<T>) => Promise<T>;
+export type ConcurrencyLimit = <T>(task: () => Promise<T>) => Promise<T>;
 
 /** Runs at most `count` tasks at once, in the order of the calls. */
-export const limitTo = (count: number): Limit => {
+export const limitTo = (count: number): ConcurrencyLimit => {
   let free = count;
   const waiting: (() => void)[] = [];
   return async (task) => {

@@ -6,7 +6,7 @@
 import { FlockstepError, hasCode } from '../errors/errors.ts';
 import {
   EMPTY,
-  UNKNOWN_VERSION,
+  UNKNOWN_VERSION_PREFIX,
   openRecord,
   type Opened,
   type RecordKind,
@@ -32,7 +32,7 @@ export const anotherReleaseText = (reason: string): string =>
  * different advice.
  */
 export const withRemedy = (reason: string, remedy: string): string =>
-  reason.startsWith(UNKNOWN_VERSION) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
+  reason.startsWith(UNKNOWN_VERSION_PREFIX) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
 
 const remedyFor = (path: string, reason: string): string => {
   const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
@@ -65,7 +65,7 @@ export const readRecordOnce = <T extends { digest: string }>(
 };
 
 /** Returns the record, the reason why it is invalid, or null if it is absent. */
-export const openAt = <T extends { digest: string }>(
+export const readRecordOrReason = <T extends { digest: string }>(
   directory: Pick<SharedDirectory, 'readFresh'>,
   path: string,
   kind: RecordKind<T>,
@@ -82,7 +82,7 @@ export const openAt = <T extends { digest: string }>(
   }
 };
 
-export interface WaitOptions {
+export interface RecordWaitOptions {
   /** Called before each sleep. It can end the wait by throwing. */
   readonly meanwhile?: () => void;
   /** How long the file may be absent or empty. */
@@ -101,7 +101,7 @@ export const readRecord = async <T extends { digest: string }>(
   ports: ReadPorts,
   path: string,
   kind: RecordKind<T>,
-  waiting: WaitOptions = {},
+  waiting: RecordWaitOptions = {},
 ): Promise<T> => {
   const record = await pollRecord(ports, path, kind, { ...waiting, isRemovable: false });
   if (record === null) throw damagedRecord(ports.directory, path, ABSENT);
@@ -113,14 +113,14 @@ export const readUnlessRemoved = <T extends { digest: string }>(
   ports: ReadPorts,
   path: string,
   kind: RecordKind<T>,
-  waiting: WaitOptions = {},
+  waiting: RecordWaitOptions = {},
 ): Promise<T | null> => pollRecord(ports, path, kind, { ...waiting, isRemovable: true });
 
 const pollRecord = async <T extends { digest: string }>(
   { directory, clock }: ReadPorts,
   path: string,
   kind: RecordKind<T>,
-  about: WaitOptions & { readonly isRemovable: boolean },
+  about: RecordWaitOptions & { readonly isRemovable: boolean },
 ): Promise<T | null> => {
   const { isRemovable, meanwhile, absentMs = VISIBILITY_TIMEOUT_MS } = about;
   const sinceMs = clock.now();
@@ -136,14 +136,14 @@ const pollRecord = async <T extends { digest: string }>(
     meanwhile?.();
     await clock.sleep(RETRY_MS);
     // A fresh listing makes a client that has cached the name as absent ask the server again.
-    const names = await listNames(directory, path.slice(0, slash));
+    const names = await listWithRetry(directory, path.slice(0, slash));
     const isListed = names.includes(path.slice(slash + 1));
     if (isRemovable && opened.reason === ABSENT && !isListed) return null;
   }
 };
 
 /** Like `listFresh`, with retries. An absent directory has no names. */
-export const listNames = async (
+export const listWithRetry = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   path: string,
 ): Promise<string[]> => (await withRetry(directory, () => directory.listFresh(path))) ?? [];

@@ -22,7 +22,7 @@ import {
   isProgrammingError,
   hasCode,
 } from '../errors/errors.ts';
-import { isMomentary, mayBeTransient, verdictOn } from '../errors/file-failure.ts';
+import { isMomentary, mayBeTransient, decideRetry } from '../errors/file-failure.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
@@ -147,8 +147,8 @@ export class RetryPolicy {
   shouldRetry(error: unknown, sinceMs: number, failures: number): boolean {
     const { clock, memberTtlMs, signal } = this.#options;
     const lastedMs = clock.now() - sinceMs;
-    const verdict = verdictOn({ errno: storeErrno(error), lastedMs, memberTtlMs, failures });
-    return !signal.aborted && verdict === 'again';
+    const decision = decideRetry({ errno: storeErrno(error), lastedMs, memberTtlMs, failures });
+    return !signal.aborted && decision === 'again';
   }
 
   retry<T>(step: () => T | Promise<T>): Promise<T> {

@@ -9,7 +9,7 @@
  */
 import { NO_SPACE_ERRNOS } from './errors.ts';
 
-export type FailureVerdict = 'again' | 'give up';
+export type RetryDecision = 'again' | 'give up';
 
 /**
  * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
@@ -94,5 +94,5 @@ export interface Failing {
 export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: Failing): boolean =>
   failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
 
-export const verdictOn = (failing: Failing & { readonly errno: string }): FailureVerdict =>
+export const decideRetry = (failing: Failing & { readonly errno: string }): RetryDecision =>
   mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give up';

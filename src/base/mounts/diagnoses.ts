@@ -440,5 +440,9 @@ export const STATUS_OF_SEVERITY: Readonly<Record<Severity, 0 | 1 | 65 | 69>> = {
   note: 0,
 };
 
-export const worstSeverity = (diagnoses: readonly Diagnosis[], judge = severityOf): Severity =>
-  SEVERITIES.find((severity) => diagnoses.some(({ code }) => judge(code) === severity)) ?? 'note';
+export const worstSeverity = (
+  diagnoses: readonly Diagnosis[],
+  severityFor = severityOf,
+): Severity =>
+  SEVERITIES.find((severity) => diagnoses.some(({ code }) => severityFor(code) === severity)) ??
+  'note';

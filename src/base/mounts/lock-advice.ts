@@ -3,7 +3,7 @@ import { kindsToTry, LOCK_KINDS, type LockKind, type LockOption } from '../recor
 import { severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { mountDiagnoses, type MountDescription } from './mount-diagnoses.ts';
 
-export interface Examined {
+export interface ExaminedMount {
   readonly readings: readonly { readonly probe: string; readonly outcome: string }[];
   readonly diagnoses: readonly Diagnosis[];
 }
@@ -69,15 +69,15 @@ export const optionThatKeepsLocal = (
     .find((diagnosis) => kindsToTry([option]).every((kind) => isLocalByMount(kind, diagnosis))) ??
   null;
 
-const hasPassed = ({ readings }: Examined, probe: string): boolean =>
+const hasPassed = ({ readings }: ExaminedMount, probe: string): boolean =>
   readings.some((reading) => reading.probe === probe && reading.outcome === 'passed');
 
 /** Whether a probe from a second client has shown that this lock type is exclusive. */
-export const isShownByPeer = (examined: Examined, kind: LockKind): boolean =>
+export const isShownByPeer = (examined: ExaminedMount, kind: LockKind): boolean =>
   hasPassed(examined, PROBES[kind].peer) &&
   !examined.diagnoses.some(({ code }) => code === 'peer-same-client');
 
-const works = (examined: Examined, kind: LockKind): boolean => {
+const works = (examined: ExaminedMount, kind: LockKind): boolean => {
   const { local, all } = PROBES[kind];
   const { readings, diagnoses } = examined;
   if (readings.some(({ probe, outcome }) => outcome === 'failed' && all.test(probe))) return false;
@@ -89,7 +89,7 @@ const works = (examined: Examined, kind: LockKind): boolean => {
  * The first lock type that works. Null if none does, or if the mount is unusable for another
  * reason.
  */
-export const lockToUse = (examined: Examined): LockKind | null => {
+export const lockToUse = (examined: ExaminedMount): LockKind | null => {
   const isUnusable = examined.diagnoses.some(
     ({ code }) => severityOf(code) === 'unusable' && !isOfKernelLocks(code),
   );

@@ -7,10 +7,10 @@
 import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { boundedText, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
 import { type LockOption } from '../records/lock-kinds.ts';
-import { unescaped } from './escapes.ts';
+import { decodeMountEscapes } from './escapes.ts';
 import { LOCK_TEXTS } from '../records/lock-texts.ts';
 import {
-  decodeFailure,
+  decodeProofFailure,
   isSlow,
   type FailureKind,
   type ProofFailure,
@@ -19,11 +19,11 @@ import {
 export type MountDescription = HostFacts['mount'];
 
 /** The value of an option's last occurrence: '' if it has no value, and null if it is absent. */
-export const optionOf = (options: string, name: string): string | null => {
+export const mountOptionOf = (options: string, name: string): string | null => {
   let found: string | null = null;
   for (const option of options.split(',')) {
     const [key, ...rest] = option.split('=');
-    if (key === name) found = unescaped(rest.join('='));
+    if (key === name) found = decodeMountEscapes(rest.join('='));
   }
   return found;
 };
@@ -42,20 +42,20 @@ const always =
  * nfs.
  */
 const nfsVersion = ({ type, options }: MountDescription): number => {
-  const value = optionOf(options, 'vers') ?? optionOf(options, 'nfsvers');
+  const value = mountOptionOf(options, 'vers') ?? mountOptionOf(options, 'nfsvers');
   return value === null ? (type === 'nfs4' ? 4 : 3) : Number.parseFloat(value);
 };
 
 const nfs: Reader = (mount) => {
   const { options } = mount;
-  const has = (name: string): boolean => optionOf(options, name) !== null;
+  const has = (name: string): boolean => mountOptionOf(options, name) !== null;
   const isOld = nfsVersion(mount) < 4;
-  const localLock = optionOf(options, 'local_lock');
+  const localLock = mountOptionOf(options, 'local_lock');
   const isLocal = localLock === 'flock' || localLock === 'all';
-  const lookup = optionOf(options, 'lookupcache');
+  const lookup = mountOptionOf(options, 'lookupcache');
   // The kernel lists actimeo=0 as these four options.
   const times = ['acregmin', 'acregmax', 'acdirmin', 'acdirmax'];
-  const isUncached = has('noac') || times.every((name) => optionOf(options, name) === '0');
+  const isUncached = has('noac') || times.every((name) => mountOptionOf(options, name) === '0');
   const keepsNames = lookup === null || lookup === 'all';
   return [
     ...when(isOld && has('nolock'), 'nfs-nolock', 'nolock'),
@@ -69,22 +69,22 @@ const nfs: Reader = (mount) => {
 };
 
 const smb: Reader = ({ options }) => {
-  const version = optionOf(options, 'vers') ?? '';
+  const version = mountOptionOf(options, 'vers') ?? '';
   // An SMB lease is tied to one path. With deferred close, the client still holds it after the file
   // gets a hard link, and briefly cannot open the new name.
   const keepsLeases =
-    optionOf(options, 'nolease') === null && optionOf(options, 'closetimeo') !== '0';
+    mountOptionOf(options, 'nolease') === null && mountOptionOf(options, 'closetimeo') !== '0';
   return [
-    ...when(optionOf(options, 'nobrl') !== null, 'smb-nobrl', 'nobrl'),
-    ...when(optionOf(options, 'cache') === 'loose', 'smb-cache-loose', 'cache=loose'),
+    ...when(mountOptionOf(options, 'nobrl') !== null, 'smb-nobrl', 'nobrl'),
+    ...when(mountOptionOf(options, 'cache') === 'loose', 'smb-cache-loose', 'cache=loose'),
     ...when(/^1(\.|$)/.test(version), 'smb-version', `vers=${version}`),
     ...when(keepsLeases, 'smb-linked-names', 'neither nolease nor closetimeo=0'),
   ];
 };
 
 const lustre: Reader = ({ options }) => {
-  const isLocal = optionOf(options, 'localflock') !== null;
-  const isGlobal = optionOf(options, 'flock') !== null;
+  const isLocal = mountOptionOf(options, 'localflock') !== null;
+  const isGlobal = mountOptionOf(options, 'flock') !== null;
   return [
     ...when(isLocal, 'lustre-localflock', 'localflock'),
     ...when(!isLocal && !isGlobal, 'lustre-no-flock', 'no flock among the options'),
@@ -92,13 +92,17 @@ const lustre: Reader = ({ options }) => {
 };
 
 const cluster: Reader = ({ options }) => {
-  const isAlone = optionOf(options, 'lockproto') === 'lock_nolock';
+  const isAlone = mountOptionOf(options, 'lockproto') === 'lock_nolock';
   const detail = isAlone ? 'lockproto=lock_nolock' : 'localflocks';
-  return when(isAlone || optionOf(options, 'localflocks') !== null, 'cluster-localflocks', detail);
+  return when(
+    isAlone || mountOptionOf(options, 'localflocks') !== null,
+    'cluster-localflocks',
+    detail,
+  );
 };
 
 const moosefs: Reader = ({ options }) => {
-  const value = optionOf(options, 'mfsnobsdlocks');
+  const value = mountOptionOf(options, 'mfsnobsdlocks');
   return [
     ...when(value !== null && value !== '0', 'moosefs-no-bsd-locks', 'mfsnobsdlocks'),
     ...always('moosefs-session')({ type: 'MooseFS', source: '', options }),
@@ -138,17 +142,17 @@ const READERS: ReadonlyMap<string, Reader> = new Map([
 
 /** MooseFS may have the bare type "fuse", and is then recognised by its source or options. */
 const kindOf = ({ type, source, options }: MountDescription): string =>
-  type === 'fuse' && (source.startsWith('mfs#') || optionOf(options, 'mfsmaster') !== null)
+  type === 'fuse' && (source.startsWith('mfs#') || mountOptionOf(options, 'mfsmaster') !== null)
     ? 'fuse.mfs'
     : type;
 
 /** FUSE file systems that keep flock local to each mount by default. */
-const KEEPS_LOCKS =
+const LOCAL_LOCK_FUSE_TYPES =
   /^(fuse|virtiofs|fuse\.(bindfs|mergerfs|sshfs|unionfs|rclone|s3fs|gcsfuse|goofys|encfs|gocryptfs|portal|virtiofs))$/;
 
 const general: Reader = ({ options }) => [
-  ...when(optionOf(options, 'ro') !== null, 'mount-read-only', 'ro'),
-  ...when(optionOf(options, 'noexec') !== null, 'mount-noexec', 'noexec'),
+  ...when(mountOptionOf(options, 'ro') !== null, 'mount-read-only', 'ro'),
+  ...when(mountOptionOf(options, 'noexec') !== null, 'mount-noexec', 'noexec'),
 ];
 
 /**
@@ -167,7 +171,7 @@ export const mountDiagnoses = (mount: MountDescription): Diagnosis[] => {
 
 /** The protocol version in a mount's options, such as "4.2" or "3.1.1"; '' if there is none. */
 export const versionOf = (mount: MountDescription): string =>
-  optionOf(mount.options, 'vers') ?? optionOf(mount.options, 'nfsvers') ?? '';
+  mountOptionOf(mount.options, 'vers') ?? mountOptionOf(mount.options, 'nfsvers') ?? '';
 
 const MATTERS: ReadonlySet<string> = new Set(
   [
@@ -190,9 +194,9 @@ export const optionsThatMatter = ({ options }: MountDescription): string[] =>
  */
 const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
   const found = mountDiagnoses(mount);
-  const unfit = found.find(({ code }) => ['unusable', 'unfit'].includes(severityOf(code)));
-  if (unfit !== undefined) return unfit;
-  if (KEEPS_LOCKS.test(kindOf(mount)))
+  const unsuitable = found.find(({ code }) => ['unusable', 'unfit'].includes(severityOf(code)));
+  if (unsuitable !== undefined) return unsuitable;
+  if (LOCAL_LOCK_FUSE_TYPES.test(kindOf(mount)))
     return { code: 'fuse-locks', detail: `${mount.type} ${mount.source}`.trim() };
   return found.find(({ code }) => /^(gpfs|beegfs|plan9|afs)-locks$/.test(code)) ?? null;
 };
@@ -261,7 +265,7 @@ export const suspicionText = (suspicion: Suspicion | null, place = masterOn): st
 };
 
 /** Why a master may never see masters on other hosts or mounts; '' if no cause is known. */
-export const whyAlone = (mount: MountDescription): string => {
+export const explainIsolation = (mount: MountDescription): string => {
   const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
   return found === undefined ? '' : causeWithRemedy(found.code, ` (${shortDetail(found.detail)})`);
 };
@@ -291,7 +295,7 @@ const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
  * The cause is omitted if the result would exceed the message size limit.
  */
 export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFacts>): string => {
-  const failure = decodeFailure(text);
+  const failure = decodeProofFailure(text);
   const isUnrelated = isSlow(failure) || failure.kind === 'lock-process-lost';
   if (!failure.concernsLocks || failure.hasLikelyCause || isUnrelated) return text;
   const cause = suspicionText(suspicionOf(facts, failure));

@@ -3,7 +3,7 @@
  * the worker's host: where they are written, and how their coverage is measured. Files are handled
  * in named batches. Nothing here writes to the shared file system.
  */
-import type { Examination, SanitizerCrash } from '../records/exploration/bugs.ts';
+import type { CrashExamination, SanitizerCrash } from '../records/exploration/bugs.ts';
 import type { Finding, Measurement } from '../records/exploration/features.ts';
 import type { Assignment } from './workers.ts';
 
@@ -35,7 +35,7 @@ export interface MeasuredFile extends LocalFile, Measurement {
    * Present if there is a coverage build, and the file crashed it or is `suspected`. A suspected
    * file has a `finding` only if it caused a crash or hang on this host.
    */
-  readonly examination?: Examination;
+  readonly examination?: CrashExamination;
 }
 
 export interface Batch {

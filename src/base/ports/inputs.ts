@@ -10,7 +10,7 @@ import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items
 import type { Program } from '../records/record-kinds.ts';
 import type { Share } from '../records/items/input-share.ts';
 
-type EarlierResults = NonNullable<ItemInput['from']>;
+type UpstreamResults = NonNullable<ItemInput['from']>;
 
 export interface FoundInput {
   /**
@@ -56,7 +56,7 @@ export interface FoundInput {
   /** The position in this run's list, if it differs from "#". Items start in this order. */
   readonly position?: number;
   /** The results of other jobs that the item reads. */
-  readonly from?: EarlierResults;
+  readonly from?: UpstreamResults;
 }
 
 export type ScanEntry =
@@ -231,7 +231,7 @@ export interface StepPreview {
 }
 
 export interface ResultsToLayOut {
-  readonly from: EarlierResults;
+  readonly from: UpstreamResults;
   readonly path: string;
 }
 
@@ -308,7 +308,7 @@ export type ConflictOf = (declared: {
  * (`stamp`) was recorded, the path need only exist, and must not be newer than both `since.ms` and
  * the file `since.path`.
  */
-export type FaultOfMade = (
+export type CheckDeclaredPath = (
   made: Omit<MadePath, 'template'>,
   since?: { readonly ms: number; readonly path: string },
 ) => Promise<'missing' | 'changed' | null>;
@@ -348,7 +348,7 @@ export interface FoundPath {
 }
 
 /** A file that the script of one item writes by a redirection or by `tee`. */
-export interface Target {
+export interface RedirectTarget {
   readonly name: string;
   /** True if the script overwrites the file instead of appending to it. */
   readonly isReplaced: boolean;
@@ -435,7 +435,7 @@ export interface InputPort {
    * `--with`.
    */
   layOut?(
-    attempt: { readonly item: string; readonly token: number; readonly from?: EarlierResults },
+    attempt: { readonly item: string; readonly token: number; readonly from?: UpstreamResults },
     isOver: () => boolean,
   ): Promise<LaidOut>;
   /** Copies a stored file into the attempt's stage, and returns the path of the copy. */
@@ -539,9 +539,9 @@ export interface DependenciesPort {
   /** Inspects the paths that the command line names for these items. */
   findPaths?(items: readonly ListedValues[]): Promise<FoundPath[]>;
   /** The files that these items' scripts redirect output to. Does not access the files. */
-  findTargets?(items: readonly ListedValues[]): Target[];
+  findTargets?(items: readonly ListedValues[]): RedirectTarget[];
   outputChanges?(marks: TimeMarks): OutputChanges;
-  readonly faultOfMade: FaultOfMade;
+  readonly faultOfMade: CheckDeclaredPath;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;
 }

@@ -3,7 +3,7 @@
  * one master. A worker cycles through READY -> ASSIGNMENT -> RESULT -> READY and ends with
  * STOP(token) -> ACK(token). schemas/worker-*.json defines the messages.
  */
-import type { AttemptDependencies, Parameters, Usage } from '../records/items/item.ts';
+import type { AttemptDependencies, Parameters, AttemptUsage } from '../records/items/item.ts';
 import type { FollowedMap, MapCall } from './map-calls.ts';
 import type { OutputDirectory } from './results.ts';
 import type { FlockstepError } from '../errors/errors.ts';
@@ -116,7 +116,7 @@ export interface CommandResult {
   /** The command died of SIGKILL at the same time as the kernel's OOM killer killed a process. */
   readonly lackedMemory?: true;
   /** CPU time and peak memory, where measurable. */
-  readonly usage?: Usage;
+  readonly usage?: AttemptUsage;
   /**
    * The versions of the programs and files that the attempt depended on. The master fills this in
    * after the command exits.
@@ -127,13 +127,13 @@ export interface CommandResult {
 }
 
 /** An input that a worker submits while the job runs. */
-export interface BroughtInput {
+export interface SubmittedInput {
   readonly name: string | null;
   /** A path on this host, or the bytes. */
   readonly content: { readonly path: string } | { readonly bytes: Uint8Array };
 }
 
-export type Brought =
+export type SubmitInputOutcome =
   | { readonly kind: 'added' | 'known'; readonly item: string; readonly bytes: number }
   | { readonly kind: 'refused'; readonly text: string };
 
@@ -159,7 +159,7 @@ export interface WorkerEvents {
    */
   died(reason: string, cause?: FlockstepError): void;
   /** Adds an input as an item, once per content. Rejects if the job ends first. */
-  bring?(input: BroughtInput): Promise<Brought>;
+  bring?(input: SubmittedInput): Promise<SubmitInputOutcome>;
   /** Adds the calls of a `Cluster.map` as items. Used by pools that implement `wants`. */
   follow?(calls: readonly MapCall[]): Promise<FollowedMap>;
 }

@@ -2,7 +2,7 @@
  * Returns the first index in [0, `length`) for which `isBefore` is false, or `length` if there is
  * none. All indexes for which it is true must precede those for which it is false.
  */
-export const firstNot = (length: number, isBefore: (index: number) => boolean): number => {
+export const partitionPoint = (length: number, isBefore: (index: number) => boolean): number => {
   let [low, high] = [0, length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -25,7 +25,8 @@ const CAPABILITIES = [
   'sources',
 ] as const;
 
-export const isCapability = (name: string): boolean => CAPABILITIES.some((each) => each === name);
+export const isSupportedCapability = (name: string): boolean =>
+  CAPABILITIES.some((each) => each === name);
 
 /**
  * The name of the empty directory that marks a job as requiring a capability. Writers create it
@@ -35,7 +36,9 @@ export const capabilityMark = (name: (typeof CAPABILITIES)[number]): string =>
   `${layout.requiresPrefix}${name}`;
 
 /** The capability markers that must exist before items with these parameters are stored. */
-export const marksOfValues = (items: readonly { readonly parameters?: Parameters }[]): string[] => [
+export const capabilityMarksForValues = (
+  items: readonly { readonly parameters?: Parameters }[],
+): string[] => [
   ...(items.some(({ parameters }) => inputFileOf(parameters))
     ? [capabilityMark('file-values')]
     : []),

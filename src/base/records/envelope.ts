@@ -16,7 +16,7 @@
 import { createHash, hash } from 'node:crypto';
 import { invariant } from '../errors/assert.ts';
 import { readableVersions } from './legacy/versions.ts';
-import { parseJson, jsonTextOf } from '../strings/json.ts';
+import { parseJson, tryStringifyJson } from '../strings/json.ts';
 
 const DOMAIN = 'flockstep-envelope-v1\0';
 
@@ -81,7 +81,7 @@ export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts re
 }
 
 /** The prefix of the rejection reason for a record with an unknown version. */
-export const UNKNOWN_VERSION = 'unknown version';
+export const UNKNOWN_VERSION_PREFIX = 'unknown version';
 
 const unknownVersion = (schema: unknown, kind: { readonly schema: string }): string => {
   const found =
@@ -90,19 +90,20 @@ const unknownVersion = (schema: unknown, kind: { readonly schema: string }): str
       : schema === undefined
         ? 'absent'
         : 'no text';
-  return `${UNKNOWN_VERSION}: schema is ${found}, this program reads ${kind.schema}`;
+  return `${UNKNOWN_VERSION_PREFIX}: schema is ${found}, this program reads ${kind.schema}`;
 };
 
-const LACKING = `${UNKNOWN_VERSION}: it requires `;
+const MISSING_CAPABILITY_PREFIX = `${UNKNOWN_VERSION_PREFIX}: it requires `;
 
 /**
  * The rejection reason for a job or record that requires capabilities this release does not
  * support.
  */
-export const lackingReason = (capabilities: readonly string[]): string =>
-  `${LACKING}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
+export const missingCapabilityReason = (capabilities: readonly string[]): string =>
+  `${MISSING_CAPABILITY_PREFIX}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
 
-export const isLackingReason = (reason: string): boolean => reason.startsWith(LACKING);
+export const isMissingCapabilityReason = (reason: string): boolean =>
+  reason.startsWith(MISSING_CAPABILITY_PREFIX);
 
 /** The capabilities that an undamaged record requires. */
 const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: string): string[] => {
@@ -116,7 +117,7 @@ const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: stri
  * throws. If `text` was produced by JSON.stringify from a parsed value, pass that value as `source`
  * to avoid parsing and serializing it again.
  */
-export const openText = <T extends { digest: string }>(
+export const parseSealedRecord = <T extends { digest: string }>(
   text: string,
   kind: RecordKind<T>,
   source?: object,
@@ -128,13 +129,14 @@ export const openText = <T extends { digest: string }>(
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
     return { ok: false, reason: unknownVersion(schema, kind) };
-  const again = source === undefined ? jsonTextOf(parsed) : text;
+  const again = source === undefined ? tryStringifyJson(parsed) : text;
   if (again === null) return { ok: false, reason: 'nested too deep' };
   if (again !== text)
     return { ok: false, reason: 'not canonical (duplicate key, white space or odd number)' };
   if (!kind.is(parsed)) {
     const required = requiredBy(parsed, text);
-    const reason = required.length > 0 ? lackingReason(required) : `malformed: ${kind.why()}`;
+    const reason =
+      required.length > 0 ? missingCapabilityReason(required) : `malformed: ${kind.why()}`;
     return { ok: false, reason };
   }
   const marker = text.lastIndexOf(',"digest":"');
@@ -153,5 +155,5 @@ export const openRecord = <T extends { digest: string }>(
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
   if (!text.endsWith('\n'))
     return { ok: false, reason: text.length === 0 ? EMPTY : 'truncated (no final newline)' };
-  return openText(text.slice(0, -1), kind);
+  return parseSealedRecord(text.slice(0, -1), kind);
 };

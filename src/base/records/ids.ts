@@ -4,11 +4,11 @@
  * 32 bytes as 64 lowercase hex characters. Used for epochs, digests, item IDs and the tokens in
  * lock proof messages.
  */
-export type Token = string;
+export type Hex256 = string;
 /** 16 random bytes as 32 lowercase hex characters, which identify one master process. */
 export type Incarnation = string;
 
-export const isToken = (value: unknown): value is Token =>
+export const isHex256 = (value: unknown): value is Hex256 =>
   typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
 
 export const isIncarnation = (value: unknown): value is Incarnation =>

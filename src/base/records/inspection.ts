@@ -81,7 +81,7 @@ export const tally = (names: readonly string[]): string => {
   return [...counts].map(([name, count]) => `${count} ${name}`).join(', ');
 };
 
-export interface Finding {
+export interface InspectionFinding {
   /** The relative path of the record, or of a directory if the finding concerns several records. */
   readonly path: string;
   readonly text: string;

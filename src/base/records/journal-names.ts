@@ -3,14 +3,14 @@
  * starts a new numbered generation (`life` in records), whose lines are stored in numbered segment
  * files.
  */
-const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
+const GENERATION_NAME = /^([1-9][0-9]{0,9})\.json$/;
 const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
 
 /** Returns the generation numbers in ascending order. */
-export const livesIn = (names: readonly string[]): number[] =>
+export const parseJournalGenerations = (names: readonly string[]): number[] =>
   names
     .flatMap((name) => {
-      const found = LIFE_NAME.exec(name);
+      const found = GENERATION_NAME.exec(name);
       return found === null ? [] : [Number(found[1])];
     })
     .toSorted((a, b) => a - b);

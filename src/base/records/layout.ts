@@ -42,7 +42,7 @@ export const layout = {
   /** An empty directory that keeps the number of a removed submission from being used again. */
   retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
   /** See library/api/status/command-line.ts. `directory` belongs to an epoch or a submission. */
-  commandLine: (folder: SharedPath): SharedPath => `${folder}/command-line.json`,
+  commandLine: (directory: SharedPath): SharedPath => `${directory}/command-line.json`,
   /** See jobs/batch/later-steps.ts. */
   laterSteps: 'submissions/later',
   /** See schemas/mpi-ranks.json. */
@@ -69,7 +69,7 @@ export const layout = {
   /** Marks a rerun that `--only` restricts. */
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
-  /** See runner/changes/verdicts.ts. */
+  /** See runner/changes/rerun-decisions.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /** See runner/changes/limit-marks.ts. */

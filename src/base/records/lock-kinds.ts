@@ -19,8 +19,8 @@ export const locksAgree = (wanted: LockOption = 'flock', other: LockOption = 'fl
   wanted === 'auto' || other === 'auto' || wanted === other;
 
 /** The kinds to try in turn, given what each master asks for. Empty if they conflict. */
-export const kindsToTry = (wishes: readonly LockOption[]): readonly LockKind[] => {
-  const named = LOCK_KINDS.filter((kind) => wishes.includes(kind));
+export const kindsToTry = (requested: readonly LockOption[]): readonly LockKind[] => {
+  const named = LOCK_KINDS.filter((kind) => requested.includes(kind));
   if (named.length === 0) return KERNEL_KINDS;
   return named.length === 1 ? named : [];
 };

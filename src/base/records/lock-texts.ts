@@ -36,5 +36,5 @@ export const lockCallFailed = (call: string, errno: string): string =>
 export const lockHangs = (kind: LockKind): string => `${kind} hangs`;
 
 /** The failure of one master in one phase of the proof. */
-export const phaseFailure = (rank: number, phase: string, said: string): string =>
-  `master ${rank} ${phase} failed: ${said}`;
+export const phaseFailure = (rank: number, phase: string, message: string): string =>
+  `master ${rank} ${phase} failed: ${message}`;

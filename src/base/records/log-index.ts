@@ -23,7 +23,7 @@ export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
 }
 
 /** Describes lines that were written at the offset `from`. Null if they need no index. */
-export const indexOf = (from: number, lines: readonly IndexedLine[]): LogIndex | null => {
+export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogIndex | null => {
   const items = new Map<
     string,
     { item: string; name?: string; at: number[]; leftoversKilled?: number }
@@ -79,7 +79,10 @@ const PLAIN_LINE = new RegExp(
  * Parses an index line. As an optimization, the items may be omitted if the line does not contain
  * `mention`.
  */
-const partOf = (text: string | null, mention: string): Omit<LogIndex, 'schema'> | null => {
+const parseRelevantLine = (
+  text: string | null,
+  mention: string,
+): Omit<LogIndex, 'schema'> | null => {
   const plain = text === null || text.includes(mention) ? null : PLAIN_LINE.exec(text);
   return plain === null
     ? parseLine(text)
@@ -106,7 +109,7 @@ export const parseIndex = (
   const gaps: ByteRange[] = [];
   let covered = 0;
   for (const { text } of lines) {
-    const part = partOf(text, mention);
+    const part = parseRelevantLine(text, mention);
     if (part === null || part.from < covered) continue;
     const { from } = part;
     if (from > covered) gaps.push({ from: covered, to: from });

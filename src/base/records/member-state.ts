@@ -5,7 +5,7 @@
 const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 
 /** Returns null if `name` is not the name of a state file. */
-export const stateFileOf = (
+export const parseStateFileName = (
   name: string,
 ): { readonly id: string; readonly number: number } | null => {
   const [, id, number] = NAME.exec(name) ?? [];

@@ -12,16 +12,17 @@ export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
  * Whether an entry of STAGE_DIRECTORY is a legacy directory in which several stages share one
  * marker file. Only some builds of version 0.1.0 created these, and `gc` still removes them.
  */
-export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
+export const isLegacyStageGroup = (name: string): boolean =>
+  /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
 /**
  * The path of an empty marker file that only masters create. Its absence reveals that something
  * else deleted and recreated the directory.
  */
-export const markIn = (directory: string): string => `${directory}/made`;
+export const markerFileIn = (directory: string): string => `${directory}/made`;
 
 /** The suffix given to a stored file whose content is damaged. */
-export const DAMAGED_ENDING = '.damaged';
+export const DAMAGED_SUFFIX = '.damaged';
 
 export const outputLayout = {
   results: 'results',

@@ -88,7 +88,7 @@ const kindOf = (text: string): FailureKind => {
   return includesAny(text, processEnded, LOCK_TEXTS.processGone) ? 'lock-process-lost' : 'other';
 };
 
-export const decodeFailure = (text: string): ProofFailure => {
+export const decodeProofFailure = (text: string): ProofFailure => {
   const { wrongState, probe, taking, staleData, remounted } = LOCK_TEXTS;
   const [, rank, phase = '', detail = text] = ORIGIN.exec(text) ?? [];
   const kind = kindOf(text);

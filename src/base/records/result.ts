@@ -89,7 +89,7 @@ export interface ContentName {
  * Drops a trailing character that was split by truncation, so that the output can still be stored
  * as text.
  */
-const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
+const decodeStoredOutput = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
   const kept = Buffer.from(base64, 'base64');
   const isBeginning = isCut && tailOf(kept) === null;
   return textOrBase64(isBeginning ? kept.subarray(0, wholeCharacters(kept)) : kept);
@@ -146,7 +146,7 @@ export const pathOfFile = (
     : Buffer.concat([Buffer.from(`${directory}/`), Buffer.from(nameBase64, 'base64')]);
 
 /** The files that a result refers to, with their paths in the attempt's staging directory. */
-export const stagedOf = (
+export const stagedFilesOf = (
   result: Result,
   stages = new StageLayout(result.epoch),
 ): { path: string | Buffer; sha256: string; bytes: number }[] => {
@@ -193,7 +193,7 @@ export const sealResult = (parts: ResultParts): BuiltResult => {
       bytes: result.stdout.bytes,
       sha256: result.stdout.sha256,
       truncated: result.stdout.truncated,
-      ...keptText(result.stdoutBase64, result.stdout.truncated),
+      ...decodeStoredOutput(result.stdoutBase64, result.stdout.truncated),
       ...fileOf(streams?.stdout),
     },
     stderr: {
@@ -201,7 +201,11 @@ export const sealResult = (parts: ResultParts): BuiltResult => {
       sha256: result.stderr.sha256,
       ...(stderrBase64 === undefined
         ? {}
-        : { truncated, ...keptText(stderrBase64, truncated), ...fileOf(streams?.stderr) }),
+        : {
+            truncated,
+            ...decodeStoredOutput(stderrBase64, truncated),
+            ...fileOf(streams?.stderr),
+          }),
     },
     files: files.map(({ name, sha256, bytes, link, nameBase64, mode, modifiedUs }) => ({
       name,

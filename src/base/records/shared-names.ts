@@ -3,12 +3,12 @@
  * from the path.
  */
 import { hash } from 'node:crypto';
-import { tidy } from '../strings/paths.ts';
+import { tidyPath } from '../strings/paths.ts';
 
 const OF_PATH = /^_path_[0-9a-f]{16}$/;
 
 export const nameOfPath = (path: string): string =>
-  `_path_${hash('sha256', tidy(path)).slice(0, 16)}`;
+  `_path_${hash('sha256', tidyPath(path)).slice(0, 16)}`;
 
 export const isUnnamed = (name: string): boolean => OF_PATH.test(name);
 

@@ -10,26 +10,26 @@ const WIDTH_MIN = 8;
  * The number of terminal cells that the text occupies. Combining marks are stripped first, because
  * string-width recognizes only the Latin ones.
  */
-export const widthOf = (text: string): number =>
+export const displayWidthOf = (text: string): number =>
   /^[ -~]*$/.test(text) ? text.length : stringWidth(text.replaceAll(/\p{Mn}/gu, ''));
 
 /** Pads or truncates the text to exactly `width` cells. */
 export const fit = (text: string, width: number): string => {
   if (width < 1) return '';
-  if (widthOf(text) <= width) return text + ' '.repeat(width - widthOf(text));
+  if (displayWidthOf(text) <= width) return text + ' '.repeat(width - displayWidthOf(text));
   const number = shortNumber(text, width);
   if (number !== null) return number.padEnd(width);
   let kept = '';
   for (const character of text) {
-    if (widthOf(kept + character) > width - 1) break;
+    if (displayWidthOf(kept + character) > width - 1) break;
     kept += character;
   }
   kept = beginningOf(text, kept.length);
-  return `${kept}…${' '.repeat(width - 1 - widthOf(kept))}`;
+  return `${kept}…${' '.repeat(width - 1 - displayWidthOf(kept))}`;
 };
 
 /** Shrinks the widest columns until their total fits into `room`. */
-export const narrowed = (widths: readonly number[], room: number): number[] => {
+export const shrinkColumns = (widths: readonly number[], room: number): number[] => {
   const fitting = [...widths];
   const total = (): number => fitting.reduce((sum, width) => sum + width, 0);
   while (total() > room) {

@@ -30,11 +30,11 @@ export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): str
  * Appends `suffix` to `text`. If the result would exceed TEXT_CHARACTERS_MAX, `text` is truncated
  * to make room.
  */
-export const boundedWith = (text: string, ending: string): string => {
-  const whole = boundedText(text) + ending;
+export const boundedWith = (text: string, suffix: string): string => {
+  const whole = boundedText(text) + suffix;
   if (whole.length <= TEXT_CHARACTERS_MAX) return boundedText(whole);
-  const room = Math.max(0, TEXT_CHARACTERS_MAX - ending.length - 1);
-  return boundedText(`${boundedText(text.slice(0, room))}…${ending}`);
+  const room = Math.max(0, TEXT_CHARACTERS_MAX - suffix.length - 1);
+  return boundedText(`${boundedText(text.slice(0, room))}…${suffix}`);
 };
 
 /** The length of `text` in JSON, without the quotation marks. */
@@ -45,7 +45,11 @@ const ELLIPSIS = '…';
  * Truncates `text` to at most `bytesMax` bytes when encoded as JSON. `kept` selects the part to
  * preserve; for paths, the end is more informative.
  */
-export const shortened = (text: string, bytesMax: number, kept: 'beginning' | 'end'): string => {
+export const truncateToJsonBytes = (
+  text: string,
+  bytesMax: number,
+  kept: 'beginning' | 'end',
+): string => {
   const clean = text.replaceAll('\0', '?');
   if (clean.length <= bytesMax && jsonBytes(clean) <= bytesMax) return clean;
   const isEnd = kept === 'end';
@@ -68,7 +72,7 @@ const UNITS = [
 ] as const;
 
 /** Formats a duration as users type it: 2h, 90m, 45s. */
-export const timeText = (ms: number): string => {
+export const formatCompactDuration = (ms: number): string => {
   const unit = UNITS.find(([, length]) => ms > 0 && ms % length === 0);
   return unit === undefined ? `${ms / 1000}s` : `${ms / unit[1]}${unit[0]}`;
 };

@@ -14,7 +14,7 @@ export const parseJson = (text: string): unknown => {
  * Serializes a parsed value. Returns null if it is nested so deeply that JSON.stringify overflows
  * the stack, even though JSON.parse accepted it.
  */
-export const jsonTextOf = (parsed: object): string | null => {
+export const tryStringifyJson = (parsed: object): string | null => {
   try {
     return JSON.stringify(parsed);
   } catch (error) {

@@ -1,13 +1,13 @@
 /** The messages about a file server that does not respond. */
-import { timeText } from './error-text.ts';
+import { formatCompactDuration } from './error-text.ts';
 import { printable } from './words.ts';
 
 /** For example 45s, 2m or 29m 50s. */
 export const outageDurationText = (ms: number): string => {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const restSeconds = seconds % 60;
-  if (seconds < 60 || restSeconds === 0) return timeText(1000 * seconds);
-  return `${timeText(1000 * (seconds - restSeconds))} ${restSeconds}s`;
+  if (seconds < 60 || restSeconds === 0) return formatCompactDuration(1000 * seconds);
+  return `${formatCompactDuration(1000 * (seconds - restSeconds))} ${restSeconds}s`;
 };
 
 type Call = Readonly<Record<'call' | 'path', string>>;

@@ -17,7 +17,7 @@ export const parentOf = (path: string): string => path.slice(0, Math.max(0, path
  * Removes redundant slashes and `.` components. `..` is preserved, because the preceding component
  * may be a symbolic link.
  */
-export const tidy = (path: string): string =>
+export const tidyPath = (path: string): string =>
   path.replaceAll(/\/(?:\.?\/)+/g, '/').replaceAll(/^\.\/(?=.)|(?<=.)\/\.?$/g, '');
 
 /** An absolute path and the directories above it, without the root. */

@@ -61,7 +61,7 @@ export const itemWord = (name: string | null, item: string): string =>
  * Formats the number of remaining items. `isIncomplete` means that the job may have more items than
  * `count`.
  */
-export const openText = (count: number, isIncomplete = false): string => {
+export const formatRemainingCount = (count: number, isIncomplete = false): string => {
   if (!isIncomplete) return `${count} left`;
   return count === 0 ? 'more may come' : `at least ${count} left`;
 };

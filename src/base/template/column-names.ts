@@ -5,7 +5,7 @@
  */
 import { refuseUsage } from '../errors/errors.ts';
 import type { ItemNeeds } from '../records/items/needs.ts';
-import { parseCommand, slotsIn, textsWithColumns, type CommandSource } from './template.ts';
+import { parseCommand, placeholdersIn, textsWithColumns, type CommandSource } from './template.ts';
 
 const numbered = (heading: string, number: number): string => `${heading}__${number}`;
 
@@ -47,7 +47,7 @@ export const variablesReadBy = (command: readonly string[]): string[] =>
 export const namesUsedBy = (
   source: CommandSource & { readonly needs?: ItemNeeds | undefined },
 ): string[] => {
-  const words = slotsIn(parseCommand({ command: textsWithColumns(source) })).map(
+  const words = placeholdersIn(parseCommand({ command: textsWithColumns(source) })).map(
     ({ word }) => word,
   );
   const names = new Set([
@@ -81,7 +81,10 @@ export const whyAmbiguous = (
 };
 
 /** Throws E_USAGE. */
-export const refuseAmbiguous = (used: readonly string[], columns: readonly string[]): void => {
+export const rejectAmbiguousColumns = (
+  used: readonly string[],
+  columns: readonly string[],
+): void => {
   const why = whyAmbiguous(used, columns);
   if (why !== null) refuseUsage(why);
 };

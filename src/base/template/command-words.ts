@@ -1,6 +1,6 @@
 /** Lists the words and values of an item's command that may be paths, and the paths that it writes. */
 import type { Environment } from '../records/environment.ts';
-import { valuesOf, variablesOf } from '../records/items/values.ts';
+import { valuesOf, itemVariablesOf } from '../records/items/values.ts';
 import { declaredPathsOf } from './declared-paths.ts';
 import { commandExpander, type CommandValues, type NamesFile } from './expansion.ts';
 import { isResident } from './resident.ts';
@@ -18,16 +18,16 @@ import type { CommandSource } from './template.ts';
  * Substituted for an attempt's temporary directories, such as {out}, which no longer exist after
  * the attempt.
  */
-const OF_ATTEMPT = '/dev/null';
+const ATTEMPT_DIRECTORY_STUB = '/dev/null';
 
-export interface Word {
+export interface PathCandidate {
   readonly text: string;
   readonly place: string;
   readonly role?: 'read' | 'value' | 'program' | 'mkdir' | undefined;
 }
 
 export interface CommandWords {
-  readonly words: readonly Word[];
+  readonly words: readonly PathCandidate[];
   readonly written: readonly string[];
   /** The `written` paths that the command overwrites rather than appends to. */
   readonly replaced: readonly string[];
@@ -40,14 +40,14 @@ export type ItemValues = Omit<CommandValues, 'out' | 'scratch'> & {
   readonly isDirectory?: boolean;
 };
 
-const roleOf = ({ words }: ScriptCommand, at: number): Word['role'] => {
+const roleOf = ({ words }: ScriptCommand, at: number): PathCandidate['role'] => {
   if (at >= words.length) return 'read';
   return at > 0 && words[0] === 'mkdir' ? 'mkdir' : undefined;
 };
 
-const readBy = (command: ScriptCommand, index: number): Word[] => {
+const readBy = (command: ScriptCommand, index: number): PathCandidate[] => {
   const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
-  return [...command.words, ...command.reads].flatMap((word, at): Word[] => {
+  return [...command.words, ...command.reads].flatMap((word, at): PathCandidate[] => {
     const isOfLoop = command.words[0] === 'for' && at < 3;
     if (scripts.has(at) || isOfLoop) return [];
     const place = `${index}.${at}`;
@@ -91,8 +91,8 @@ export const wordsFinder = (
   const expand = commandExpander(source, namesFile);
   const declared = declaredPathsOf(source);
   return (values: ItemValues): CommandWords | null => {
-    const path = values.from === undefined ? values.path : OF_ATTEMPT;
-    const all = { ...values, path, out: OF_ATTEMPT, scratch: OF_ATTEMPT };
+    const path = values.from === undefined ? values.path : ATTEMPT_DIRECTORY_STUB;
+    const all = { ...values, path, out: ATTEMPT_DIRECTORY_STUB, scratch: ATTEMPT_DIRECTORY_STUB };
     const expansion = expand(all);
     if ('refusal' in expansion || isResident(expansion.argv)) return null;
     const { argv, directory = '.' } = expansion;
@@ -100,9 +100,9 @@ export const wordsFinder = (
     // than the rest of this function.
     const variables = Object.setPrototypeOf(
       {
-        ...variablesOf(values.parameters),
-        FLOCKSTEP_OUT: OF_ATTEMPT,
-        FLOCKSTEP_SCRATCH: OF_ATTEMPT,
+        ...itemVariablesOf(values.parameters),
+        FLOCKSTEP_OUT: ATTEMPT_DIRECTORY_STUB,
+        FLOCKSTEP_SCRATCH: ATTEMPT_DIRECTORY_STUB,
       },
       environment,
     ) as Environment;
@@ -116,7 +116,7 @@ export const wordsFinder = (
     const used = valuesOf(values.parameters)
       .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
       .filter((value) => !('origin' in value));
-    const words = used.map(({ name, value }): Word => ({
+    const words = used.map(({ name, value }): PathCandidate => ({
       text: value,
       place: `{${name}}`,
       role: 'value',

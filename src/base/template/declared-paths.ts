@@ -4,10 +4,10 @@
  */
 import { dirname, resolve } from 'node:path';
 import type { AttemptResult, Declarations } from '../records/items/item.ts';
-import { replacementOf, textOf, withSource, type CommandValues } from './expansion.ts';
-import { parseMakes, slotsIn, type Argument, type CommandSource } from './template.ts';
+import { replacementOf, expandArgument, withSource, type CommandValues } from './expansion.ts';
+import { parseMakes, placeholdersIn, type Argument, type CommandSource } from './template.ts';
 import { inputFileOf } from '../records/items/values.ts';
-import { isAtOrBelow, tidy } from '../strings/paths.ts';
+import { isAtOrBelow, tidyPath } from '../strings/paths.ts';
 import { below } from './working-directory.ts';
 
 export interface DeclaredPath {
@@ -40,19 +40,19 @@ export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
  * Normalizes a path. If it is absolute only because `{}` is, it is converted to a relative path, so
  * that its record stays valid when the project moves.
  */
-const spelled = (text: string, template: string, here?: string): string => {
+const normalizeDeclaredPath = (text: string, template: string, here?: string): string => {
   const isMadeAbsolute =
     here !== undefined && !template.startsWith('/') && text.startsWith(`${here}/`);
-  return tidy(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
+  return tidyPath(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
 };
 
-const whyUnfit = (
+const validateDeclaredPath = (
   parts: Argument,
   path: string,
   values: CommandValues,
   here?: string,
 ): string | null => {
-  const slots = slotsIn([parts]);
+  const slots = placeholdersIn([parts]);
   const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
   if (unknown !== undefined) return `${unknown.text} is not a placeholder of this item`;
   if (values.from !== undefined && slots.some(({ word }) => word === ''))
@@ -75,8 +75,9 @@ const isAstray = (parts: Argument, values: CommandValues, template: string): boo
   // the middle of the path may legitimately expand to `.`, so it is then left unmarked.
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
-    const text = tidy(textOf([part], values));
-    const isInner = part.word.endsWith('//') && /[^/]/.test(textOf(parts.slice(at + 1), values));
+    const text = tidyPath(expandArgument([part], values));
+    const isInner =
+      part.word.endsWith('//') && /[^/]/.test(expandArgument(parts.slice(at + 1), values));
     return text === '.' && isInner ? text : `${text}\0`;
   });
   const text = marked.join('');
@@ -100,11 +101,12 @@ export const declaredPathsOf = (
     const values = withSource(given, source);
     return parsed.map((parts, at): DeclaredPath => {
       const template = source.makes?.[at] ?? '';
-      const words = slotsIn([parts]).map(({ word }) => word);
-      const path = spelled(textOf(parts, values), template, here);
+      const words = placeholdersIn([parts]).map(({ word }) => word);
+      const path = normalizeDeclaredPath(expandArgument(parts, values), template, here);
       const isOwn = words.length > 0 || source.hasOneItem === true;
       const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
-      const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values, here);
+      const why =
+        kind === 'out' && path === '' ? null : validateDeclaredPath(parts, path, values, here);
       return {
         template,
         path,
@@ -156,7 +158,9 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
   const { input, items } = declared;
   const source = sourceOf(declared);
   const expand = declaredPathsOf(source);
-  const usesPath = slotsIn(parseMakes(source)).some(({ word }) => ['', '.', '//'].includes(word));
+  const usesPath = placeholdersIn(parseMakes(source)).some(({ word }) =>
+    ['', '.', '//'].includes(word),
+  );
   const bases =
     input === undefined ? ['.'] : [input, dirname(input), '.'].slice(0, usesPath ? 3 : 1);
   return (item) => {
@@ -173,7 +177,7 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
  * items in the job, so this prefers the latest revision that has the same `--makes` and does record
  * it.
  */
-export const presentDeclarations = (
+export const currentDeclarations = (
   revisions: readonly { readonly declared?: Declarations }[],
 ): Declarations | undefined => {
   const last = revisions.at(-1)?.declared;
@@ -192,7 +196,7 @@ export const presentDeclarations = (
 export const declaredByAttempts = (
   revisions: readonly { readonly declared?: Declarations }[],
 ): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {
-  const declared = presentDeclarations(revisions);
+  const declared = currentDeclarations(revisions);
   if (declared === undefined) return null;
   const expand = declaredOfItems(declared);
   return ({ content, name = null, origin, parameters = [] }, item = '') =>

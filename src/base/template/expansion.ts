@@ -28,14 +28,14 @@
  */
 import type { LogSwitches } from '../ports/log.ts';
 import type { Parameters } from '../records/items/item.ts';
-import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
-import { shortened } from '../strings/error-text.ts';
+import { inputFileOf, valuesOf, itemVariablesOf } from '../records/items/values.ts';
+import { truncateToJsonBytes } from '../strings/error-text.ts';
 import { baseName } from '../strings/paths.ts';
 import {
   holdsSyntax,
-  limitAgainst,
-  quoted,
-  type Limit,
+  findViolatedRestriction,
+  quoteForContext,
+  type ShellRestriction,
   type ShellContext,
 } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
@@ -47,10 +47,10 @@ import {
   parseCommand,
   parseMakes,
   parseWorkdir,
-  slotsIn,
+  placeholdersIn,
   type Argument,
   type CommandSource,
-  type Slot,
+  type Placeholder,
 } from './template.ts';
 import { refuseUsage } from '../errors/errors.ts';
 import { relativePathOf } from './relative-path.ts';
@@ -185,11 +185,11 @@ export const whyNotCommand = (command: readonly string[]): string => {
 
 /** True when the program itself may depend on the item and so cannot be checked in advance. */
 export const programVaries = (source: CommandSource): boolean =>
-  slotsIn(parseCommand(source).slice(0, 1)).length > 0;
+  placeholdersIn(parseCommand(source).slice(0, 1)).length > 0;
 
 /** True if the command has the placeholder `{word}`. */
 const uses = (source: CommandSource, word: string): boolean =>
-  slotsIn([...parseCommand(source), ...parseWorkdir(source), ...parseMakes(source)]).some(
+  placeholdersIn([...parseCommand(source), ...parseWorkdir(source), ...parseMakes(source)]).some(
     (slot) => slot.word === word,
   );
 
@@ -239,7 +239,7 @@ export const suspectPlaceholders = (
 ): { unknown: string[]; hidden: string[] } => {
   const parameters = names.map((name) => ({ name, value: '' }));
   const values = { path: '', id: '', out: '', scratch: '', parameters };
-  const words = slotsIn(parseCommand({ command })).map(({ word }) => word);
+  const words = placeholdersIn(parseCommand({ command })).map(({ word }) => word);
   const isUnknown = (word: string): boolean =>
     NAME_LIKE.test(word) && replacementOf(word, values) === undefined;
   return {
@@ -260,7 +260,7 @@ const safeForm = (placeholder: string): string =>
 export type Expansion =
   { readonly argv: string[]; readonly directory?: string } | { readonly refusal: string };
 
-const isValue = ({ word }: Slot, values: CommandValues): boolean =>
+const isValue = ({ word }: Placeholder, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
   !isShared(values, PART.exec(word)?.[1] ?? word) &&
   (!/^rel\.?$/.test(word) || parameterOf(values, 'rel') !== undefined) &&
@@ -285,13 +285,14 @@ const wholeValuesOf = (word: string, values: CommandValues): readonly string[] =
  */
 const inScript = (
   texts: readonly string[],
-  slot: Slot,
+  slot: Placeholder,
   context: ShellContext,
   isPath: (at: number) => boolean,
-): string | Limit => {
+): string | ShellRestriction => {
   const words: string[] = [];
   for (const [at, text] of texts.entries()) {
-    const asPath = limitAgainst(text, context) ?? quoted(text, context) ?? slot.text;
+    const asPath =
+      findViolatedRestriction(text, context) ?? quoteForContext(text, context) ?? slot.text;
     // `isPath` may query the file server, so skip it in the common case that the text needs no
     // quotes.
     const word = asPath === text || isPath(at) ? asPath : text;
@@ -319,7 +320,7 @@ export const withAbsolutePaths = (
   return { ...values, ...paths, ...(parameters && { parameters }) };
 };
 
-export const textOf = (parts: Argument, values: CommandValues): string =>
+export const expandArgument = (parts: Argument, values: CommandValues): string =>
   parts
     .map((part) =>
       typeof part === 'string'
@@ -333,7 +334,7 @@ export const textOf = (parts: Argument, values: CommandValues): string =>
  * appended to the command.
  */
 const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
-  slotsIn([parts]).some(
+  placeholdersIn([parts]).some(
     ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
   );
 
@@ -398,11 +399,13 @@ export const commandExpander = (
       argv.push(...words);
     }
     if (!isNamed) argv.push(...appendedOf(absolute));
-    return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed), here);
+    return workdir === undefined
+      ? { argv }
+      : inDirectory(argv, expandArgument(workdir, typed), here);
   };
 };
 
-const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string =>
+const refusalOf = ({ text }: Placeholder, { where, remedy = safeForm }: ShellRestriction): string =>
   `not run: ${text} appears ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
@@ -449,7 +452,7 @@ export const shellSyntaxWarner = (
           context.quoting === 'bare' &&
           /[ \t]/.test(value);
         if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
-        const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
+        const shown = truncateToJsonBytes(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';
         warn(
           `the shell reads the value ${shown} of ${text} as ${reading}; if it is text, ${safeForm(text)}`,
@@ -489,9 +492,9 @@ export const commandEnvironment = (
   values: CommandValues,
   token: number,
 ): Record<string, string> => ({
-  ...variablesOf(values.parameters, values.inherited),
+  ...itemVariablesOf(values.parameters, values.inherited),
   ...(values.shared &&
-    variablesOf(
+    itemVariablesOf(
       Object.entries(values.shared).map(([name, value]) => ({ name, value })),
       values.inherited,
     )),

@@ -6,17 +6,22 @@ import { resolve } from 'node:path';
 import type { Environment } from '../records/environment.ts';
 import { textOfValues } from '../records/items/values.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
-import { isAtOrBelow, tidy } from '../strings/paths.ts';
-import { wordsFinder, type CommandWords, type ItemValues, type Word } from './command-words.ts';
+import { isAtOrBelow, tidyPath } from '../strings/paths.ts';
+import {
+  wordsFinder,
+  type CommandWords,
+  type ItemValues,
+  type PathCandidate,
+} from './command-words.ts';
 import type { NamesFile } from './expansion.ts';
 import { patternsFor, type OutputPattern } from './output-patterns.ts';
 import { EXPANDED } from './shell/syntax.ts';
 import type { CommandSource } from './template.ts';
 
 /** Kernel pseudo-files may look like regular files, but their sizes and mtimes are meaningless. */
-const OF_KERNEL = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
+const KERNEL_PATH = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
 /** Paths that have no content for a user to edit. */
-const OF_NO_CONTENT = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd)(?:\/|$))/;
+const CONTENTLESS_PATH = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd)(?:\/|$))/;
 /**
  * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that begins with `./`
  * needs an extension, because that slash may come from a `cd`.
@@ -79,7 +84,7 @@ export interface NamedPath {
  */
 export type FileWords = (values: ItemValues) => NamedPath[] | null;
 
-interface Line {
+interface CommandContext {
   readonly source: CommandSource;
   /** The working directory. */
   readonly here: string;
@@ -102,13 +107,13 @@ type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string
  * The name under which a path is recorded. Input paths and --workdir yield absolute paths, which
  * are converted back to relative ones so that the records survive moving the project.
  */
-const nameOf = ({ source, here }: Line, word: string, isOfInput = false): string => {
+const nameOf = ({ source, here }: CommandContext, word: string, isOfInput = false): string => {
   const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
-  return tidy(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
+  return tidyPath(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
 };
 
 const templateOf = (
-  line: Line,
+  line: CommandContext,
   environment: Environment,
   { parameters, from }: ItemValues,
 ): Template => {
@@ -129,7 +134,7 @@ const templateOf = (
 };
 
 const exemptionOf = (
-  { source, here }: Line,
+  { source, here }: CommandContext,
   path: string,
   { written, declared, common }: Writes,
 ): Exemption | undefined => {
@@ -138,13 +143,13 @@ const exemptionOf = (
   if (declared.some(isWithin)) return 'declared';
   if (written.some(isWithin)) return 'written';
   if (path.includes(EXPANDED)) return 'expanded';
-  if (OF_KERNEL.test(path)) return 'kernel';
+  if (KERNEL_PATH.test(path)) return 'kernel';
   if (isAtOrBelow(here, path)) return 'working-directory';
   return Object.values(source.shared ?? {}).some(isWithin) ? 'shared' : undefined;
 };
 
 const pathsOf = (
-  line: Line,
+  line: CommandContext,
   { constants, resolved, targets }: Template,
   values: ItemValues,
   found: CommandWords,
@@ -158,13 +163,13 @@ const pathsOf = (
   const allWrites = [...new Set([...writes.written, ...writes.declared])];
   const isOfInput = values.from === undefined && textOfValues(values.parameters) === null;
   const inputFile = isOfInput && values.isDirectory !== true ? absolute(values.path) : null;
-  const words: Word[] = [
+  const words: PathCandidate[] = [
     ...(isOfInput ? [{ text: values.path, place: '{}', role: 'read' } as const] : []),
     ...found.words,
     ...line.further.map((text) => ({ text, place: '' })),
     ...[...found.declared, ...found.written].map((text) => ({ text, place: 'output' })),
   ];
-  const pathsWith = (wanted: Word['role']): Set<string> =>
+  const pathsWith = (wanted: PathCandidate['role']): Set<string> =>
     new Set(words.filter(({ role }) => role === wanted).map(({ text }) => absolute(text)));
   const [read, ofValues] = [pathsWith('read'), pathsWith('value')];
   const paths = new Map<string, NamedPath>();
@@ -181,7 +186,7 @@ const pathsOf = (
     const path = absolute(text);
     if (
       paths.has(path) ||
-      OF_NO_CONTENT.test(path) ||
+      CONTENTLESS_PATH.test(path) ||
       Buffer.byteLength(path) > HOST_PATH_BYTES_MAX
     )
       continue;

@@ -3,7 +3,7 @@ import { refuseUsage } from '../errors/errors.ts';
 import type { Parameters } from '../records/items/item.ts';
 import { valuesOf } from '../records/items/values.ts';
 import { escapeRawBytes } from '../strings/bytes.ts';
-import { shortened } from '../strings/error-text.ts';
+import { truncateToJsonBytes } from '../strings/error-text.ts';
 import { replacementOf } from './expansion.ts';
 import { forBaseName } from './base-names.ts';
 import { parseCommand, type Argument } from './template.ts';
@@ -11,7 +11,7 @@ import { parseCommand, type Argument } from './template.ts';
 export const NAME_CHARACTERS_MAX = 4000;
 const BYTES_SHOWN = 80;
 
-const shown = (text: string): string => shortened(text, BYTES_SHOWN, 'beginning');
+const shown = (text: string): string => truncateToJsonBytes(text, BYTES_SHOWN, 'beginning');
 
 export class ItemNames {
   private readonly template: string;
@@ -29,10 +29,10 @@ export class ItemNames {
    * item's values or its previous name. `row` identifies the item uniquely, and appears in error
    * messages. Throws E_USAGE.
    */
-  take(usual: string, parameters: Parameters, row: string): string {
+  take(defaultName: string, parameters: Parameters, row: string): string {
     const columns = valuesOf(parameters);
     const texts = this.parts.map((part) =>
-      typeof part === 'string' ? part : this.replace(part.word, usual, columns),
+      typeof part === 'string' ? part : this.replace(part.word, defaultName, columns),
     );
     const name = escapeRawBytes(texts.join(''));
     if (name.trim() === '') this.refuse(`${shown(row)} gets an empty name`);
@@ -45,10 +45,10 @@ export class ItemNames {
     return name;
   }
 
-  private replace(word: string, usual: string, parameters: Parameters): string {
+  private replace(word: string, defaultName: string, parameters: Parameters): string {
     const column = parameters.find(({ name }) => name === word);
     if (column !== undefined) return column.value;
-    const given = { path: usual, id: '', out: null, from: [], parameters };
+    const given = { path: defaultName, id: '', out: null, from: [], parameters };
     const values = forBaseName(word, given);
     const [text] = word === 'id' || word === 'out' ? [] : (replacementOf(word, values) ?? []);
     const columns = parameters.map(({ name }) => name).join(', ');

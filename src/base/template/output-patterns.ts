@@ -42,13 +42,15 @@ export const patternsFor = (
   const inside: OutputPattern[] = [];
   // For a target such as `{}.out`, the directory comes from the item's own path, so only the suffix
   // is known.
-  const endings: OutputPattern[] = [];
+  const suffixPatterns: OutputPattern[] = [];
   for (const [first = '', ...rest] of targets.filter(({ length }) => length <= PATTERNS_MAX))
     if (first.startsWith(`${directory}/`))
       inside.push([first.slice(directory.length + 1), ...rest]);
-    else if (rest.length > 0) endings.push(['', ...rest]);
+    else if (rest.length > 0) suffixPatterns.push(['', ...rest]);
   const patterns = new Set(
-    outputs.map((output) => [...inside, ...endings].find((it) => matcherOf([it])(output)) ?? ALL),
+    outputs.map(
+      (output) => [...inside, ...suffixPatterns].find((it) => matcherOf([it])(output)) ?? ALL,
+    ),
   );
   return patterns.size > PATTERNS_MAX ? [ALL] : [...patterns];
 };

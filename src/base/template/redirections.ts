@@ -1,12 +1,12 @@
 /** The files to which the script of an item redirects its output. */
-import type { Target } from '../ports/inputs.ts';
+import type { RedirectTarget } from '../ports/inputs.ts';
 import { escapeRawBytes } from '../strings/bytes.ts';
 import { printable } from '../strings/words.ts';
 import type { ItemValues } from './command-words.ts';
 import type { FileWords } from './file-words.ts';
 import { EXPANDED } from './shell/syntax.ts';
 
-const targetsOf = (item: ItemValues, wordsOf: FileWords): Target[] =>
+const targetsOf = (item: ItemValues, wordsOf: FileWords): RedirectTarget[] =>
   (wordsOf(item) ?? [])
     .filter(
       ({ name, isWritten }) =>
@@ -23,7 +23,7 @@ const targetsOf = (item: ItemValues, wordsOf: FileWords): Target[] =>
  * Lists the redirection targets of all items, including duplicates. If the first item has none, the
  * other commands are not parsed.
  */
-export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): Target[] =>
+export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): RedirectTarget[] =>
   items.slice(0, 1).some((item) => targetsOf(item, wordsOf).length > 0)
     ? items.flatMap((item) => targetsOf(item, wordsOf))
     : [];
@@ -32,7 +32,7 @@ export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): 
  * Returns a warning if several items overwrite the same file, or null. Paths declared with
  * `--makes` are skipped, because there such a conflict is already an error.
  */
-export const sharedTargetText = (targets: readonly Target[]): string | null => {
+export const sharedTargetText = (targets: readonly RedirectTarget[]): string | null => {
   const seen = new Set<string>();
   for (const { name, isReplaced, isDeclared } of targets) {
     if (!isReplaced || isDeclared) continue;

@@ -5,7 +5,7 @@
 import { scriptsIn } from './shell/invocation.ts';
 import { contextsIn } from './shell/contexts.ts';
 import { LIMITS, type ShellContext } from './shell/quoting.ts';
-import { SLOT } from './shell/syntax.ts';
+import { PLACEHOLDER_MARK } from './shell/syntax.ts';
 
 export interface CommandSource {
   readonly command: readonly string[];
@@ -29,7 +29,7 @@ export interface CommandSource {
 }
 
 /** An expression in braces. It is substituted only if the item has a value for `word`. */
-export interface Slot {
+export interface Placeholder {
   /** The placeholder as written in the argument. */
   readonly text: string;
   /** The text between the braces. */
@@ -38,7 +38,7 @@ export interface Slot {
   readonly context: ShellContext | null;
 }
 
-export type Argument = readonly (string | Slot)[];
+export type Argument = readonly (string | Placeholder)[];
 
 /** Braces after a dollar sign belong to the shell. */
 const BRACES = /(?<!\$)(\{[^{}]*\})/;
@@ -53,13 +53,13 @@ const split = (argument: string, placeholder: string | undefined): Argument => {
     return argument
       .split(BRACES)
       .map((text, at) => (at % 2 === 0 ? text : { text, word: text.slice(1, -1), context: null }));
-  const parts: (string | Slot)[] = [];
+  const parts: (string | Placeholder)[] = [];
   for (const text of argument.split(placeholder)) {
     const before = parts.at(-1);
-    const isShells =
+    const isShellSyntax =
       placeholder.startsWith('{') && typeof before === 'string' && before.endsWith('$');
     if (before !== undefined)
-      parts.push(isShells ? placeholder : { text: placeholder, word: '', context: null });
+      parts.push(isShellSyntax ? placeholder : { text: placeholder, word: '', context: null });
     parts.push(text);
   }
   return parts;
@@ -69,16 +69,18 @@ const inScript = (parts: Argument, shell: string, { placeholder }: CommandSource
   const masked = parts.map((part) => {
     if (typeof part === 'string') return part;
     // Braces that contain a comma are a shell brace expansion.
-    return WITHOUT_SYNTAX.test(part.word) && !part.word.includes(',') ? SLOT : part.text;
+    return WITHOUT_SYNTAX.test(part.word) && !part.word.includes(',')
+      ? PLACEHOLDER_MARK
+      : part.text;
   });
   const contexts = contextsIn(masked.join(''), shell);
   return parts.map((part, at) => {
     if (typeof part === 'string') return part;
-    const context = (masked[at] === SLOT ? contexts.shift() : null) ?? null;
+    const context = (masked[at] === PLACEHOLDER_MARK ? contexts.shift() : null) ?? null;
     // A -I placeholder such as % or @ is also an operator inside ${…}, so leave it alone there.
-    const isShells =
+    const isShellSyntax =
       placeholder !== undefined && context?.limits.includes(LIMITS.parameter) === true;
-    return isShells ? part.text : { ...part, context };
+    return isShellSyntax ? part.text : { ...part, context };
   });
 };
 
@@ -107,7 +109,7 @@ export const textsWithColumns = (source: CommandSource): string[] => {
   return placeholder === undefined ? command.concat(workdir, makes) : [];
 };
 
-export const slotsIn = (parsed: readonly Argument[]): Slot[] =>
+export const placeholdersIn = (parsed: readonly Argument[]): Placeholder[] =>
   parsed.flat().filter((part) => typeof part !== 'string');
 
 /**

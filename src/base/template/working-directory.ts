@@ -6,7 +6,7 @@ import { isAbsolute } from 'node:path';
 
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Matches text that ends in a partial path, such as `data/` or `run_`, but not `-I` or `--in=`. */
-const BEGUN_PATH = /(?:\/|(?<![\w.-])[\w.][\w.-]*)$/;
+const PARTIAL_PATH = /(?:\/|(?<![\w.-])[\w.][\w.-]*)$/;
 
 /**
  * Resolves `path` against `directory`. Unlike `resolve`, it preserves `..` and a trailing slash,
@@ -30,4 +30,4 @@ export const isRelativePath = (value: string, exists: (path: string) => boolean)
 };
 
 /** Whether a placeholder that follows `before` is in the middle of a path. */
-export const continuesPath = (before: string): boolean => BEGUN_PATH.test(before);
+export const continuesPath = (before: string): boolean => PARTIAL_PATH.test(before);

@@ -22,7 +22,7 @@ export interface ProcessUse {
 /**
  * The signs of activity, other than group operations, that the agent can observe in its program.
  */
-export interface ProgramWatch {
+export interface ProgramObserver {
   /** Whether the program has requested an item and currently holds none. */
   readonly awaitsItem: () => boolean;
   /**
@@ -39,7 +39,7 @@ interface HeldLocks {
   readonly held: readonly { readonly id: number }[];
 }
 
-export interface Lasting {
+export interface LongWait {
   readonly request: GroupOperation;
   readonly sinceMs: number;
 }
@@ -62,24 +62,24 @@ type Poll = AgentRequestOf<'receive' | 'probe'>;
 
 const keyOf = ({ view, from, member, tag }: Poll): string => [view, member ?? from, tag].join();
 
-export class Activity {
+export class ProgramActivity {
   isStopped = false;
   /** Whether the process used significant CPU time between the last two samples. */
   private isComputing = false;
   private readonly clock: Clock;
-  private readonly program: ProgramWatch;
+  private readonly program: ProgramObserver;
   private readonly locks: HeldLocks;
   /** The start time of each pending operation, oldest first. */
   private readonly open = new Map<GroupOperation, number>();
   /** The messages that the program keeps polling for without success. */
-  private readonly polls = new Map<string, Lasting & { readonly lastMs: number }>();
+  private readonly polls = new Map<string, LongWait & { readonly lastMs: number }>();
   private activeAtMs: number;
   /** When the program was last active. Unlike `activeAtMs`, this does not count probes. */
   private workedAtMs: number;
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
   private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;
 
-  constructor(clock: Clock, program: ProgramWatch, locks: HeldLocks) {
+  constructor(clock: Clock, program: ProgramObserver, locks: HeldLocks) {
     this.clock = clock;
     this.program = program;
     this.locks = locks;
@@ -125,7 +125,7 @@ export class Activity {
    * The operations and polling loops that have lasted at least `LASTING_MS`. A polling loop is
    * reported as a probe.
    */
-  get lasting(): Lasting[] {
+  get lasting(): LongWait[] {
     const nowMs = this.clock.now();
     const open = Array.from(this.open, ([request, sinceMs]) => ({ request, sinceMs }));
     return [
@@ -151,12 +151,12 @@ export class Activity {
    * Records the end of an operation. `isUnsuccessful` means that a probe found nothing, or that the
    * program abandoned a receive.
    */
-  end(request: GroupOperation, isInVain: boolean): void {
+  end(request: GroupOperation, isUnsuccessful: boolean): void {
     const nowMs = this.clock.now();
     const beganMs = this.open.get(request) ?? nowMs;
     this.open.delete(request);
     if (request.type !== 'receive' && request.type !== 'probe') return this.noteActive();
-    if (!isInVain) {
+    if (!isUnsuccessful) {
       this.polls.clear();
       return this.noteActive();
     }

@@ -5,15 +5,20 @@
  * be objects.
  */
 import { setMaxListeners } from 'node:events';
-import { OWN_PREFIX, type CallContext, type CallResult, type Procedure } from '../rpc/index.ts';
+import {
+  BUILT_IN_PREFIX,
+  type CallContext,
+  type CallResult,
+  type Procedure,
+} from '../rpc/index.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
 import { MEMBER_CALL, type MemberCall } from '../../base/records/generated/member-call.ts';
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
 import { CallAdmission } from './call-admission.ts';
-import { procedureOf, type GroupContext } from './context.ts';
-import { KeptProcedures } from './stateful-procedures.ts';
-import type { Declared, Question, Response } from './served.ts';
+import { defineRepeatableProcedure, type GroupContext } from './context.ts';
+import { StatefulProcedures } from './stateful-procedures.ts';
+import type { DeclaredProcedure, ProcedureRequest, Response } from './served.ts';
 
 export const CALL = 'flockstep.call';
 /**
@@ -38,14 +43,14 @@ export const CALLEE_LEFT = {
 export class Callee {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
-  private readonly kept: KeptProcedures;
+  private readonly stateful: StatefulProcedures;
   private readonly admission = new CallAdmission();
 
   constructor(context: GroupContext) {
     this.context = context;
-    this.kept = new KeptProcedures(context);
+    this.stateful = new StatefulProcedures(context);
     // Turn exceptions into error replies. Otherwise the RPC layer would run the call again.
-    this.procedure = procedureOf(CALL, MEMBER_CALL, (call, callContext) =>
+    this.procedure = defineRepeatableProcedure(CALL, MEMBER_CALL, (call, callContext) =>
       this.answer(call, callContext).catch((error: unknown) =>
         failure('replied', 'SERVERFAULT', messageOf(error)),
       ),
@@ -59,7 +64,7 @@ export class Callee {
   /** Refuses further calls, and lets the commits in progress finish. */
   async drain(): Promise<AcceptedCalls> {
     const accepted = this.admission.close();
-    await this.kept.drain();
+    await this.stateful.drain();
     return accepted;
   }
 
@@ -72,14 +77,14 @@ export class Callee {
   }
 
   close(): Promise<void> {
-    return this.kept.close();
+    return this.stateful.close();
   }
 
   private async answer({ procedure, value }: MemberCall, call: CallContext): Promise<MemberReply> {
     const { agent, rosters, store } = this.context;
     if (!this.admission.admit(call)) return this.replyOfResult(CALLEE_LEFT);
     setMaxListeners(0, call.signal);
-    if (procedure.startsWith(OWN_PREFIX))
+    if (procedure.startsWith(BUILT_IN_PREFIX))
       return this.replyOfResult(
         await agent.callBuiltIn(procedure, (await store.readJson(value)) as object),
       );
@@ -88,7 +93,7 @@ export class Callee {
       return failure('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
     const from = `rank-${rosters.current.ids.indexOf(call.from)}`;
     const { json, packed } = await store.deliver(value);
-    const args = (json ?? {}) as Question['arguments'];
+    const args = (json ?? {}) as ProcedureRequest['arguments'];
     const question = {
       procedure,
       arguments: args,
@@ -96,14 +101,14 @@ export class Callee {
       caller: call.from,
       ...(packed && { packed }),
     };
-    const ask = (more: Partial<Question>): Promise<Response | null> =>
+    const ask = (more: Partial<ProcedureRequest>): Promise<Response | null> =>
       this.ask(declared, { ...question, ...more }, call.signal);
     const askUnlessLeaving: typeof ask = (more) =>
       this.admission.isClosed ? Promise.resolve(null) : ask(more);
     const { effect } = declared;
     const ended =
       effect === 'journal' || effect === 'marked'
-        ? ((await this.kept.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
+        ? ((await this.stateful.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
         : await ask({});
     if (ended === null)
       return failure('unknown', '', `${procedure} did not return in time, or its member left`);
@@ -116,8 +121,8 @@ export class Callee {
    * every attempt misses the deadline.
    */
   private async ask(
-    { procedure, effect, deadlineMs }: Declared,
-    question: Question,
+    { procedure, effect, deadlineMs }: DeclaredProcedure,
+    question: ProcedureRequest,
     leaving: AbortSignal,
   ): Promise<Response | null> {
     if (deadlineMs === undefined) return this.context.agent.served.ask(question, leaving);

@@ -1,6 +1,6 @@
 /** Calls other members' procedures on behalf of the program. */
 import { PROGRAM_CALLS_MAX, type CallResult } from '../rpc/index.ts';
-import { deferred, limitTo, type Limit } from '../../base/async/queues.ts';
+import { deferred, limitTo, type ConcurrencyLimit } from '../../base/async/queues.ts';
 import { messageOf, boundedText, hasCode } from '../../base/errors/errors.ts';
 import { isMemberReply } from '../../base/records/generated/member-reply.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -27,7 +27,7 @@ export class Caller {
    * Limits the concurrent calls to each member, so that RPC slots remain free for messages and
    * collectives.
    */
-  private readonly limits = new Map<string, Limit>();
+  private readonly limits = new Map<string, ConcurrencyLimit>();
 
   constructor(context: GroupContext) {
     this.context = context;
@@ -47,7 +47,7 @@ export class Caller {
     const given = { json: request.arguments, packed: request.packed };
     let member: string;
     try {
-      member = rosters.recipient(procedure, peer, { notifiedView }, FIXED_IDS);
+      member = rosters.resolveRecipient(procedure, peer, { notifiedView }, FIXED_IDS);
     } catch (error) {
       store.discard([given]);
       if (!hasCode(error, 'E_EXCHANGE')) throw error;

@@ -15,7 +15,7 @@
  * A collective that fails because of a membership change causes no event, since it fails for every
  * surviving member.
  */
-import type { Fault } from './round-keeper.ts';
+import type { Fault } from './round-coordinator.ts';
 
 export type CollectiveState =
   | { readonly stage: 'ready'; readonly fault: null }
@@ -27,7 +27,10 @@ export type CollectiveEvent =
 
 export const READY: CollectiveState = { stage: 'ready', fault: null };
 
-export const nextState = (state: CollectiveState, event: CollectiveEvent): CollectiveState => {
+export const nextCollectiveState = (
+  state: CollectiveState,
+  event: CollectiveEvent,
+): CollectiveState => {
   if (event.type === 'recovered') return READY;
   const { type, fault } = event;
   if (type === 'reported') return { stage: 'broken', fault };

@@ -14,27 +14,39 @@ import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import type { Position } from '../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
-import { groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wire/wait.ts';
+import {
+  groupFailure,
+  ignoreRequestFailure,
+  noSuchRank,
+  type OperationWait,
+} from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
-import { nextState, READY, type CollectiveEvent } from './collective-state.ts';
+import { nextCollectiveState, READY, type CollectiveEvent } from './collective-state.ts';
 import type { GroupContext } from './context.ts';
 import type { Delivery } from './delivery.ts';
 import { reducerValue } from './reductions.ts';
 import type { RootRequests } from './root-requests.ts';
-import { nameIn, type Roster } from './rosters.ts';
-import { PLAIN_BARRIER } from './round-keeper.ts';
-import type { Fault, Known, Outcome, Part, Regrouping, ToRoot } from './round-keeper.ts';
+import { describeRosterMember, type Roster } from './rosters.ts';
+import { PLAIN_BARRIER } from './round-coordinator.ts';
+import type {
+  Fault,
+  KnownRoundState,
+  RoundOutcome,
+  Part,
+  Regrouping,
+  RootRequest,
+} from './round-coordinator.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
 
 type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
-type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
+type Meeting = Regrouping & Pick<RoundOutcome, 'view' | 'number'>;
 
 /** This member's position in the sequence of rounds. Root uses it to match up contributions. */
 interface Progress {
   /** The latest outcome that this member has received. */
-  last: Outcome | null;
+  last: RoundOutcome | null;
   /**
    * How many rounds have failed because of a view change since `last`. Null until a round has
    * ended.
@@ -62,7 +74,7 @@ interface Expectation {
  * member has left, so they can recover and repeat their collective.
  */
 const LINGER_MS = 2_000;
-export const RECOVER = 'all members must call recover() before the next collective';
+export const RECOVER_ADVICE = 'all members must call recover() before the next collective';
 
 const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
   (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({
@@ -93,7 +105,7 @@ export class Collectives {
   /** How many operations wait behind the running one. */
   private queued = 0;
   /** Identifies the round, if any, whose result must be delivered even if its deadline passes. */
-  private committed: Wait | null = null;
+  private committed: OperationWait | null = null;
   /** Grows with each request to root, which ignores all but a member's newest request. */
   private serial = 0;
   /**
@@ -109,7 +121,7 @@ export class Collectives {
   }
 
   /** The last outcome and the reported fault. A new root collects these from every member. */
-  get knowledge(): Known {
+  get knowledge(): KnownRoundState {
     const { stage, fault } = this.state;
     return { state: 'known', last: this.progress.last, fault: stage === 'broken' ? fault : null };
   }
@@ -118,14 +130,14 @@ export class Collectives {
     return this.expectation.agreed ?? this.context.rosters.at(this.expectation.firstView ?? 0);
   }
 
-  exchange(request: Exchange, wait: Wait): Promise<Exchanged> {
+  exchange(request: Exchange, wait: OperationWait): Promise<Exchanged> {
     const firstView = this.pinFirstView(request.view);
     const notifiedView = Math.min(request.toldView ?? Infinity, this.expectation.notifiedView);
     const expectedView = notifiedView === 0 ? firstView : notifiedView;
     return this.enqueue(wait, (answer) => this.runRound(request, expectedView, wait, answer));
   }
 
-  recover(id: number, wait: Wait): Promise<Recovered> {
+  recover(id: number, wait: OperationWait): Promise<Recovered> {
     this.pinFirstView();
     return this.enqueue(wait, (answer) => this.runRecovery(id, wait, answer));
   }
@@ -146,7 +158,10 @@ export class Collectives {
    * Queues a task. It may keep running after it has settled `answer`, and the next task starts only
    * when it ends.
    */
-  private enqueue<T>(wait: Wait, task: (answer: Deferred<T>) => Promise<void>): Promise<T> {
+  private enqueue<T>(
+    wait: OperationWait,
+    task: (answer: Deferred<T>) => Promise<void>,
+  ): Promise<T> {
     const answer = deferred<T>();
     const giveUp = (): void => {
       if (wait !== this.committed) answer.reject(wait.signal.reason);
@@ -162,7 +177,7 @@ export class Collectives {
       } catch (error) {
         answer.reject(error);
         // A failed report can be ignored: the others find out when this member recovers or leaves.
-        await this.giveUp(error).catch(ignoreRefusal);
+        await this.giveUp(error).catch(ignoreRequestFailure);
       }
     });
     return answer.promise;
@@ -177,7 +192,7 @@ export class Collectives {
   private async runRound(
     request: Exchange,
     expectedView: number,
-    wait: Wait,
+    wait: OperationWait,
     answer: Deferred<Exchanged>,
   ): Promise<void> {
     const { rosters, store } = this.context;
@@ -189,12 +204,14 @@ export class Collectives {
     if (stage !== 'ready' || (isStale && !isGivenUp)) {
       store.discard(lineValuesOf(request));
       if (stage === 'ready') return this.failWithView(kind, expected, answer);
-      return answer.reject(groupFailure('broken', `${kind}: ${RECOVER}, because ${fault.text}`));
+      return answer.reject(
+        groupFailure('broken', `${kind}: ${RECOVER_ADVICE}, because ${fault.text}`),
+      );
     }
     let part: Part;
     try {
       wait.signal.throwIfAborted();
-      part = await this.partOf(request, expected);
+      part = await this.buildPart(request, expected);
     } catch (error) {
       store.discard(lineValuesOf(request));
       answer.reject(error);
@@ -208,13 +225,13 @@ export class Collectives {
     if (reply.state === 'fault') {
       this.apply({ type: 'reported', fault: reply.fault });
       const { reason, text } = reply.fault;
-      return answer.reject(groupFailure(reason, `${kind}: ${text}; ${RECOVER}`));
+      return answer.reject(groupFailure(reason, `${kind}: ${text}; ${RECOVER_ADVICE}`));
     }
     wait.signal.throwIfAborted();
     this.failWithView(kind, expected, answer);
   }
 
-  private async partOf(request: Exchange, roster: Roster): Promise<Part> {
+  private async buildPart(request: Exchange, roster: Roster): Promise<Part> {
     const { rosters, store } = this.context;
     const { kind, root = null, refused, reducer } = request;
     if (refused !== undefined) refuseUsage(refused);
@@ -240,17 +257,18 @@ export class Collectives {
    * the members still agree on which round is next, and need no recovery.
    */
   private async refuseRound(kind: string, expected: Roster, error: unknown): Promise<void> {
-    if (!(await this.lingers())) return this.apply({ type: 'failed', fault: this.ownFault(error) });
+    if (!(await this.lingerBeforeReport()))
+      return this.apply({ type: 'failed', fault: this.ownFault(error) });
     const refused = boundedText(messageOf(error));
     const reply = await this.give({ kind, root: null, values: [], refused }, expected);
-    if (reply?.state === 'done') this.learn(reply.outcome);
+    if (reply?.state === 'done') this.recordOutcome(reply.outcome);
     else if (reply?.state === 'fault') this.apply({ type: 'reported', fault: reply.fault });
     else throw error;
   }
 
   private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
     const { attempt } = this.progress;
-    const give = (): ToRoot => ({
+    const give = (): RootRequest => ({
       type: 'give',
       position: this.position(expected),
       attempt,
@@ -262,12 +280,12 @@ export class Collectives {
   /** Delivers the round's values to the program, and waits until it has read them. */
   private async deliver(
     id: number,
-    outcome: Outcome,
+    outcome: RoundOutcome,
     roster: Roster,
-    wait: Wait,
+    wait: OperationWait,
     answer: Deferred<Exchanged>,
   ): Promise<void> {
-    this.learn(outcome);
+    this.recordOutcome(outcome);
     this.progress.hasMissed = true;
     const parts = (await this.readOutcome(outcome, roster.ids.length)) as Part[];
     await this.delivery.deliver({
@@ -286,7 +304,7 @@ export class Collectives {
    * The JSON needs no validation: root wrote it, and the digest of its envelope or file has been
    * verified.
    */
-  private async readOutcome({ value }: Outcome, readers: number): Promise<unknown> {
+  private async readOutcome({ value }: RoundOutcome, readers: number): Promise<unknown> {
     const { store } = this.context;
     const json = await store.readJson(value);
     void store.release(value, readers);
@@ -295,8 +313,12 @@ export class Collectives {
 
   // --- Recovery ---
 
-  private async runRecovery(id: number, wait: Wait, answer: Deferred<Recovered>): Promise<void> {
-    this.undeliveredRecovery ??= await this.meet(wait);
+  private async runRecovery(
+    id: number,
+    wait: OperationWait,
+    answer: Deferred<Recovered>,
+  ): Promise<void> {
+    this.undeliveredRecovery ??= await this.awaitRecovery(wait);
     wait.signal.throwIfAborted();
     const { survivors, former, view, number } = this.undeliveredRecovery;
     this.undeliveredRecovery = null;
@@ -319,9 +341,9 @@ export class Collectives {
    * Waits for the outcome of a recovery. Throws if the wait is aborted and root confirms that this
    * member has withdrawn before the recovery was complete.
    */
-  private async meet({ signal }: Wait): Promise<Meeting> {
+  private async awaitRecovery({ signal }: OperationWait): Promise<Meeting> {
     const { rosters } = this.context;
-    const request = (): ToRoot => ({
+    const request = (): RootRequest => ({
       type: 'recover',
       position: this.position(),
       hasMissed: this.progress.hasMissed,
@@ -332,7 +354,7 @@ export class Collectives {
       if (reply.state === 'view') await rosters.reach(reply.view, signal);
       if (reply.state !== 'done') continue;
       const { outcome } = reply;
-      this.learn(outcome);
+      this.recordOutcome(outcome);
       // An outcome other than a recovery belongs to a round that completed after this member's call
       // had failed, so the program missed its result.
       this.progress.hasMissed = outcome.kind !== 'recovery';
@@ -368,18 +390,18 @@ export class Collectives {
 
   private ownFault(error: unknown): Fault {
     const { current, ownId } = this.context.rosters;
-    const text = `an operation failed on ${nameIn(current, ownId)}: ${messageOf(error)}`;
+    const text = `an operation failed on ${describeRosterMember(current, ownId)}: ${messageOf(error)}`;
     return { reason: 'broken', text: boundedText(text) };
   }
 
   private apply(event: CollectiveEvent): void {
-    this.state = nextState(this.state, event);
+    this.state = nextCollectiveState(this.state, event);
   }
 
   private async giveUp(error: unknown): Promise<void> {
     const fault = this.state.fault ?? this.ownFault(error);
     this.apply({ type: 'failed', fault });
-    if (!(await this.lingers())) return;
+    if (!(await this.lingerBeforeReport())) return;
     this.apply({ type: 'reported', fault });
     await this.withdraw(fault);
   }
@@ -388,14 +410,14 @@ export class Collectives {
    * Waits up to `LINGER_MS` for another operation. Returns false if this member is leaving, in
    * which case its failure need not be reported.
    */
-  private async lingers(): Promise<boolean> {
+  private async lingerBeforeReport(): Promise<boolean> {
     if (this.queued === 0) await this.asked.waitUpTo(this.context.clock, LINGER_MS);
     return this.queued > 0 || !this.context.agent.isLeaving();
   }
 
   // --- Requests to root ---
 
-  private learn(outcome: Outcome): void {
+  private recordOutcome(outcome: RoundOutcome): void {
     this.progress.last = outcome;
     this.progress.attempt = 0;
     if (outcome.kind !== 'recovery') return;

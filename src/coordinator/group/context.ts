@@ -7,18 +7,18 @@ import { groupFailure } from '../wire/wait.ts';
 import type { Recoveries } from './recoveries.ts';
 import type { Rosters } from './rosters.ts';
 import type { ValueStore, ClientTraits } from './value-store.ts';
-import type { Served } from './served.ts';
-import type { Activity, ProgramWatch } from './activity.ts';
+import type { ServedProcedures } from './served.ts';
+import type { ProgramActivity, ProgramObserver } from './activity.ts';
 
 /** The services that an agent provides to its group. */
 export interface AgentHooks {
   readonly clock: Clock;
-  readonly served: Served;
+  readonly served: ServedProcedures;
   readonly client: ClientTraits;
   readonly isLeaving: () => boolean;
   /** Calls a built-in procedure on this master. */
   readonly callBuiltIn: (procedure: string, args: object) => Promise<CallResult>;
-  readonly program: ProgramWatch;
+  readonly program: ProgramObserver;
   /** Shows the user a notice, such as the round from which `iterate` resumes. */
   readonly notify: (text: string) => void;
   readonly leave: () => void;
@@ -31,11 +31,11 @@ export interface GroupContext {
   readonly rosters: Rosters;
   readonly recoveries: Recoveries;
   readonly store: ValueStore;
-  readonly activity: Activity;
+  readonly activity: ProgramActivity;
 }
 
 /** Defines a procedure that may run more than once for one call, so its callers must tolerate repeats. */
-export const procedureOf = <Arguments>(
+export const defineRepeatableProcedure = <Arguments>(
   name: string,
   { is, why }: Pick<RecordKind<Arguments>, 'is' | 'why'>,
   run: (args: Arguments, context: CallContext) => Promise<object>,

@@ -4,12 +4,12 @@
 import type { AgentMessageOf } from '../wire/messages.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 import type { GroupContext } from './context.ts';
-import { inputsOf, isReducedOnce, type Reductions } from './reductions.ts';
+import { reductionInputs, isReducedOnce, type Reductions } from './reductions.ts';
 import type { Roster } from './rosters.ts';
-import type { Part } from './round-keeper.ts';
+import type { Part } from './round-coordinator.ts';
 import type { Carried, Receipt } from './value-store.ts';
 
-export type Answer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
+export type CollectiveAnswer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
 
 export interface CompletedRound {
   /** The number of the round's outcome. */
@@ -19,7 +19,7 @@ export interface CompletedRound {
   readonly signal: AbortSignal;
   /** Once this has been called, an abort of `signal` no longer fails the round. */
   readonly commit: () => void;
-  readonly answer: (answer: Answer) => void;
+  readonly answer: (answer: CollectiveAnswer) => void;
 }
 
 /** The value that the member `reader` gets from the member `writer`, if any. */
@@ -85,7 +85,7 @@ export class Delivery {
     let result: Carried | null = null;
     try {
       signal.throwIfAborted();
-      const values = await this.prepare(inputsOf(parts));
+      const values = await this.prepare(reductionInputs(parts));
       signal.throwIfAborted();
       const receipt = await this.pass(values, (fields) =>
         answer({ ...fields, reduction: 'wanted' }),
@@ -108,7 +108,7 @@ export class Delivery {
       signal.throwIfAborted();
       completed.commit();
       result = await this.reductions.fetch(roster.ids[0] ?? '', completed, signal);
-      if (result === null) await this.pass(await this.prepare(inputsOf(parts)), answer);
+      if (result === null) await this.pass(await this.prepare(reductionInputs(parts)), answer);
       else
         await this.pass(await this.prepare([result]), (fields) =>
           answer({ ...fields, reduction: 'done' }),
@@ -119,7 +119,7 @@ export class Delivery {
   }
 
   private releaseAll(parts: readonly Part[], result: Carried | null): void {
-    const values = result === null ? inputsOf(parts) : [...inputsOf(parts), result];
+    const values = result === null ? reductionInputs(parts) : [...reductionInputs(parts), result];
     void this.context.store.releaseTogether(values, parts.length);
   }
 
@@ -130,9 +130,12 @@ export class Delivery {
     );
   }
 
-  private async pass(values: LineValue[], answer: (answer: Answer) => void): Promise<Receipt> {
+  private async pass(
+    values: LineValue[],
+    answer: (answer: CollectiveAnswer) => void,
+  ): Promise<Receipt> {
     const { fields, read } = this.context.store.receiptFor(values);
-    const payloads = values.map(({ json }) => json) as Answer['payloads'];
+    const payloads = values.map(({ json }) => json) as CollectiveAnswer['payloads'];
     const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
     answer({ payloads, ...packed, ...fields });
     const receipt = await read;

@@ -36,7 +36,7 @@ export class Departures {
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private readonly known = new Map<string, Departure>();
-  private readonly verdicts = new Map<string, Promise<Departure>>();
+  private readonly lookups = new Map<string, Promise<Departure>>();
   /** The members for which `listOnceFor` has listed the directory. */
   private readonly listedFor = new Set<string>();
   private listing: Promise<void> | null = null;
@@ -61,9 +61,9 @@ export class Departures {
    * seconds.
    */
   of(id: string): Promise<Departure> {
-    const verdict = this.verdicts.get(id) ?? this.find(id);
-    this.verdicts.set(id, verdict);
-    return verdict;
+    const lookup = this.lookups.get(id) ?? this.find(id);
+    this.lookups.set(id, lookup);
+    return lookup;
   }
 
   /** Lists the directory only once, and so may miss a member that has just finished. */

@@ -10,26 +10,26 @@ import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { Iterations } from './iterate/iterations.ts';
 import type { AgentMessage, AgentRequestOf } from '../wire/messages.ts';
-import type { Wait } from '../wire/wait.ts';
-import { Activity, type GroupOperation } from './activity.ts';
+import type { OperationWait } from '../wire/wait.ts';
+import { ProgramActivity, type GroupOperation } from './activity.ts';
 import { Callee } from './callee.ts';
 import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
-import { procedureOf, type GroupContext, type AgentHooks } from './context.ts';
+import { defineRepeatableProcedure, type GroupContext, type AgentHooks } from './context.ts';
 import { Delivery } from './delivery.ts';
 import { Crc32Support } from './crc32-support.ts';
 import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
-import { Inbox } from './inbox.ts';
+import { MessageInbox } from './inbox.ts';
 import { NamedLocks } from './locks/named-locks.ts';
-import { Outbox } from './outbox.ts';
+import { MessageOutbox } from './outbox.ts';
 import { Recoveries } from './recoveries.ts';
 import { Reductions } from './reductions.ts';
 import { RootAnswers } from './root-answers.ts';
 import { RootRequests } from './root-requests.ts';
 import { Rosters } from './rosters.ts';
-import { GROUP, RoundKeeper } from './round-keeper.ts';
-import { Senders } from './senders.ts';
+import { GROUP, RoundCoordinator } from './round-coordinator.ts';
+import { SenderLiveness } from './senders.ts';
 import { StateFile } from './state-file.ts';
 import { ValueStore } from './value-store.ts';
 
@@ -41,15 +41,15 @@ export class Group implements GroupContext {
   readonly recoveries = new Recoveries();
   readonly store: ValueStore;
   readonly idle: IdleMembers;
-  readonly activity: Activity;
+  readonly activity: ProgramActivity;
   readonly iterations: Iterations;
   /** The procedures that other members can call on this agent. */
   readonly procedures: readonly Procedure[];
   readonly collectives: Collectives;
-  private readonly keeper: RoundKeeper;
+  private readonly roundCoordinator: RoundCoordinator;
   private readonly answers: RootAnswers;
-  readonly inbox: Inbox;
-  private readonly outbox: Outbox;
+  readonly inbox: MessageInbox;
+  private readonly outbox: MessageOutbox;
   private readonly caller: Caller;
   private readonly callee: Callee;
   readonly locks: NamedLocks;
@@ -66,27 +66,27 @@ export class Group implements GroupContext {
     crc32Support.announce();
     this.store = new ValueStore(link, agent, crc32Support);
     this.locks = new NamedLocks(this);
-    this.activity = new Activity(clock, agent.program, this.locks);
+    this.activity = new ProgramActivity(clock, agent.program, this.locks);
     const reductions = new Reductions(this);
     const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
     this.collectives = new Collectives(this, requests, new Delivery(this, reductions));
-    this.keeper = new RoundKeeper(this, this.collectives);
-    this.answers = new RootAnswers(this, this.keeper);
+    this.roundCoordinator = new RoundCoordinator(this, this.collectives);
+    this.answers = new RootAnswers(this, this.roundCoordinator);
     link.calls.setBulletinReader({
       collect: () => requests.collect() || this.answers.collect(),
       isWaiting: () => requests.isWaiting,
       isServing: () => this.answers.isServing,
       hasUnreadAnswers: () => this.answers.hasUnreadAnswers,
     });
-    const senders = new Senders(this);
+    const senders = new SenderLiveness(this);
     this.idle = new IdleMembers(this);
-    this.inbox = new Inbox(this, senders, this.idle);
-    this.outbox = new Outbox(this, senders);
+    this.inbox = new MessageInbox(this, senders, this.idle);
+    this.outbox = new MessageOutbox(this, senders);
     this.caller = new Caller(this);
     this.callee = new Callee(this);
     this.procedures = [
-      procedureOf(GROUP, GROUP_REQUEST, (request, { from, signal }) =>
-        this.keeper.answer(request, from, signal),
+      defineRepeatableProcedure(GROUP, GROUP_REQUEST, (request, { from, signal }) =>
+        this.roundCoordinator.answer(request, from, signal),
       ),
       reductions.procedure,
       ...this.inbox.procedures,
@@ -100,7 +100,7 @@ export class Group implements GroupContext {
 
   enter(view: View): void {
     this.rosters.enter(view);
-    this.keeper.onView();
+    this.roundCoordinator.onView();
     this.answers.onView();
     this.inbox.onView();
     this.outbox.onView();
@@ -122,7 +122,7 @@ export class Group implements GroupContext {
     await this.rosters.departures.announce(this.link.id, departure, accepted);
   }
 
-  async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
+  async answer(request: GroupOperation, wait: OperationWait): Promise<AgentMessage> {
     let answer: AgentMessage | null = null;
     this.activity.begin(request);
     try {
@@ -151,7 +151,7 @@ export class Group implements GroupContext {
     ]);
   }
 
-  private async perform(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
+  private async perform(request: GroupOperation, wait: OperationWait): Promise<AgentMessage> {
     const { id } = request;
     switch (request.type) {
       case 'call':

@@ -4,8 +4,8 @@
  * not form a consistent snapshot.
  */
 import type { Procedure } from '../rpc/index.ts';
-import { ignoreRefusal } from '../wire/wait.ts';
-import { callMember, procedureOf, type GroupContext } from './context.ts';
+import { ignoreRequestFailure } from '../wire/wait.ts';
+import { callMember, defineRepeatableProcedure, type GroupContext } from './context.ts';
 
 const IDLE = 'flockstep.idle';
 /** How long all members must have been idle simultaneously. */
@@ -28,7 +28,7 @@ export class IdleMembers {
 
   constructor(context: GroupContext) {
     this.context = context;
-    this.procedure = procedureOf(IDLE, NO_ARGUMENTS, async () => ({
+    this.procedure = defineRepeatableProcedure(IDLE, NO_ARGUMENTS, async () => ({
       idleMs: Math.floor(context.activity.idleMs),
       pollingMs: Math.floor(context.activity.pollingMs),
     }));
@@ -37,22 +37,22 @@ export class IdleMembers {
   /** Resolves once all members are idle. */
   async awaitAll(): Promise<void> {
     do await this.context.clock.sleep(IDLE_CHECK_MS);
-    while (!(await this.includeAll(() => false)));
+    while (!(await this.areAllIdle(() => false)));
   }
 
   /**
    * Checks whether all members are idle. `isPollIdle` decides whether a member that only polls for
    * messages counts as idle.
    */
-  async includeAll(isPollIdle: (id: string) => boolean): Promise<boolean> {
+  async areAllIdle(isPollIdle: (id: string) => boolean): Promise<boolean> {
     const { rosters, clock, activity } = this.context;
     const { current, ownId } = rosters;
     if (activity.idleMs < ALL_IDLE_MS) return false;
     if (this.busy !== undefined && rosters.has(this.busy))
-      if ((await this.ask(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
+      if ((await this.queryIdleMs(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
     const others = current.ids.filter((id) => id !== ownId);
     const sinceMs = clock.now();
-    const answers = await Promise.all(others.map((id) => this.ask(id, isPollIdle(id))));
+    const answers = await Promise.all(others.map((id) => this.queryIdleMs(id, isPollIdle(id))));
     // The answers date from different moments. Adding the time spent asking ensures that the idle periods overlap.
     const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
     this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
@@ -63,13 +63,13 @@ export class IdleMembers {
    * Returns how long a member has been idle. Agents before 0.2.0 lack this procedure. They count as
    * idle, so that a receive cannot wait forever.
    */
-  private async ask(id: string, isPollIdle: boolean): Promise<number> {
+  private async queryIdleMs(id: string, isPollIdle: boolean): Promise<number> {
     try {
       const result = await callMember(this.context, id, IDLE, {});
       const { idleMs = 0, pollingMs = 0 }: { idleMs?: number; pollingMs?: number } = result ?? {};
       return Math.max(idleMs, isPollIdle ? pollingMs : 0);
     } catch (error) {
-      ignoreRefusal(error);
+      ignoreRequestFailure(error);
       return Infinity;
     }
   }

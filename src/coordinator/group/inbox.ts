@@ -17,17 +17,17 @@ import { GROUP_MESSAGE, type GroupMessage } from '../../base/records/generated/g
 import { GROUP_MESSAGES } from '../../base/records/generated/group-messages.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
-import { type Wait } from '../wire/wait.ts';
+import { type OperationWait } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
-import { procedureOf, type GroupContext } from './context.ts';
+import { defineRepeatableProcedure, type GroupContext } from './context.ts';
 import { IDLE_CHECK_MS, type IdleMembers } from './idle-members.ts';
-import type { Failure, Senders, Wanted } from './senders.ts';
+import type { LazyError, SenderLiveness, MessageSelector } from './senders.ts';
 import { carriedBytes, type Carried } from './value-store.ts';
 
 export const MESSAGE = 'flockstep.message';
 export const MESSAGES = 'flockstep.messages';
 /** How much the inbox holds for each sender. The files of large values do not count. */
-const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
+const SENDER_QUOTA = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /**
  * The longest that a call blocks on a full inbox. The limit frees the RPC slot of a sender that has
  * given up.
@@ -35,7 +35,7 @@ const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
 const HELD_MS_MAX = 1_000;
 const UNRECEIVED_SHOWN = 3;
 
-interface Stored {
+interface StoredMessage {
   readonly sender: string;
   /** The sender's rank when the message arrived. */
   readonly rank: number;
@@ -48,7 +48,7 @@ interface Stored {
   oldSince: number;
 }
 
-interface Filter extends Wanted {
+interface Filter extends MessageSelector {
   readonly recovery: number;
 }
 
@@ -64,7 +64,7 @@ interface SenderState {
  * A snapshot of the sender, taken when its call arrives, because the sender may leave while the
  * call is blocked.
  */
-interface Origin extends Pick<Stored, 'sender' | 'rank'> {
+interface Origin extends Pick<StoredMessage, 'sender' | 'rank'> {
   readonly state: SenderState;
 }
 
@@ -75,28 +75,28 @@ const sizeOf = (value: Carried): number => {
     : Buffer.byteLength(value.base64, 'base64');
 };
 
-export class Inbox {
+export class MessageInbox {
   readonly procedures: readonly Procedure[];
   private readonly context: GroupContext;
-  private readonly senders: Senders;
+  private readonly senders: SenderLiveness;
   private readonly idle: IdleMembers;
-  private readonly stored: Stored[] = [];
+  private readonly stored: StoredMessage[] = [];
   private readonly senderStates = new Map<string, SenderState>();
-  private readonly receivers = new Map<Filter, Deferred<Stored>>();
+  private readonly receivers = new Map<Filter, Deferred<StoredMessage>>();
   private readonly roomMade = new Condition();
   private markedRecovery = 0;
   private isWatchingIdle = false;
 
-  constructor(context: GroupContext, senders: Senders, idle: IdleMembers) {
+  constructor(context: GroupContext, senders: SenderLiveness, idle: IdleMembers) {
     this.context = context;
     this.senders = senders;
     this.idle = idle;
     context.recoveries.onChange = () => this.onRecovery();
     this.procedures = [
-      procedureOf(MESSAGE, GROUP_MESSAGE, async (message, { from }) => ({
+      defineRepeatableProcedure(MESSAGE, GROUP_MESSAGE, async (message, { from }) => ({
         isAccepted: await this.accept(message, this.originOf(from)),
       })),
-      procedureOf(MESSAGES, GROUP_MESSAGES, async ({ messages }, { from }) => {
+      defineRepeatableProcedure(MESSAGES, GROUP_MESSAGES, async ({ messages }, { from }) => {
         const origin = this.originOf(from);
         const refused = messages.findIndex((message) => !this.tryAccept(message, origin));
         return { accepted: refused < 0 ? messages.length : refused };
@@ -118,21 +118,21 @@ export class Inbox {
   onView(): void {
     const { rosters } = this.context;
     for (const id of this.senderStates.keys()) if (!rosters.has(id)) this.senderStates.delete(id);
-    for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
+    for (const filter of this.receivers.keys()) void this.failIfUnsatisfiable(filter);
   }
 
   private onRecovery(): void {
     const { number } = this.context.recoveries.last;
     if (number > this.markedRecovery) for (const message of this.stored) this.markIfOld(message);
     this.markedRecovery = number;
-    for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
+    for (const filter of this.receivers.keys()) void this.failIfUnsatisfiable(filter);
   }
 
   /**
    * Marks a message as old if it was sent before the last recovery. Messages from members that
    * joined after that recovery are exempt: they are new, although they carry a low recovery number.
    */
-  private markIfOld(message: Stored): void {
+  private markIfOld(message: StoredMessage): void {
     const { recoveries, rosters } = this.context;
     const { number, members } = recoveries.last;
     const isOfBefore = members.includes(message.sender) || !rosters.has(message.sender);
@@ -142,7 +142,7 @@ export class Inbox {
 
   async receive(
     request: AgentRequestOf<'receive'>,
-    wait: Wait,
+    wait: OperationWait,
   ): Promise<AgentMessageOf<'received'>> {
     const { store } = this.context;
     const filter = this.filterOf(request);
@@ -184,7 +184,7 @@ export class Inbox {
   private filterOf(request: AgentRequestOf<'receive' | 'probe'>): Filter {
     const { rosters, recoveries } = this.context;
     const { view, from, member, tag, recovery = recoveries.last.number } = request;
-    const roster = rosters.meant(view);
+    const roster = rosters.forRequest(view);
     return { roster, isFixed: view !== undefined, from: member ?? from, tag, recovery };
   }
 
@@ -193,14 +193,14 @@ export class Inbox {
    * joined later. A sender that has left and is not in the roster keeps its last rank, or gets -1
    * if another member now has that rank.
    */
-  private rankOf({ sender, rank }: Stored, { roster }: Filter): number | null {
+  private rankOf({ sender, rank }: StoredMessage, { roster }: Filter): number | null {
     const known = roster.ids.indexOf(sender);
     if (known >= 0) return known;
     if (this.context.rosters.has(sender)) return null;
     return rank >= roster.ids.length ? rank : -1;
   }
 
-  private matches(filter: Filter, message: Stored): boolean {
+  private matches(filter: Filter, message: StoredMessage): boolean {
     const { from, tag = message.tag } = filter;
     if (tag !== message.tag || filter.recovery >= message.oldSince) return false;
     if (typeof from === 'string') return from === message.sender;
@@ -208,11 +208,11 @@ export class Inbox {
     return rank !== null && (from ?? rank) === rank;
   }
 
-  private find(filter: Filter): Stored | undefined {
+  private find(filter: Filter): StoredMessage | undefined {
     return this.stored.find((message) => this.matches(filter, message));
   }
 
-  private take(filter: Filter): Stored | undefined {
+  private take(filter: Filter): StoredMessage | undefined {
     const message = this.find(filter);
     if (message === undefined) return undefined;
     this.stored.splice(this.stored.indexOf(message), 1);
@@ -220,7 +220,7 @@ export class Inbox {
     return message;
   }
 
-  private freeRoom({ sender, value }: Stored): void {
+  private freeRoom({ sender, value }: StoredMessage): void {
     const state = this.senderStates.get(sender);
     if (state === undefined || value === null) return;
     state.messages -= 1;
@@ -228,25 +228,25 @@ export class Inbox {
     this.roomMade.notifyAll();
   }
 
-  private async awaitMessage(filter: Filter, wait: Wait): Promise<Stored> {
+  private async awaitMessage(filter: Filter, wait: OperationWait): Promise<StoredMessage> {
     wait.signal.throwIfAborted();
-    const arrival = deferred<Stored>();
+    const arrival = deferred<StoredMessage>();
     const giveUp = (): void => this.fail(filter, () => wait.signal.reason as Error);
     wait.signal.addEventListener('abort', giveUp, { once: true });
     this.receivers.set(filter, arrival);
     this.roomMade.notifyAll();
-    void this.failIfHopeless(filter);
+    void this.failIfUnsatisfiable(filter);
     return arrival.promise;
   }
 
   /** Does nothing if the receive has ended meanwhile, or if there is no failure. */
-  private fail(filter: Filter, failure: Failure | null): void {
+  private fail(filter: Filter, failure: LazyError | null): void {
     if (failure === null) return;
     this.receivers.get(filter)?.reject(failure());
     this.receivers.delete(filter);
   }
 
-  private async failIfHopeless(filter: Filter): Promise<void> {
+  private async failIfUnsatisfiable(filter: Filter): Promise<void> {
     this.fail(filter, await this.senders.failureOfReceive(filter));
     if (!this.isWatchingIdle) await this.failOnceAllAreIdle();
   }
@@ -256,12 +256,12 @@ export class Inbox {
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
     // A member that polls may be working on a task, unless it has answered the last message to it.
-    const hasAnswered = (id: string): boolean => !senders.owes(id);
+    const hasAnswered = (id: string): boolean => !senders.owesReply(id);
     if (rosters.current === rosters.first) return;
     this.isWatchingIdle = true;
     do {
       await clock.sleep(IDLE_CHECK_MS);
-      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll(hasAnswered)))
+      if ([...receivers.keys()].some(mayFail) && (await this.idle.areAllIdle(hasAnswered)))
         for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
     } while (receivers.size > 0);
     this.isWatchingIdle = false;
@@ -310,7 +310,10 @@ export class Inbox {
   }
 
   /** Returns false if the sender's quota is used up and no receive is waiting for this message. */
-  private tryPlace(message: Stored & { readonly value: Carried }, state: SenderState): boolean {
+  private tryPlace(
+    message: StoredMessage & { readonly value: Carried },
+    state: SenderState,
+  ): boolean {
     this.markIfOld(message);
     for (const [filter, arrival] of this.receivers) {
       if (!this.matches(filter, message)) continue;
@@ -319,7 +322,7 @@ export class Inbox {
       return true;
     }
     const bytes = state.bytes + carriedBytes(message.value);
-    if (state.messages >= ROOM.messages || bytes > ROOM.bytes) return false;
+    if (state.messages >= SENDER_QUOTA.messages || bytes > SENDER_QUOTA.bytes) return false;
     this.stored.push(message);
     state.messages += 1;
     state.bytes = bytes;

@@ -3,7 +3,7 @@
  * and calls that survive them.
  */
 import {
-  KeptState,
+  ProcedureState,
   MemberCallService,
   type ApplyEffect,
   type MemberCallContext,
@@ -24,7 +24,7 @@ export interface MemberLink {
   /** True if the loss or departure of any master terminates the whole group. */
   readonly isFailFast: boolean;
   /** Opens the stored state of a rank's stateful procedures. */
-  readonly openKept: (rank: number, apply: ApplyEffect) => KeptState;
+  readonly openKept: (rank: number, apply: ApplyEffect) => ProcedureState;
 }
 
 export interface MemberHooks {
@@ -66,7 +66,7 @@ export const linkMember = (
     directory: ports.directory,
     calls,
     isFailFast: options.failFast === true,
-    openKept: (rank, apply) => new KeptState(context, rank, apply),
+    openKept: (rank, apply) => new ProcedureState(context, rank, apply),
   };
   calls.serve(control.member.onJoined(link, view));
   return calls;

@@ -4,21 +4,21 @@
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
-import { groupFailure, type Wait } from '../wire/wait.ts';
+import { groupFailure, type OperationWait } from '../wire/wait.ts';
 import { unlessAborted } from '../../base/async/waiting.ts';
 import type { GroupContext } from './context.ts';
 import { SendQueue } from './send-queue.ts';
-import { recoveringFailure, type Senders } from './senders.ts';
+import { recoveringFailure, type SenderLiveness } from './senders.ts';
 
 const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
 
-export class Outbox {
+export class MessageOutbox {
   private readonly context: GroupContext;
-  private readonly senders: Senders;
+  private readonly senders: SenderLiveness;
   /** One queue per receiver, keyed by member id. */
   private readonly queues = new Map<string, SendQueue>();
 
-  constructor(context: GroupContext, senders: Senders) {
+  constructor(context: GroupContext, senders: SenderLiveness) {
     this.context = context;
     this.senders = senders;
   }
@@ -28,16 +28,16 @@ export class Outbox {
   }
 
   /** Resolves when the message is in the receiver's inbox. */
-  async send(request: AgentRequestOf<'send'>, wait: Wait): Promise<void> {
+  async send(request: AgentRequestOf<'send'>, wait: OperationWait): Promise<void> {
     const { rosters, store, recoveries } = this.context;
     const { tag, view } = request;
     const to = request.member ?? request.to ?? refuseUsage('send needs `to` or `member`');
     const given = { json: request.data, packed: request.packed };
     const what = `message to ${to}`;
-    const known = rosters.meant(view);
+    const known = rosters.forRequest(view);
     let id: string;
     try {
-      id = rosters.recipient(what, to, { view }, FIXED_RANKS);
+      id = rosters.resolveRecipient(what, to, { view }, FIXED_RANKS);
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
@@ -55,6 +55,6 @@ export class Outbox {
     if (end === 'recovering') throw recoveringFailure(what, rosters.current, id);
     signal.throwIfAborted();
     const ranks = { roster: known, isFixed: view !== undefined };
-    throw rosters.lossFailure(what, ranks, id, rosters.departureOf(id));
+    throw rosters.lossFailure(what, ranks, id, rosters.describeDeparture(id));
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '../../base/records/generated/group-reduction.ts';
 import type { GroupRequest } from '../../base/records/generated/group-request.ts';
 import { Condition } from '../../base/async/waiting.ts';
-import { procedureOf, type GroupContext } from './context.ts';
+import { defineRepeatableProcedure, type GroupContext } from './context.ts';
 import type { Carried } from './value-store.ts';
 
 type Part = Extract<GroupRequest, { type: 'give' }>['part'];
@@ -32,7 +32,7 @@ export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify
 const reducerOf = ({ values: [, reducer] }: Part): string | null =>
   reducer !== undefined && 'text' in reducer ? reducer.text : null;
 
-export const inputsOf = (parts: readonly Part[]): Carried[] =>
+export const reductionInputs = (parts: readonly Part[]): Carried[] =>
   parts.flatMap(({ values }) => values.slice(0, 1));
 
 /**
@@ -46,7 +46,7 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
     parts.every(({ kind }) => kind === 'allreduce') &&
     reducers.size === 1 &&
     !reducers.has(null) &&
-    inputsOf(parts).some((value) => 'file' in value)
+    reductionInputs(parts).some((value) => 'file' in value)
   );
 };
 
@@ -71,10 +71,14 @@ export class Reductions {
 
   constructor(context: GroupContext) {
     this.context = context;
-    this.procedure = procedureOf(REDUCTION, GROUP_REDUCTION, async ({ round }, { signal }) => {
-      while (this.last.round < round && !signal.aborted) await this.published.wait(signal);
-      return this.last.round === round ? this.last : { round };
-    });
+    this.procedure = defineRepeatableProcedure(
+      REDUCTION,
+      GROUP_REDUCTION,
+      async ({ round }, { signal }) => {
+        while (this.last.round < round && !signal.aborted) await this.published.wait(signal);
+        return this.last.round === round ? this.last : { round };
+      },
+    );
   }
 
   /** Publishes rank 0's result. A null value makes the others reduce the inputs themselves. */
@@ -94,7 +98,10 @@ export class Reductions {
     { round, parts }: { readonly round: number; readonly parts: readonly Part[] },
     signal: AbortSignal,
   ): Promise<Carried | null> {
-    const bytes = inputsOf(parts).reduce((sum, each) => sum + ('file' in each ? each.bytes : 0), 0);
+    const bytes = reductionInputs(parts).reduce(
+      (sum, each) => sum + ('file' in each ? each.bytes : 0),
+      0,
+    );
     const deadlineMs = TIMEOUT.leastMs + bytes / TIMEOUT.bytesPerMs;
     const options = { guarded: true, signal, deadlineMs };
     const answer = await this.context.link.calls.call(id, REDUCTION, { round }, options);

@@ -10,7 +10,7 @@ import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
 import type { GroupContext } from './context.ts';
 import { answersOf, type Answered } from './round-answers.ts';
-import type { RoundKeeper, ToRoot } from './round-keeper.ts';
+import type { RoundCoordinator, RootRequest } from './round-coordinator.ts';
 
 /** An empty bulletin, which signals to the members that this root supports bulletins. */
 const NO_ANSWERS: GroupAnswers = { outcome: null, replies: [] };
@@ -18,7 +18,7 @@ const NO_ANSWERS: GroupAnswers = { outcome: null, replies: [] };
 /** The latest request that a member has posted. */
 interface Entry {
   readonly from: string;
-  readonly request: ToRoot;
+  readonly request: RootRequest;
   reply: GroupReply | null;
   isShown: boolean;
 }
@@ -27,16 +27,16 @@ const isDue = (entry: Entry): entry is Entry & Answered => entry.isShown && entr
 
 export class RootAnswers {
   private readonly context: GroupContext;
-  private readonly keeper: RoundKeeper;
+  private readonly roundCoordinator: RoundCoordinator;
   private readonly entries = new Map<string, Entry>();
   private readonly resumed = new Condition();
   /** The entries that root's bulletin answers. Null until this member is root. */
   private published: ReadonlySet<Entry> | null = null;
   private isScheduled = false;
 
-  constructor(context: GroupContext, keeper: RoundKeeper) {
+  constructor(context: GroupContext, roundCoordinator: RoundCoordinator) {
     this.context = context;
-    this.keeper = keeper;
+    this.roundCoordinator = roundCoordinator;
     this.onView();
   }
 
@@ -59,10 +59,10 @@ export class RootAnswers {
    * Answers root's own request directly, without a bulletin. Like all requests, it waits while root
    * is suspended [P-295].
    */
-  async answerOwn(request: ToRoot): Promise<GroupReply> {
+  async answerOwn(request: RootRequest): Promise<GroupReply> {
     const { link, rosters } = this.context;
     while (!link.calls.mayAnswer || link.calls.isClosed) await this.resumed.wait();
-    const reply = await this.keeper.answer(request, rosters.ownId);
+    const reply = await this.roundCoordinator.answer(request, rosters.ownId);
     while (!link.calls.mayAnswer) await this.resumed.wait();
     return reply;
   }
@@ -90,7 +90,7 @@ export class RootAnswers {
       return known?.isShown !== wasShown;
     const entry: Entry = { from, request, reply: null, isShown: true };
     this.entries.set(from, entry);
-    void this.keeper.answer(request, from).then((reply) => {
+    void this.roundCoordinator.answer(request, from).then((reply) => {
       entry.reply = reply;
       this.publishSoon();
     });

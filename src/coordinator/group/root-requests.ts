@@ -8,13 +8,13 @@ import { GROUP_ANSWERS } from '../../base/records/generated/group-answers.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { replyIn } from './round-answers.ts';
-import { GROUP, replyOf, type ToRoot } from './round-keeper.ts';
+import { GROUP, parseGroupReply, type RootRequest } from './round-coordinator.ts';
 
-type AnswerOwn = (request: ToRoot) => Promise<GroupReply>;
+type AnswerOwn = (request: RootRequest) => Promise<GroupReply>;
 
 interface Pending {
   readonly root: string;
-  readonly request: ToRoot;
+  readonly request: RootRequest;
   /** Resolves to null if no answer will arrive by bulletin. */
   readonly answer: Deferred<object | null>;
 }
@@ -38,7 +38,7 @@ export class RootRequests {
    * `signal` aborts first. Each call of `request` must return a higher serial number, so that root
    * discards the previous request.
    */
-  async ask(request: () => ToRoot, signal?: AbortSignal): Promise<GroupReply | null> {
+  async ask(request: () => RootRequest, signal?: AbortSignal): Promise<GroupReply | null> {
     const { context } = this;
     const isAborted = (): boolean => signal?.aborted === true;
     while (!isAborted()) {
@@ -46,7 +46,7 @@ export class RootRequests {
       let result = await this.askWithoutCall(root, request(), signal);
       if (result === null && !isAborted())
         result = await callMember(context, root, GROUP, request(), signal);
-      const reply = result === null ? null : replyOf(result);
+      const reply = result === null ? null : parseGroupReply(result);
       if (reply !== null && reply.state !== 'again') return reply;
     }
     return null;
@@ -73,7 +73,7 @@ export class RootRequests {
 
   private async askWithoutCall(
     root: string,
-    request: ToRoot,
+    request: RootRequest,
     signal?: AbortSignal,
   ): Promise<object | null> {
     const { link, clock, rosters } = this.context;
@@ -101,7 +101,7 @@ export class RootRequests {
    * Returns false if the request cannot be posted. A root without a bulletin of its own predates
    * 0.3.0, and does not read bulletins.
    */
-  private post(root: string, request: ToRoot): boolean {
+  private post(root: string, request: RootRequest): boolean {
     const { bulletins, isClosed } = this.context.link.calls;
     return (
       !isClosed && bulletins.read(root, GROUP_ANSWERS) !== null && bulletins.postInline(request)

@@ -115,7 +115,7 @@ export class Rosters {
    * The roster that a request's ranks refer to: that of its communicator's view, if given, and
    * otherwise `known()`.
    */
-  meant(view: number | undefined): Roster {
+  forRequest(view: number | undefined): Roster {
     return view === undefined ? this.known() : this.at(view);
   }
 
@@ -131,7 +131,7 @@ export class Rosters {
   }
 
   /** A phrase that describes how these members left, such as "has finished" or "are gone". */
-  departureOf(...ids: string[]): string {
+  describeDeparture(...ids: string[]): string {
     const isOne = ids.length === 1;
     if (this.departures.haveFinished(ids)) return isOne ? 'has finished' : 'have finished';
     return isOne ? 'is gone' : 'are gone';
@@ -145,11 +145,11 @@ export class Rosters {
     this.markNotified();
     const gone = known.ids.filter((id) => !this.has(id));
     const { length } = this.current.ids;
-    const first = gone.slice(0, 3).map((id) => nameIn(known, id));
+    const first = gone.slice(0, 3).map((id) => describeRosterMember(known, id));
     const names = `${first.join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
     const unnamed = hasJoined ? 'a member has joined' : 'the members have changed';
-    const change = gone.length === 0 ? unnamed : `${names} ${this.departureOf(...gone)}`;
+    const change = gone.length === 0 ? unnamed : `${names} ${this.describeDeparture(...gone)}`;
     const now = `this member now has rank ${this.rank} of ${length}`;
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }
@@ -165,7 +165,7 @@ export class Rosters {
     const now = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
     return groupFailure(
       'view',
-      `${what}: ${nameIn(ranks.roster, id)} ${how}${ranks.isFixed ? '' : now}`,
+      `${what}: ${describeRosterMember(ranks.roster, id)} ${how}${ranks.isFixed ? '' : now}`,
     );
   }
 
@@ -185,7 +185,7 @@ export class Rosters {
    * refers to that view. Throws E_EXCHANGE if the member is gone or the rank is ambiguous, and
    * E_USAGE if there is no such rank.
    */
-  recipient(
+  resolveRecipient(
     what: string,
     given: number | string,
     ranks: { readonly view?: number | undefined; readonly notifiedView?: number | undefined },
@@ -195,21 +195,26 @@ export class Rosters {
     const known = ranks.view === undefined ? this.known(ranks.notifiedView) : this.at(ranks.view);
     if (typeof peer === 'string') {
       if (!this.has(peer))
-        throw groupFailure('view', `${what}: member ${peer} ${this.departureOf(peer)}`);
+        throw groupFailure('view', `${what}: member ${peer} ${this.describeDeparture(peer)}`);
       return peer;
     }
     const successor = ranks.view === undefined ? this.current.ids[peer] : undefined;
     const id = known.ids[peer] ?? successor;
     if (id === undefined) return refuseUsage(`${what}: ${noSuchRank(peer, known.ids.length)}`);
     if (!this.has(id) && ranks.view !== undefined)
-      throw this.lossFailure(what, { roster: known, isFixed: true }, id, this.departureOf(id));
+      throw this.lossFailure(
+        what,
+        { roster: known, isFixed: true },
+        id,
+        this.describeDeparture(id),
+      );
     if (!this.has(id) || (successor ?? id) !== id)
       throw this.viewFailure(what, known, remedyForShift);
     return id;
   }
 }
 
-export const nameIn = ({ ids, hosts }: Roster, id: string): string => {
+export const describeRosterMember = ({ ids, hosts }: Roster, id: string): string => {
   const rank = ids.indexOf(id);
   if (rank < 0) return `member ${id}`;
   return `member ${rank} (host ${hosts[rank] ?? 'unknown'})`;

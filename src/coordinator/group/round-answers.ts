@@ -4,11 +4,11 @@
  */
 import type { GroupAnswers } from '../../base/records/generated/group-answers.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
-import { isNewsTo, type Outcome, type ToRoot } from './round-keeper.ts';
+import { isUnseenOutcome, type RoundOutcome, type RootRequest } from './round-coordinator.ts';
 
 export interface Answered {
   readonly from: string;
-  readonly request: ToRoot;
+  readonly request: RootRequest;
   readonly reply: GroupReply;
 }
 
@@ -16,10 +16,10 @@ export interface Answered {
  * Whether the shared outcome can serve as the reply. A withdrawal needs an individual reply,
  * because it may report a failure that root must acknowledge.
  */
-const takesOutcome = (request: ToRoot): boolean => request.type !== 'withdraw';
+const takesOutcome = (request: RootRequest): boolean => request.type !== 'withdraw';
 
 export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
-  let outcome: Outcome | null = null;
+  let outcome: RoundOutcome | null = null;
   const replies = new Map<string, GroupAnswers['replies'][number]>();
   for (const { from, request, reply } of answered) {
     if (reply.state === 'done' && takesOutcome(request)) {
@@ -40,7 +40,7 @@ export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
  */
 export const replyIn = (
   { outcome, replies }: GroupAnswers,
-  request: ToRoot,
+  request: RootRequest,
   { ownId, view }: { readonly ownId: string; readonly view: number },
 ): object | null => {
   const listed = replies.find(({ to }) => to[ownId] === request.position.serial);
@@ -48,7 +48,7 @@ export const replyIn = (
   // Ignore an outcome from a later view. That view may have dropped this member, in which case the
   // outcome lacks its contribution.
   if (outcome === null || outcome.view > view) return null;
-  return takesOutcome(request) && isNewsTo(request.position, outcome)
+  return takesOutcome(request) && isUnseenOutcome(request.position, outcome)
     ? { state: 'done', outcome }
     : null;
 };

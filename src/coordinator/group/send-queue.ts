@@ -5,7 +5,7 @@
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { GroupMessage } from '../../base/records/generated/group-message.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
-import { ignoreRefusal } from '../wire/wait.ts';
+import { ignoreRequestFailure } from '../wire/wait.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { MESSAGE, MESSAGES } from './inbox.ts';
 import { carriedBytes } from './value-store.ts';
@@ -15,7 +15,7 @@ import { carriedBytes } from './value-store.ts';
  */
 const BATCH = { messages: 256, valueBytes: 192 * 1024 };
 
-export interface Outgoing extends Pick<GroupMessage, 'recovery' | 'tag'> {
+export interface OutgoingGroupMessage extends Pick<GroupMessage, 'recovery' | 'tag'> {
   readonly given: LineValue;
   readonly signal: AbortSignal;
 }
@@ -26,10 +26,10 @@ export interface Outgoing extends Pick<GroupMessage, 'recovery' | 'tag'> {
  *   a recovery.
  * - `dropped`: the receiver is gone, or the signal has aborted.
  */
-export type SendEnd = 'accepted' | 'recovering' | 'dropped';
+export type SendOutcome = 'accepted' | 'recovering' | 'dropped';
 
-interface Waiting extends Outgoing {
-  readonly end: Deferred<SendEnd>;
+interface Waiting extends OutgoingGroupMessage {
+  readonly end: Deferred<SendOutcome>;
 }
 
 interface Numbered extends Waiting {
@@ -62,8 +62,8 @@ export class SendQueue {
   }
 
   /** Rejects if the value cannot be stored, or if it is unknown whether the message has arrived. */
-  add(outgoing: Outgoing): Promise<SendEnd> {
-    const end = deferred<SendEnd>();
+  add(outgoing: OutgoingGroupMessage): Promise<SendOutcome> {
+    const end = deferred<SendOutcome>();
     this.waiting.push({ ...outgoing, end });
     if (!this.isSending) void this.sendAll();
     return end.promise;
@@ -72,8 +72,8 @@ export class SendQueue {
   private async sendAll(): Promise<void> {
     this.isSending = true;
     while (this.waiting.length + this.numbered.length > 0) {
-      await this.number();
-      this.dropHopeless();
+      await this.assignSequenceNumbers();
+      this.dropUndeliverable();
       const batch = this.nextBatch();
       const isDone = batch.length > 1 && this.takesBatches && (await this.sendBatch(batch));
       if (!isDone) await this.sendFirst();
@@ -81,7 +81,7 @@ export class SendQueue {
     this.isSending = false;
   }
 
-  private async number(): Promise<void> {
+  private async assignSequenceNumbers(): Promise<void> {
     while (this.numbered.length < BATCH.messages) {
       const next = this.waiting.shift();
       if (next === undefined) return;
@@ -99,10 +99,10 @@ export class SendQueue {
     }
   }
 
-  private dropHopeless(): void {
+  private dropUndeliverable(): void {
     const isGone = !this.context.rosters.has(this.id);
-    const hopeless = this.numbered.filter(({ signal }) => isGone || signal.aborted);
-    this.settle(hopeless, 'dropped');
+    const undeliverable = this.numbered.filter(({ signal }) => isGone || signal.aborted);
+    this.settle(undeliverable, 'dropped');
   }
 
   private nextBatch(): Numbered[] {
@@ -124,7 +124,7 @@ export class SendQueue {
       return accepted === batch.length;
     } catch (error) {
       // The receiver discards duplicates, so it is safe to resend the messages one by one.
-      ignoreRefusal(error);
+      ignoreRequestFailure(error);
       this.takesBatches = false;
       for (const each of batch) each.mayHaveArrived = true;
       return false;
@@ -136,7 +136,7 @@ export class SendQueue {
    * full.
    */
   private async sendFirst(): Promise<void> {
-    this.dropHopeless();
+    this.dropUndeliverable();
     const [first] = this.numbered;
     if (first === undefined) return;
     try {
@@ -151,7 +151,7 @@ export class SendQueue {
     }
   }
 
-  private settle(messages: readonly Numbered[], end: SendEnd): void {
+  private settle(messages: readonly Numbered[], end: SendOutcome): void {
     const { rosters, store } = this.context;
     const settled = new Set(messages);
     this.numbered = this.numbered.filter((each) => !settled.has(each));

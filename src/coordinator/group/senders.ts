@@ -11,10 +11,10 @@ import { groupFailure, noSuchRank } from '../wire/wait.ts';
 import type { GroupContext } from './context.ts';
 import type { Departure } from './departures.ts';
 import { ALL_IDLE_MS } from './idle-members.ts';
-import { nameIn, type Roster } from './rosters.ts';
+import { describeRosterMember, type Roster } from './rosters.ts';
 
 /** The criteria by which a receive or probe selects messages. */
-export interface Wanted {
+export interface MessageSelector {
   /** The members to which the program's ranks refer. */
   readonly roster: Roster;
   /** Whether these are the ranks of a communicator. */
@@ -27,14 +27,17 @@ export interface Wanted {
  * Creates an error lazily, because creating an error with reason `view` has a side effect: it
  * switches the program to the new ranks.
  */
-export type Failure = () => Error;
+export type LazyError = () => Error;
 
 const NEW_COMMUNICATOR = 'a new communicator has the current members';
 
 export const recoveringFailure = (what: string, roster: Roster, id: string): Error =>
-  groupFailure('broken', `${what}: ${nameIn(roster, id)} is recovering; call recover() too`);
+  groupFailure(
+    'broken',
+    `${what}: ${describeRosterMember(roster, id)} is recovering; call recover() too`,
+  );
 
-export class Senders {
+export class SenderLiveness {
   private readonly context: GroupContext;
   /** The members that have not replied since this member last sent them a message. */
   private readonly owing = new Set<string>();
@@ -45,7 +48,7 @@ export class Senders {
     this.context = context;
   }
 
-  owes(id: string): boolean {
+  owesReply(id: string): boolean {
     return this.owing.has(id);
   }
 
@@ -63,7 +66,7 @@ export class Senders {
   }
 
   /** Returns the error with which a receive must fail, or null if it may keep waiting. */
-  async failureOfReceive(wanted: Wanted): Promise<Failure | null> {
+  async failureOfReceive(wanted: MessageSelector): Promise<LazyError | null> {
     const { rosters } = this.context;
     const { roster, from } = wanted;
     if (from !== undefined) return this.failureOfOne('receive', wanted, from);
@@ -84,7 +87,7 @@ export class Senders {
    * or collect a worker's last messages. Such a probe therefore fails only if the program repeats
    * it without checking any live sender in between.
    */
-  async failureOfProbe(wanted: Wanted): Promise<Failure | null> {
+  async failureOfProbe(wanted: MessageSelector): Promise<LazyError | null> {
     const { rosters } = this.context;
     const { roster, from, tag, isFixed } = wanted;
     const id = from === undefined ? undefined : rosters.idOf(from, roster);
@@ -107,18 +110,22 @@ export class Senders {
    * The error for a receive from any sender once all members are idle, or null if it may keep
    * waiting even then.
    */
-  failureIfAllIdle({ roster, from }: Wanted): Failure | null {
+  failureIfAllIdle({ roster, from }: MessageSelector): LazyError | null {
     if (from !== undefined) return null;
     const owing = this.goneFrom(roster).find((id) => this.owing.has(id));
     if (owing === undefined) return null;
     return () =>
       this.nobodyLeft(
-        `${nameIn(roster, owing)} has finished without answering the last message to it, ` +
+        `${describeRosterMember(roster, owing)} has finished without answering the last message to it, ` +
           `and all other members have been waiting for ${ALL_IDLE_MS / 1000} s`,
       );
   }
 
-  private failureOfOne(what: string, wanted: Wanted, from: number | string): Failure | null {
+  private failureOfOne(
+    what: string,
+    wanted: MessageSelector,
+    from: number | string,
+  ): LazyError | null {
     const { rosters } = this.context;
     const { roster, isFixed, tag } = wanted;
     const id = rosters.idOf(from, roster);
@@ -128,7 +135,8 @@ export class Senders {
     }
     if (rosters.has(id)) return this.recoveryAmong(what, roster, [id]);
     const rest = `the inbox has no message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
-    return () => rosters.lossFailure(what, wanted, id, `${rosters.departureOf(id)}, and ${rest}`);
+    return () =>
+      rosters.lossFailure(what, wanted, id, `${rosters.describeDeparture(id)}, and ${rest}`);
   }
 
   private goneFrom(roster: Roster): string[] {
@@ -138,9 +146,9 @@ export class Senders {
 
   private async lossIn(
     what: string,
-    wanted: Wanted,
+    wanted: MessageSelector,
     losses: readonly Departure[],
-  ): Promise<Failure | null> {
+  ): Promise<LazyError | null> {
     const gone = this.goneFrom(wanted.roster);
     const departures = await Promise.all(gone.map((id) => this.context.rosters.departures.of(id)));
     const lost = gone[departures.findIndex((departure) => losses.includes(departure))];
@@ -149,7 +157,7 @@ export class Senders {
     return () => this.context.rosters.lossFailure(what, wanted, lost, how);
   }
 
-  private recoveryAmong(what: string, roster: Roster, ids: readonly string[]): Failure | null {
+  private recoveryAmong(what: string, roster: Roster, ids: readonly string[]): LazyError | null {
     const recovering = ids.find((id) => this.context.recoveries.isAwaitedBy(id));
     return recovering === undefined ? null : () => recoveringFailure(what, roster, recovering);
   }

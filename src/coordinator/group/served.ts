@@ -3,7 +3,7 @@
  * request is forwarded to the program once and answered once. If `REQUESTS_MAX` requests are
  * pending, further ones are rejected.
  */
-import { CONTROL_STEPS, OWN_PREFIX } from '../rpc/index.ts';
+import { CONTROL_STEPS, BUILT_IN_PREFIX } from '../rpc/index.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { AgentMessage, AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
@@ -11,20 +11,23 @@ import type { AgentMessage, AgentMessageOf, AgentRequestOf } from '../wire/messa
 const REQUESTS_MAX = 256;
 const PROCEDURES_MAX = 256;
 
-export type Declared = AgentRequestOf<'serve'>;
+export type DeclaredProcedure = AgentRequestOf<'serve'>;
 export type Response = AgentRequestOf<'respond'>;
-export type Question = Omit<AgentMessageOf<'request'>, 'type' | 'id' | 'state' | 'effect'> & {
+export type ProcedureRequest = Omit<
+  AgentMessageOf<'request'>,
+  'type' | 'id' | 'state' | 'effect'
+> & {
   readonly state?: unknown;
   readonly effect?: unknown;
 };
 
 interface OpenRequest {
-  readonly step: Question['step'];
+  readonly step: ProcedureRequest['step'];
   readonly response: Deferred<Response | null>;
 }
 
-export class Served {
-  readonly procedures = new Map<string, Declared>();
+export class ServedProcedures {
+  readonly procedures = new Map<string, DeclaredProcedure>();
   private readonly send: (message: AgentMessage) => void;
   private readonly openRequests = new Map<number, OpenRequest>();
   private lastId = 0;
@@ -39,9 +42,9 @@ export class Served {
   }
 
   /** Throws E_USAGE for a reserved or duplicate name, or too many procedures. */
-  declare(declared: Declared): void {
+  declare(declared: DeclaredProcedure): void {
     const { procedure: name } = declared;
-    if (name.startsWith(OWN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
+    if (name.startsWith(BUILT_IN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
       refuseUsage(`serve ${name}: the name is taken`);
     if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is already served`);
     if (this.procedures.size >= PROCEDURES_MAX)
@@ -50,7 +53,7 @@ export class Served {
   }
 
   /** Resolves to the client's response, or to null if `signal` aborts first. */
-  async ask(question: Question, signal: AbortSignal): Promise<Response | null> {
+  async ask(question: ProcedureRequest, signal: AbortSignal): Promise<Response | null> {
     if (signal.aborted) return null;
     this.lastId += 1;
     const id = this.lastId;

@@ -10,12 +10,12 @@
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
-import { isRound, stateFileOf } from '../../base/records/member-state.ts';
+import { isRound, parseStateFileName } from '../../base/records/member-state.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Iterations } from './iterate/iterations.ts';
-import { LASTING_MS, type GroupOperation, type Lasting } from './activity.ts';
+import { LASTING_MS, type GroupOperation, type LongWait } from './activity.ts';
 import type { GroupContext } from './context.ts';
-import type { Inbox } from './inbox.ts';
+import type { MessageInbox } from './inbox.ts';
 import type { NamedLocks } from './locks/named-locks.ts';
 import type { Rosters } from './rosters.ts';
 
@@ -40,10 +40,10 @@ const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefine
   if (request.type === 'lock') return undefined;
   if (request.type === 'call') return rosters.idOf(request.peer, rosters.known(request.toldView));
   const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
-  return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
+  return peer === undefined ? undefined : rosters.idOf(peer, rosters.forRequest(request.view));
 };
 
-const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
+const waitOf = (rosters: Rosters, { request, sinceMs }: LongWait): OpenWait => {
   const partner = partnerOf(rosters, request);
   return {
     type: request.type === 'exchange' || request.type === 'iterate' ? 'collective' : request.type,
@@ -87,7 +87,7 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   return summary.filter((wait) => !unlisted.has(wait));
 };
 
-type Context = GroupContext & { inbox: Inbox; iterations: Iterations; locks: NamedLocks };
+type Context = GroupContext & { inbox: MessageInbox; iterations: Iterations; locks: NamedLocks };
 
 export class StateFile {
   private readonly context: Context;
@@ -136,7 +136,7 @@ export class StateFile {
   private listStates(): { readonly id: string; readonly number: number }[] {
     const { directory, epoch } = this.context.link;
     const names = unlessFailing(() => directory.listFresh(layout.memberStates(epoch))) ?? [];
-    return names.flatMap((name) => stateFileOf(name) ?? []);
+    return names.flatMap((name) => parseStateFileName(name) ?? []);
   }
 
   private async run(): Promise<void> {
@@ -208,7 +208,7 @@ export class StateFile {
     const isWaiting = idleMs >= LASTING_MS && waits.length > 0;
     const [roster = rosters.known()] = lasting.flatMap(({ request }) =>
       request.type === 'send' || request.type === 'receive' || request.type === 'probe'
-        ? rosters.meant(request.view)
+        ? rosters.forRequest(request.view)
         : [],
     );
     const iteration = iterations.progress;

@@ -3,35 +3,35 @@
  * the result and the effect. The reply is sent only after the effect is durable in the journal of
  * this member's rank.
  */
-import type { CallResult, KeptState } from '../rpc/index.ts';
+import type { CallResult, ProcedureState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { within } from '../../base/async/waiting.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
-import type { Declared, Question, Response } from './served.ts';
+import type { DeclaredProcedure, ProcedureRequest, Response } from './served.ts';
 
 /**
  * The maximum size of a state or effect, encoded as a JSON string. Together with its envelope, it
  * must fit in 1 MiB.
  */
-const KEPT_BYTES_MAX = 1_000_000;
+const STATE_BYTES_MAX = 1_000_000;
 /** How long a leaving member waits for running calls, so that their callers learn the outcome. */
 const DRAIN_MS = 5_000;
 
-type Ask = (more: Partial<Question>) => Promise<Response | null>;
+type Ask = (more: Partial<ProcedureRequest>) => Promise<Response | null>;
 /**
  * The program's response, or the result of a failed commit. Null if the call was aborted before its
  * commit, and so had no effect.
  */
-type Ended = Response | CallResult | null;
+type StatefulCallOutcome = Response | CallResult | null;
 
 interface Tenure {
   readonly rank: number;
-  readonly state: KeptState;
+  readonly state: ProcedureState;
   readonly running: Set<Promise<unknown>>;
 }
 
-export class KeptProcedures {
+export class StatefulProcedures {
   private readonly context: GroupContext;
   /**
    * Serializes the calls to each `journal` procedure, because each call reads the state that the
@@ -45,15 +45,19 @@ export class KeptProcedures {
     this.context = context;
   }
 
-  async run({ procedure, effect }: Declared, mark: string, ask: Ask): Promise<Ended> {
+  async run(
+    { procedure, effect }: DeclaredProcedure,
+    mark: string,
+    ask: Ask,
+  ): Promise<StatefulCallOutcome> {
     const { state, running } = this.currentTenure();
-    const decide = async (): Promise<Ended> => {
+    const decide = async (): Promise<StatefulCallOutcome> => {
       const json = await state.stateOf(procedure);
       const before = json === null ? {} : { state: JSON.parse(json) as unknown };
       const response = await ask({ step: 'decide', mark, ...before });
       return this.commit(state, 'state', { procedure, mark }, response);
     };
-    const prepare = async (): Promise<Ended> =>
+    const prepare = async (): Promise<StatefulCallOutcome> =>
       this.commit(state, 'effect', { procedure, mark }, await ask({ step: 'prepare', mark }));
     const ended = effect === 'journal' ? this.byName.run(decide, procedure) : prepare();
     running.add(ended);
@@ -85,18 +89,18 @@ export class KeptProcedures {
   }
 
   private async commit(
-    state: KeptState,
+    state: ProcedureState,
     kind: 'state' | 'effect',
     call: { readonly procedure: string; readonly mark: string },
     response: Response | null,
-  ): Promise<Ended> {
+  ): Promise<StatefulCallOutcome> {
     if (response?.[kind] === undefined) return response;
     const json = JSON.stringify(response[kind]);
     const bytes = Buffer.byteLength(JSON.stringify(json));
-    if (bytes > KEPT_BYTES_MAX)
+    if (bytes > STATE_BYTES_MAX)
       throw new FlockstepError(
         'E_BUDGET',
-        `the ${kind} of ${call.procedure} has ${bytes} bytes, and the limit is ${KEPT_BYTES_MAX}`,
+        `the ${kind} of ${call.procedure} has ${bytes} bytes, and the limit is ${STATE_BYTES_MAX}`,
       );
     const result = await state.commit(kind, { ...call, json });
     return result.kind === 'replied' && result.ok ? response : result;

@@ -21,7 +21,7 @@ import { layout } from '../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { parentOf } from '../../base/strings/paths.ts';
-import { nextPollMs } from '../members/rules/pace.ts';
+import { nextPollMs } from '../members/rules/intervals.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
 import { createVerifier } from '../wire/values/checksum.ts';
 import { parseHeader, survivesJson } from '../wire/values/pack.ts';
@@ -113,7 +113,7 @@ export class ValueStore {
       return { json: await this.readJson(value, pathFor) };
     }
     if ('base64' in value) return { json: null, packed: value };
-    await this.awaitWhole(pathFor(value.file), value.bytes);
+    await this.awaitFullyVisible(pathFor(value.file), value.bytes);
     const { file, ...content } =
       this.client.readsCrc32 === true ? value : await this.withSha256(value, pathFor);
     return { json: null, packed: { path: this.directory.hostPath(pathFor(file)), ...content } };
@@ -270,7 +270,7 @@ export class ValueStore {
   }
 
   private async read(path: string, value: ValueFile): Promise<Uint8Array> {
-    await this.awaitWhole(path, value.bytes);
+    await this.awaitFullyVisible(path, value.bytes);
     const { directory } = this;
     const found = await withRetry(directory, () => directory.readFresh(path, value.bytes));
     const bytes = found ?? new Uint8Array();
@@ -298,7 +298,7 @@ export class ValueStore {
    * Waits until the whole file is visible on this host, which may happen after the envelope that
    * refers to it has arrived.
    */
-  private async awaitWhole(path: string, bytes: number): Promise<void> {
+  private async awaitFullyVisible(path: string, bytes: number): Promise<void> {
     const { directory, clock } = this;
     const sinceMs = clock.now();
     for (;;) {

@@ -17,12 +17,12 @@ import {
   registerCapacityBytes,
   HEARTBEAT_MS,
 } from '../../base/records/limits.ts';
-import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
+import { explainIsolation } from '../../base/mounts/mount-diagnoses.ts';
 import { newFrameState } from '../members/rules/register.ts';
 import { boundedWith } from '../../base/strings/error-text.ts';
-import { CarrierControl } from '../members/carrier.ts';
+import { WriteModeControl } from '../members/write-mode.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
-import { lockOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
+import { readLockKindOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
 import { Probationer } from '../proof/probationer.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { FirstError, type ViewMembership, publishFailure } from '../members/membership.ts';
@@ -35,12 +35,12 @@ import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
 import { runHeartbeat } from './heartbeat.ts';
-import { failedOutcome } from './outcome.ts';
+import { failedMasterOutcome } from './outcome.ts';
 import { latestView } from '../members/stored-view.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { within } from '../../base/async/waiting.ts';
 
-export interface Entry<O = MembershipOptions, P = ControlPorts> {
+export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
   readonly options: O;
   readonly ports: P;
   readonly control: LifecycleControl;
@@ -67,14 +67,14 @@ export interface Entry<O = MembershipOptions, P = ControlPorts> {
 
 /** Enters a view and calls `run` as its member. The caller closes the ports (`closePorts`). */
 export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
-  given: Entry<O, P>,
+  given: EntryContext<O, P>,
   run: (membership: ViewMembership & { options: O; ports: P }, failure: FirstError) => Promise<T>,
 ): Promise<T | (MasterOutcome & { readonly summary: null })> => {
   const { options, control, clusterKey } = given;
   const lifetime = new Lifetime();
   const clock = lifetime.clock(given.ports.clock);
   const { log } = given.ports;
-  const carrier = carrierOf(given, clock);
+  const carrier = createWriteModeControl(given, clock);
   const failure = new FirstError();
   let own: OwnRegister | null = null;
   const heartbeatStop = new AbortController();
@@ -129,7 +129,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     const error = failure.set(thrown);
     // Publish the error, so that peers waiting for this master can report the cause.
     if (own !== null) publishFailure(own, error, '0', 'failed');
-    return { ...failedOutcome(error, control), rank: null, summary: null };
+    return { ...failedMasterOutcome(error, control), rank: null, summary: null };
   } finally {
     heartbeatStop.abort();
     lifetime.end();
@@ -160,8 +160,11 @@ export const closePorts = async (ports: ControlPorts): Promise<void> => {
   await ports.close?.();
 };
 
-const carrierOf = ({ options, ports }: Entry, clock: ControlPorts['clock']): CarrierControl =>
-  new CarrierControl({
+const createWriteModeControl = (
+  { options, ports }: EntryContext,
+  clock: ControlPorts['clock'],
+): WriteModeControl =>
+  new WriteModeControl({
     clock,
     option: options.carrier ?? 'auto',
     // On a file system that is not local, quick reads may come from a stale cache [P-17].
@@ -177,7 +180,7 @@ const withMountHint = (
   code: ErrorCode = 'E_RENDEZVOUS',
 ): unknown => {
   if (!hasCode(error, 'E_RENDEZVOUS') || identity === null) return error;
-  const why = whyAlone(identity.mount);
+  const why = explainIsolation(identity.mount);
   if (why === '') return error;
   return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
 };
@@ -190,7 +193,7 @@ export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean 
  * immediately during a file server outage, which could block them indefinitely.
  */
 const unlessStoppedInOutage = async (
-  { ports, control }: Entry,
+  { ports, control }: EntryContext,
   probing: Promise<LocalLock>,
 ): Promise<LocalLock> => {
   if (ports.outages === undefined) return probing;
@@ -205,7 +208,7 @@ const unlessStoppedInOutage = async (
  * Probes the local mount. A master that is starting a run continues after a failed probe, so that
  * the lock proof reports the cause to its peers.
  */
-const probeLocally = async (entry: Entry): Promise<LocalLock> => {
+const probeLocally = async (entry: EntryContext): Promise<LocalLock> => {
   const { options, ports, control } = entry;
   const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
   const local = await unlessStoppedInOutage(entry, probing);
@@ -214,23 +217,23 @@ const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe failed still attempts its trial proof with root (probation), so that
   // the members find out about the failure.
-  if (!decodeFailure(local.observation.localError).isFromLockProbe)
-    checkFitToJoin(options, local.observation);
+  if (!decodeProofFailure(local.observation.localError).isFromLockProbe)
+    checkMayJoin(options, local.observation);
   return local;
 };
 
 /** Whether this master is a joiner and the latest view uses `--lock names`. */
-const joinsByNames = async ({ options, ports }: Entry): Promise<boolean> => {
+const joinsByNames = async ({ options, ports }: EntryContext): Promise<boolean> => {
   if (options.join === undefined) return false;
   const view = await latestView(ports);
-  return view !== null && lockOfView(ports.directory, view) === 'names';
+  return view !== null && readLockKindOfView(ports.directory, view) === 'names';
 };
 
 /**
  * A joiner whose local probes failed must not enter a view, because it would make that view's proof
  * fail.
  */
-const checkFitToJoin = (options: MembershipOptions, observation: LocalObservation): void => {
+const checkMayJoin = (options: MembershipOptions, observation: LocalObservation): void => {
   if (options.join === undefined || observation.localError === '') return;
   throw new FlockstepError(observation.localCode ?? 'E_NOT_QUALIFIED', observation.localError);
 };
@@ -249,8 +252,8 @@ const FIXED_DIRECTORIES = [
 ];
 
 const openRegister = async (
-  { options, ports, control }: Entry,
-  carrier: CarrierControl,
+  { options, ports, control }: EntryContext,
+  carrier: WriteModeControl,
   failure: FirstError,
 ): Promise<OwnRegister> => {
   const { incarnation, directory } = ports;
@@ -280,7 +283,7 @@ const openRegister = async (
 };
 
 const join = async (
-  entry: Entry,
+  entry: EntryContext,
   own: OwnRegister,
   { lock, observation }: LocalLock,
 ): Promise<Joined> => {
@@ -293,7 +296,7 @@ const join = async (
     own,
     probation,
     beforeFounding: async (latest) => {
-      checkFitToJoin(options, observation);
+      checkMayJoin(options, observation);
       await entry.requests?.checkNotStopped(ports);
       await entry.beforeFounding?.(latest);
     },
@@ -314,7 +317,7 @@ const join = async (
       pid: identity?.pid ?? 0,
       lock: options.lock ?? 'auto',
     },
-    lockOf: (view) => lockOfView(ports.directory, view),
+    lockOf: (view) => readLockKindOfView(ports.directory, view),
     stopped: () => isAskedToStop(control),
     onTurn: async () => entry.requests?.refreshIfDue(ports),
     mayFound: control.mayFound,

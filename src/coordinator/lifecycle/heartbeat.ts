@@ -2,9 +2,9 @@
 import type { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ViewMembership } from '../members/membership.ts';
-import { paceOf } from '../members/pace.ts';
+import { memberIntervalsOf } from '../members/intervals.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { largeViewBeatMs } from '../members/rules/intervals.ts';
 
 /**
  * The states in which no peer is waiting for a message from this master, so the slow heartbeat is
@@ -38,10 +38,10 @@ export const runHeartbeat = async (
   let beatAtMs = messageAtMs;
   while (!signal.aborted) {
     const isSlow = SLOW_HEARTBEAT_STATES.has(own.current.lifecycle);
-    const pace = paceOf({ options, ports });
+    const intervals = memberIntervalsOf({ options, ports });
     const beatMs = isSlow
-      ? pace.beatMs
-      : Math.max(HEARTBEAT_MS, largeViewBeatMs(view.members.length, pace));
+      ? intervals.beatMs
+      : Math.max(HEARTBEAT_MS, largeViewBeatMs(view.members.length, intervals));
     await clock.sleep(beatMs, signal);
     if (signal.aborted) return;
     const now = clock.now();
@@ -49,7 +49,7 @@ export const runHeartbeat = async (
     if (contribution !== seen.contribution || decision !== seen.decision) messageAtMs = now;
     seen = own.current;
     const isRepeatDue = now > messageAtMs && now - beatAtMs >= beatAtMs - messageAtMs;
-    const isSlowBeatDue = now + beatMs - beatAtMs > pace.beatMs;
+    const isSlowBeatDue = now + beatMs - beatAtMs > intervals.beatMs;
     if (isRepeatDue || isSlowBeatDue || !mayBackOff(own)) {
       beatAtMs = now;
       own.beat();

@@ -17,12 +17,12 @@ import {
   stepMaster,
   stopOf,
   type LifecycleEvent,
-  type MasterState,
+  type LifecycleState,
   type StopRequest,
-  isEnding,
+  isExiting,
 } from './rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
-import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
+import { emptyProvedFiles, type ProvedFiles } from '../proof/descriptors.ts';
 import type { Prover } from '../proof/prover.ts';
 import type { FirstError } from '../members/membership.ts';
 import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
@@ -60,9 +60,9 @@ export class MasterLifecycle {
    * The identities of the coordination directory and the lock files, which must not change between
    * proofs.
    */
-  readonly proved: ProvedFiles = noFiles();
+  readonly proved: ProvedFiles = emptyProvedFiles();
   private readonly firstMembership: MemberContext;
-  private current: MasterState;
+  private current: LifecycleState;
   /** The prover of the most recently proved view. */
   private prover: Prover | null = null;
   /** Null unless a proof has gone unanswered since the last successful one. */
@@ -76,7 +76,7 @@ export class MasterLifecycle {
   private permittedUntilMs = Number.POSITIVE_INFINITY;
   private readonly changed = new Condition();
 
-  constructor(firstMembership: MemberContext, failure: FirstError, workOf: WorkFactory) {
+  constructor(firstMembership: MemberContext, failure: FirstError, createWork: WorkFactory) {
     this.firstMembership = firstMembership;
     this.failure = failure;
     this.current = initialState({
@@ -84,7 +84,7 @@ export class MasterLifecycle {
         firstMembership.options.failFast !== true || ridesOutOutages(firstMembership.options),
       isFounded: firstMembership.view.cause.kind === 'founded',
     });
-    this.work = workOf(this);
+    this.work = createWork(this);
     const { control, own, ports, peers } = firstMembership;
     this.partners = control.calls === undefined ? null : new Partners({ ...ports, own }, peers);
     this.memberCalls = linkMember(firstMembership, {
@@ -111,12 +111,12 @@ export class MasterLifecycle {
     const nowMs = this.firstMembership.ports.clock.now();
     // An exiting master no longer checks its membership, so it must not renew a permit that has
     // expired.
-    if (isEnding(this.current) && nowMs > this.permittedUntilMs) return;
+    if (isExiting(this.current) && nowMs > this.permittedUntilMs) return;
     this.permittedUntilMs = nowMs + safeForMs;
     this.work.permitRunning?.(safeForMs);
   }
 
-  get state(): MasterState {
+  get state(): LifecycleState {
     return this.current;
   }
 

@@ -10,10 +10,10 @@ import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';
-import { PollBackoff, largeViewPollMsOf, paceOf } from '../members/pace.ts';
+import { PollBackoff, largeViewPollMsOf, memberIntervalsOf } from '../members/intervals.ts';
 import { wakeRoot, wakeupPath } from '../members/wakeup-file.ts';
 import { ROOT_SILENT_MS } from '../rpc/index.ts';
-import { NewsCheck } from './news-check.ts';
+import { WakeupFilter } from './wakeup-filter.ts';
 import { Quiescence } from './quiescence.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { ViewMonitor } from '../members/view-monitor.ts';
@@ -55,7 +55,7 @@ interface LoopContext extends ViewParts {
   readonly monitor: ViewMonitor;
 }
 
-export type LoopEnd =
+export type LoopOutcome =
   | { readonly kind: 'quiescent'; readonly proof: QuiescenceProof }
   /** The job was asked to stop, and no master has work in progress. */
   | { readonly kind: 'drained' }
@@ -77,7 +77,7 @@ export class MainLoop {
    * Detects changes since this iteration read the registers. Null for a master that does not use
    * calls.
    */
-  private news: NewsCheck | null = null;
+  private news: WakeupFilter | null = null;
   /** Settles once this member's latest wake-up file has been created. */
   private waking: Promise<void> | null = null;
 
@@ -106,7 +106,7 @@ export class MainLoop {
    * Resolves on quiescence, after a drained stop or when the view changes. Rejects with the first
    * failure.
    */
-  async run(): Promise<LoopEnd> {
+  async run(): Promise<LoopOutcome> {
     const { membership, lifecycle, renewal } = this.context;
     const { control } = membership;
     const { failure } = lifecycle;
@@ -138,7 +138,7 @@ export class MainLoop {
     const now = clock.now();
     this.updateBackoff(now);
     const { peers, options, rank } = membership;
-    const mostMs = rank === 0 ? LISTING_MS : paceOf(membership).pollMs;
+    const mostMs = rank === 0 ? LISTING_MS : memberIntervalsOf(membership).pollMs;
     const expectedMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
     // When idle, the RPC layer polls once per heartbeat. Wake just after that poll, so that this
     // loop can reuse its result.
@@ -152,7 +152,7 @@ export class MainLoop {
     for (;;) {
       await wakeup.idle(untilMs, hasCalls() ? CALL_TURN_MS_MIN : 0);
       const isDue = clock.now() >= mailOnlyUntilMs || lifecycle.failure.error !== null;
-      if (isDue || !hasCalls() || this.news?.findsOnlyMail() !== true) break;
+      if (isDue || !hasCalls() || this.news?.findsOnlyRpcTraffic() !== true) break;
       this.context.pollCalls();
     }
     this.isWoken = clock.now() < untilMs;
@@ -188,7 +188,7 @@ export class MainLoop {
     const { membership, hasCalls, renewal } = this.context;
     if (membership.control.calls !== undefined || hasCalls()) return HEARTBEAT_MS;
     const { isLargeView, root } = membership.peers;
-    return pollIntervalFor(paceOf(membership), {
+    return pollIntervalFor(memberIntervalsOf(membership), {
       isRoot: membership.rank === 0,
       isRenewalDue: now >= (renewal?.dueAtMs ?? Infinity),
       isWaitingForPeers: this.isWaitingForPeers,
@@ -221,7 +221,7 @@ export class MainLoop {
       // The RPC layer polls the same registers, so skip those that it has read recently.
       const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
       await partners.readDue(sinceMs, (register) => register.poll());
-      this.news = new NewsCheck(partners, ports.wakeup);
+      this.news = new WakeupFilter(partners, ports.wakeup);
       partners.beatIfDue();
       const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
       peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });

@@ -36,16 +36,16 @@ export const outcomeErrorOf = (
 };
 
 /** Whether the master has seen a newer view that excludes it, as opposed to only suspecting one. */
-export const isSeenEviction = ({ code, details }: FlockstepError): boolean =>
+export const isConfirmedEviction = ({ code, details }: FlockstepError): boolean =>
   code === 'E_EVICTED' && details.view !== undefined;
 
-export const failedOutcome = (
+export const failedMasterOutcome = (
   error: FlockstepError,
   control: Requests,
 ): Omit<MasterOutcome, 'rank' | 'summary'> => ({
   exitCode: error.exitCode,
   error: outcomeErrorOf(error, control),
-  ...(isSeenEviction(error) && { othersGoOn: true }),
+  ...(isConfirmedEviction(error) && { othersGoOn: true }),
 });
 
 export const elapsedMs = (membership: ViewMembership): number =>

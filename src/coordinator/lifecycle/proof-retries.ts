@@ -4,7 +4,7 @@
  * when the member is evicted.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { boundedWith, timeText } from '../../base/strings/error-text.ts';
+import { boundedWith, formatCompactDuration } from '../../base/strings/error-text.ts';
 
 /**
  * If the master is configured not to wait out outages, the retries may take this many times the
@@ -29,7 +29,7 @@ export class ProofRetries {
     // A master that has taken part in later views was not actually evicted, so do not report
     // E_EVICTED.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
-    const suffix = `; no proof succeeded within --outage-timeout (${timeText(timeoutMs)})`;
+    const suffix = `; no proof succeeded within --outage-timeout (${formatCompactDuration(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });
     return new ProofRetries(timeoutMs, failure);
   }

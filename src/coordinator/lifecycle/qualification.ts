@@ -17,7 +17,7 @@ import type { ProofResult } from '../proof/rules/result.ts';
 import type { Visibility } from '../proof/rules/visibility.ts';
 import { agree } from '../members/agreement.ts';
 import { enterView, closePorts } from './enter.ts';
-import { failedProof } from '../proof/failed-proof.ts';
+import { diagnoseFailedProof } from '../proof/failed-proof.ts';
 import {
   shutdownStep,
   recordAbort,
@@ -147,7 +147,7 @@ class QualificationRun {
       const joined = { rank, size, view: view.view, epoch: view.epoch, resumed };
       control.onEvent({ kind: 'joined', ...joined });
       const result = await this.prover.proveFirst();
-      if (!result.clean) throw await failedProof(this.membership, result);
+      if (!result.clean) throw await diagnoseFailedProof(this.membership, result);
       if (this.renewals > 0) await this.renew();
       await this.leave();
       own.publish({ lifecycle: 'left' });

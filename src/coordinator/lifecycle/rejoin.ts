@@ -14,15 +14,15 @@ import type { Frame, View } from '../../base/records/record-kinds.ts';
 import type { MasterOutcome } from '../members/events.ts';
 import { PeerRegister } from '../members/peers.ts';
 import { endsJob, EVICTED_TEXT } from '../members/rules/view-change.ts';
-import { closePorts, enterView, isAskedToStop, type Entry } from './enter.ts';
-import { Session } from './session.ts';
+import { closePorts, enterView, isAskedToStop, type EntryContext } from './enter.ts';
+import { MasterSession } from './session.ts';
 import { finalReportOfOthers } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { MemberPorts } from '../../base/ports/master.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 
-export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts> {
+export interface MemberEntry extends EntryContext<MemberContext['options'], MemberPorts> {
   /** Creates the job runner for each incarnation. */
   readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
   /** Called if the others have finished the job. True if this master still has results to check. */
@@ -42,7 +42,9 @@ const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT
 
 const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
   enterView(entry, (membership, failure) =>
-    new Session(membership, failure, (lifecycle) => entry.workOf(membership, lifecycle)).run(),
+    new MasterSession(membership, failure, (lifecycle) =>
+      entry.workOf(membership, lifecycle),
+    ).run(),
   );
 
 /** True if a view has dropped the master, either as a member or before it noticed its admission. */
@@ -58,7 +60,7 @@ const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   othersGoOn: true,
 });
 
-const lastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | null)[] => {
+const readLastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | null)[] => {
   const names = new Set(directory.listFresh(layout.registers));
   return view.members.map(({ incarnation }) =>
     names.has(`${incarnation}.json`)
@@ -71,8 +73,8 @@ const lastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | nul
  * Determines how the members of a view exited. Returns the job's totals if they finished it, a
  * reason not to continue if it failed or was stopped, and otherwise null.
  */
-const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null => {
-  const frames = lastFrames(ports, view);
+const readViewOutcome = (ports: MemberPorts, view: View): LedgerCounts | string | null => {
+  const frames = readLastFrames(ports, view);
   const [root] = frames;
   if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
   const failure = frames.find((frame) => frame?.failure && endsJob(frame.failure.code))?.failure;
@@ -98,7 +100,7 @@ const rejoin = async (
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
     if (!isOwnRun || latest.configuration !== configuration)
       throw refusal('another run took over the job');
-    const end = endOfView(ports, latest);
+    const end = readViewOutcome(ports, latest);
     if (typeof end === 'string') throw refusal(end);
     if (end !== null && entry.reopensFinishedJob?.() !== true) {
       const summary = finalReportOfOthers(latest, end, dropped.summary);

@@ -27,10 +27,10 @@ import {
   type QuiescenceProof,
   type RunSummary,
 } from '../members/events.ts';
-import { finalReportOf, failedOutcome } from './outcome.ts';
+import { finalReportOf, failedMasterOutcome } from './outcome.ts';
 import { ViewRun } from './view-run.ts';
 import type { MemberContext } from './context.ts';
-import type { Ending } from './work.ts';
+import type { OrderlyExit } from './work.ts';
 
 /**
  * Extra time allowed after the shutdown grace period. The worker pool normally stops within the
@@ -43,7 +43,7 @@ const MEMBER_CALLS_CLOSE_MS = 2_000;
 
 const hostsOf = ({ members }: View): number => new Set(members.map(({ host }) => host)).size;
 
-export class Session {
+export class MasterSession {
   private membership: MemberContext;
   private readonly lifecycle: MasterLifecycle;
   private viewRun: ViewRun;
@@ -126,7 +126,7 @@ export class Session {
   }
 
   /** Ends without failure: stops the workers, exchanges the statistics and reports `left`. */
-  private async finish(kind: Ending['kind']): Promise<MasterOutcome> {
+  private async finish(kind: OrderlyExit['kind']): Promise<MasterOutcome> {
     const { lifecycle, viewRun } = this;
     const { own, rank } = this.membership;
     const alone = kind === 'left';
@@ -136,7 +136,8 @@ export class Session {
     // open.
     if (alone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
     viewRun.prover.reportRenewals();
-    const exchange: Ending['exchange'] = (statistics) => viewRun.exchangeStatistics(statistics);
+    const exchange: OrderlyExit['exchange'] = (statistics) =>
+      viewRun.exchangeStatistics(statistics);
     const status = await lifecycle.work.finish({ kind, exchange });
     await viewRun.prover.close();
     own.publish({ lifecycle: 'left' });
@@ -190,7 +191,7 @@ export class Session {
     if (options.failFast === true || endsJob(error.code))
       await recordAbort(this.membership, error, prover.failedGeneration);
     own.publish({ lifecycle: 'failed' });
-    return { ...failedOutcome(error, control), rank, summary: this.finalReport() };
+    return { ...failedMasterOutcome(error, control), rank, summary: this.finalReport() };
   }
 
   private finalReport(): RunSummary {

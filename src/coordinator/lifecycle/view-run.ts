@@ -17,7 +17,7 @@ import {
   messageOf,
   hasCode,
 } from '../../base/errors/errors.ts';
-import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { largeViewBeatMs } from '../members/rules/intervals.ts';
 import { HEARTBEAT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf } from './rules/lifecycle.ts';
@@ -29,25 +29,25 @@ import {
 import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
-import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
-import { Examiner } from '../proof/examiner.ts';
-import { failedProof } from '../proof/failed-proof.ts';
+import { controlProcedures, type MailPolling, CallService } from '../rpc/index.ts';
+import { ProbationExaminer } from '../proof/examiner.ts';
+import { diagnoseFailedProof } from '../proof/failed-proof.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
-import { MainLoop, type LoopEnd } from './main-loop.ts';
+import { MainLoop, type LoopOutcome } from './main-loop.ts';
 import { shutdownStep } from '../members/membership.ts';
-import { paceOf } from '../members/pace.ts';
+import { memberIntervalsOf } from '../members/intervals.ts';
 import type { PeerRegister } from '../members/peers.ts';
 import { Prover } from '../proof/prover.ts';
-import { isObservedChange, rootChange } from '../proof/root-change.ts';
-import { isSeenEviction } from './outcome.ts';
+import { isObservedChange, detectRootChange } from '../proof/root-change.ts';
+import { isConfirmedEviction } from './outcome.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import { ViewChange } from '../members/view-change.ts';
 import { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { ViewWork } from './work.ts';
 
-export type ViewRunEnd =
-  | LoopEnd
+export type ViewRunOutcome =
+  | LoopOutcome
   /** This master asked to leave, and the others continue without it. */
   | { readonly kind: 'left' };
 
@@ -67,7 +67,7 @@ export class ViewRun {
   private loop: MainLoop | null = null;
   private calls: CallService | null = null;
   private viewWork: ViewWork | null = null;
-  private examiner: Examiner | null = null;
+  private examiner: ProbationExaminer | null = null;
   /** The newer view that includes this master, once one is seen. */
   private next: View | null = null;
   private readonly interruption = deferred<never>();
@@ -114,10 +114,10 @@ export class ViewRun {
   }
 
   /** Runs until the view ends. Rejects with the error that ends this master. */
-  async run(): Promise<ViewRunEnd> {
+  async run(): Promise<ViewRunOutcome> {
     try {
-      const opened = await this.opened();
-      if (opened !== null) return { kind: 'changed', view: opened };
+      const openView = await this.openView();
+      if (openView !== null) return { kind: 'changed', view: openView };
       return await this.work();
     } catch (error) {
       if (this.hasLeft(error)) return { kind: 'left' };
@@ -143,7 +143,7 @@ export class ViewRun {
    * next proof [P-99].
    */
   private async checkRoots(): Promise<void> {
-    const change = await rootChange(this.membership, this.lifecycle.proved);
+    const change = await detectRootChange(this.membership, this.lifecycle.proved);
     if (!isObservedChange(change)) return;
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
     throw new FlockstepError('E_CONTROL', boundedText(`${change} (another master is silent)`), {
@@ -180,7 +180,7 @@ export class ViewRun {
    * Resolves to null once the lock is proved and the job is open, or to the view that superseded
    * this one.
    */
-  private async opened(): Promise<View | null> {
+  private async openView(): Promise<View | null> {
     const stop = new AbortController();
     const monitoring = this.change === null ? null : this.monitorWhileOpening(stop.signal);
     const { peers, ports } = this.membership;
@@ -206,7 +206,7 @@ export class ViewRun {
     const { ports, view } = this.membership;
     const pauseMs = Math.max(
       POLL_MS,
-      largeViewBeatMs(view.members.length, paceOf(this.membership)),
+      largeViewBeatMs(view.members.length, memberIntervalsOf(this.membership)),
     );
     let checkedAtMs = ports.clock.now();
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
@@ -282,7 +282,7 @@ export class ViewRun {
   private async prove(): Promise<void> {
     const result = await this.prover.proveFirst();
     const counts = this.membership.options.failFast === true ? undefined : endsJob;
-    if (!result.clean) throw await failedProof(this.membership, result, counts);
+    if (!result.clean) throw await diagnoseFailedProof(this.membership, result, counts);
   }
 
   /**
@@ -313,7 +313,7 @@ export class ViewRun {
     }
   }
 
-  private async work(): Promise<ViewRunEnd> {
+  private async work(): Promise<ViewRunOutcome> {
     const { membership, lifecycle, prover, monitor } = this;
     const change = membership.options.failFast === true ? null : this.change;
     prover.renewal?.restart();
@@ -321,7 +321,7 @@ export class ViewRun {
     const parts = { renewal: prover.renewal, change, hasMailboxes };
     const work = lifecycle.work.inView(parts);
     this.viewWork = work;
-    this.examiner = new Examiner(membership, prover.latest?.members ?? [], (error) =>
+    this.examiner = new ProbationExaminer(membership, prover.latest?.members ?? [], (error) =>
       lifecycle.fatal(error),
     );
     this.loop = new MainLoop({
@@ -339,7 +339,7 @@ export class ViewRun {
     this.calls = this.openCalls(this.loop, work);
     const close = (): Promise<unknown> =>
       Promise.all([work.close(), this.loop?.removeWakeupFile(), this.examiner?.close()]);
-    let end: LoopEnd;
+    let end: LoopOutcome;
     try {
       end = await this.loop.run();
     } finally {
@@ -362,9 +362,9 @@ export class ViewRun {
    * The RPC polling intervals for a master without user-defined procedures. Root's register lists
    * the members that are making calls, and whether any calls come from outside the view [P-240].
    */
-  private mailPace(work: ViewWork): MailPace {
+  private rpcPollIntervals(work: ViewWork): MailPolling {
     const { membership, lifecycle } = this;
-    const { pollMs } = paceOf(membership);
+    const { pollMs } = memberIntervalsOf(membership);
     // An outside caller normally alerts root by creating a wake-up file. While the job is stopping,
     // root polls for calls instead.
     const mayBeCalled =
@@ -417,7 +417,7 @@ export class ViewRun {
       persistent: (calls.persistent ?? false) || calls.outbox !== undefined,
       outbox: calls.outbox ?? null,
       drainMs: options.shutdownGraceMs,
-      ...(control.calls === undefined ? { pace: () => this.mailPace(work) } : {}),
+      ...(control.calls === undefined ? { pace: () => this.rpcPollIntervals(work) } : {}),
     });
     calls.onOpen?.(service);
     return service;
@@ -429,7 +429,7 @@ export class ViewRun {
    */
   async eviction(first: FlockstepError): Promise<FlockstepError | null> {
     const { ports } = this.membership;
-    if (this.change === null || isSeenEviction(first)) return null;
+    if (this.change === null || isConfirmedEviction(first)) return null;
     let evicted: FlockstepError | null = null;
     await shutdownStep(ports, 'looking for a newer view', async () => {
       evicted = await this.monitor.eviction();

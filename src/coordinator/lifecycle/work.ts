@@ -53,7 +53,7 @@ export interface MemberWork {
   /** Root only: all members have agreed that no work is left. */
   complete(): Promise<void>;
   /** Ends the work without a failure, and decides the exit status. */
-  finish(ending: Ending): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
+  finish(ending: OrderlyExit): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
   /** After a failure: rejects all further writes and kills the running commands. */
   abandon(error: FlockstepError): void;
   /** Resolves when every result in progress has been either published or abandoned. */
@@ -65,7 +65,7 @@ export interface MemberWork {
   close(): Promise<void>;
 }
 
-export interface Ending {
+export interface OrderlyExit {
   readonly kind: 'quiescent' | 'drained' | 'left';
   /** Returns the statistics of all members in rank order, or null if a member was lost. */
   readonly exchange: (own: PayloadStatistics) => Promise<PayloadStatistics[] | null>;

@@ -14,7 +14,7 @@ import {
   type PayloadBarrier,
 } from '../../base/records/generated/payload-barrier.ts';
 import type { FirstError } from './membership.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 
 /** The values that root distributes at a barrier. */
 export type RootValues = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
@@ -46,7 +46,9 @@ export const agree = async (
   const result = await exchange(phase, message);
   if (failure.error !== null) throw failure.error;
   if (!result.ok) throw exchangeError(result, 'E_CONTROL');
-  const messages = result.payloads.map((payload, from) => admit(payload, from, phase));
+  const messages = result.payloads.map((payload, from) =>
+    validateBarrierMessage(payload, from, phase),
+  );
   return messages[0] ?? { shards: 0 };
 };
 
@@ -58,11 +60,11 @@ export const exchangeError = (
   otherwise: ErrorCode,
 ): FlockstepError => {
   if (result.code !== undefined) return new FlockstepError(knownCode(result.code), result.error);
-  const isSlow = otherwise === 'E_CONTROL' && decodeFailure(result.error).kind === 'timeout';
+  const isSlow = otherwise === 'E_CONTROL' && decodeProofFailure(result.error).kind === 'timeout';
   return new FlockstepError(isSlow ? 'E_SLOW' : otherwise, result.error);
 };
 
-const admit = (payload: unknown, from: number, phase: string): PayloadBarrier => {
+const validateBarrierMessage = (payload: unknown, from: number, phase: string): PayloadBarrier => {
   if (!isPayloadBarrier(payload) || payload.rank !== from)
     throw new FlockstepError('E_CONTROL', `malformed ${phase} message from master ${from}`);
   if (payload.code !== '')

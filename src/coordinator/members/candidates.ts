@@ -20,8 +20,8 @@ import { PeerRegister } from './peers.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
-import { rendezvousMessageOf, incarnationsIn } from './roster-reader.ts';
-import { hasEnded } from './rules/register.ts';
+import { rendezvousMessageOf, incarnationsInRoster } from './roster-reader.ts';
+import { hasMasterExited } from './rules/register.ts';
 
 /**
  * Interval between listings of the roster: a little less than root's loop period of about a second.
@@ -155,7 +155,7 @@ export class Candidates {
     }
     const { frame } = register;
     if (frame !== null) this.retries.delete(roster.incarnation);
-    if (hasEnded(frame)) {
+    if (hasMasterExited(frame)) {
       this.known.set(roster.incarnation, null);
       return null;
     }
@@ -187,7 +187,9 @@ export class Candidates {
     }
     if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;
     this.removeOldInvitations(names);
-    const unknown = incarnationsIn(names).filter((incarnation) => !this.known.has(incarnation));
+    const unknown = incarnationsInRoster(names).filter(
+      (incarnation) => !this.known.has(incarnation),
+    );
     if (unknown.length === 0 || !this.past.load(this.ports, this.view)) return;
     for (const incarnation of unknown) {
       if (this.past.has(incarnation)) this.known.set(incarnation, null);

@@ -14,14 +14,14 @@ import { timeoutTextOfRoot, TIMEOUT_TEXT_OF_PEER } from '../../base/records/time
 import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';
 import { HEARTBEAT_MS, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
-import { nextPollMs } from './rules/pace.ts';
+import { nextPollMs } from './rules/intervals.ts';
 import { isTransientStoreError } from '../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 
 export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock' | 'wakeup'> {
   readonly rank: number;
@@ -110,7 +110,7 @@ const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
  * register.
  */
 const failedDecision = (context: ExchangeContext, error: string): Failed => {
-  const isTimeout = decodeFailure(error).kind === 'timeout';
+  const isTimeout = decodeProofFailure(error).kind === 'timeout';
   if (isTimeout) context.peers.pollWatched();
   else context.peers.pollAll();
   const code = context.peers.failure(context.countsFailure)?.code;
@@ -126,9 +126,9 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
 const publishDecision = async (
   { own, directory }: ExchangeContext,
   { token, phase }: PhaseKey,
-  verdict: { readonly records: readonly object[] } | { readonly error: string },
+  outcome: { readonly records: readonly object[] } | { readonly error: string },
 ): Promise<void> => {
-  const isFailed = 'error' in verdict;
+  const isFailed = 'error' in outcome;
   const before = own.current.decision;
   const isLate = isFailed && before?.token === token && before.ok;
   const decision = {
@@ -139,8 +139,8 @@ const publishDecision = async (
     earlier: isLate
       ? [{ phase: before.phase, records: before.records, recordsDigest: before.recordsDigest }]
       : [],
-    error: isFailed ? boundedText(verdict.error) : '',
-    records: isFailed ? [] : [...verdict.records],
+    error: isFailed ? boundedText(outcome.error) : '',
+    records: isFailed ? [] : [...outcome.records],
   };
   if (own.fits({ decision })) own.update({ decision });
   else if (isFailed) own.update({ decision: { ...decision, earlier: [] } });
@@ -179,7 +179,7 @@ const readPayloadFile = (context: ExchangeContext, digest: string): readonly obj
   return JSON.parse(Buffer.from(bytes).toString('utf8')) as object[];
 };
 
-const asRoot = async (
+const exchangeAsRoot = async (
   context: ExchangeContext,
   key: PhaseKey,
   payload: object,
@@ -222,7 +222,7 @@ const asRoot = async (
   return { ok: true, payloads: records, receivedAtMs };
 };
 
-const asPeer = async (
+const exchangeAsPeer = async (
   context: ExchangeContext,
   key: PhaseKey,
   payload: object,
@@ -254,10 +254,15 @@ const asPeer = async (
  * Creates an exchange, bound to a token that identifies its generation and view, and to an absolute
  * deadline on this master's monotonic clock.
  */
-export const makeExchange =
+export const createExchange =
   (context: ExchangeContext, token: string, deadlineMs: number): Exchange =>
   (phase, payload) =>
-    (context.rank === 0 ? asRoot : asPeer)(context, { token, phase }, payload, deadlineMs);
+    (context.rank === 0 ? exchangeAsRoot : exchangeAsPeer)(
+      context,
+      { token, phase },
+      payload,
+      deadlineMs,
+    );
 
 /** Wraps an exchange so that a callback sees the result of each phase. */
 export const observedExchange =

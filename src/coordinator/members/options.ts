@@ -2,7 +2,7 @@
  * The options that control how masters find each other, monitor each other and prove the lock, with
  * their defaults.
  */
-import type { CarrierOption } from './rules/carrier.ts';
+import type { CarrierOption } from './rules/write-mode.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
 
 /** Options of every master that enters a view, whether it runs a job or only proves the lock. */

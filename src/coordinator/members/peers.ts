@@ -10,12 +10,12 @@
  */
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
-import { hasEnded, capacityOf, choose, decodeLine } from './rules/register.ts';
+import { hasMasterExited, capacityOf, chooseNewestLine, decodeLine } from './rules/register.ts';
 import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { layout } from '../../base/records/layout.ts';
 import { DAMAGE_TIMEOUT_MS, HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
-import type { CarrierWay, CarrierRead } from './rules/carrier.ts';
+import type { SingleWriteMode, WriteModeRead } from './rules/write-mode.ts';
 import { PolledRead } from '../../base/async/retry-policy.ts';
 
 /** The largest capacity of a register line. */
@@ -81,12 +81,12 @@ export class PeerRegister {
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
   /** Bytes prefetched for the next poll (parallel-reads.ts). */
   private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
-  private readonly sight: PolledRead;
+  private readonly polledRead: PolledRead;
   /** When a read last failed. The register may have advanced unseen until then. */
   private readFailedAtMs = Number.NEGATIVE_INFINITY;
-  private readonly carrierMonitor: CarrierMonitor | null;
+  private readonly writeModeMonitor: WriteModeMonitor | null;
   /** The newest frame read through each write mode. */
-  private readonly newestByCarrier: Record<CarrierWay, Frame | null> = {
+  private readonly newestByWriteMode: Record<SingleWriteMode, Frame | null> = {
     'in-place': null,
     'fresh-name': null,
   };
@@ -96,11 +96,11 @@ export class PeerRegister {
     clock: Clock,
     incarnation: string,
     /** Receives the result of each read, to compare the latency of the write modes. */
-    carrierMonitor: CarrierMonitor | null = null,
+    writeModeMonitor: WriteModeMonitor | null = null,
   ) {
-    this.carrierMonitor = carrierMonitor;
+    this.writeModeMonitor = writeModeMonitor;
     this.directory = directory;
-    this.sight = new PolledRead(directory);
+    this.polledRead = new PolledRead(directory);
     this.clock = clock;
     this.incarnation = incarnation;
     this.path = layout.register(incarnation);
@@ -159,12 +159,12 @@ export class PeerRegister {
    */
   poll(): Frame | null {
     try {
-      this.sight.poll(() => this.read());
+      this.polledRead.poll(() => this.read());
     } finally {
       // Prefetched bytes are stale by the next poll, even if unused.
       this.prefetched = null;
     }
-    if (this.sight.isFailing) this.readFailedAtMs = this.clock.now();
+    if (this.polledRead.isFailing) this.readFailedAtMs = this.clock.now();
     else this.polledAt = this.clock.now();
     return this.frame;
   }
@@ -189,10 +189,10 @@ export class PeerRegister {
     return this.frame?.carrier.uses ?? 'in-place';
   }
 
-  private reportRead(way: CarrierWay, beganMs: number): void {
-    if (this.carrierMonitor === null) return;
-    const frame = this.newestByCarrier[way];
-    this.carrierMonitor.recordRead(this.incarnation, {
+  private reportRead(way: SingleWriteMode, beganMs: number): void {
+    if (this.writeModeMonitor === null) return;
+    const frame = this.newestByWriteMode[way];
+    this.writeModeMonitor.recordRead(this.incarnation, {
       way,
       beganMs,
       endedMs: this.clock.now(),
@@ -203,7 +203,7 @@ export class PeerRegister {
 
   /** Accepts the newest valid frame file in a fresh listing. */
   private readFrameFiles(): void {
-    const known = this.newestByCarrier['fresh-name']?.sequence ?? 0;
+    const known = this.newestByWriteMode['fresh-name']?.sequence ?? 0;
     for (const sequence of this.listFrameFiles(known)) {
       const path = layout.trailFrame(this.incarnation, sequence);
       const bytes = this.directory.readFresh(path, FRAME_BYTES_MAX);
@@ -228,10 +228,10 @@ export class PeerRegister {
    * Records a frame if it is newer than the known one. Returns false if it belongs to another
    * master.
    */
-  accept(way: CarrierWay, frame: Frame): boolean {
+  accept(way: SingleWriteMode, frame: Frame): boolean {
     if (frame.incarnation !== this.incarnation) return false;
-    if (frame.sequence > (this.newestByCarrier[way]?.sequence ?? 0))
-      this.newestByCarrier[way] = frame;
+    if (frame.sequence > (this.newestByWriteMode[way]?.sequence ?? 0))
+      this.newestByWriteMode[way] = frame;
     if (frame.sequence > (this.frame?.sequence ?? 0)) {
       this.frame = frame;
       this.moves += 1;
@@ -271,7 +271,7 @@ export class PeerRegister {
     const reading =
       capacity === 0 && bytes.length > 0
         ? ({ kind: 'damaged', reason: `truncated to ${bytes.length} bytes` } as const)
-        : choose(this.lines[0], this.lines[1]);
+        : chooseNewestLine(this.lines[0], this.lines[1]);
     if (reading.kind === 'frame' && this.accept('in-place', reading.frame)) {
       this.damagedSinceMs = null;
       this.damage = '';
@@ -407,7 +407,7 @@ export class Peers {
     const { root } = this;
     if (root === null) return;
     const isAsked = all && !this.isLargeView;
-    if (!isAsked && !hasEnded(root.frame) && root.silentForMs(now) < rootSilentMs) {
+    if (!isAsked && !hasMasterExited(root.frame) && root.silentForMs(now) < rootSilentMs) {
       this.allSinceMs = null;
       this.predecessorsSinceMs = null;
       return;
@@ -432,7 +432,7 @@ export class Peers {
   private hasLivePredecessor(now: number, silentMs: number): boolean {
     const sinceMs = (this.predecessorsSinceMs ??= now);
     const isLive = (predecessor: PeerRegister): boolean =>
-      !hasEnded(predecessor.poll()) &&
+      !hasMasterExited(predecessor.poll()) &&
       Math.min(now - sinceMs, predecessor.silentForMs(now)) < silentMs;
     return this.predecessors.map(isLive).includes(true);
   }
@@ -484,6 +484,6 @@ export const peersOf = (
   return new Peers(registers, view.view);
 };
 
-export interface CarrierMonitor {
-  recordRead(incarnation: string, read: CarrierRead): void;
+export interface WriteModeMonitor {
+  recordRead(incarnation: string, read: WriteModeRead): void;
 }

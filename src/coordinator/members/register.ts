@@ -25,14 +25,14 @@ import {
   encodeLine,
   encodeText,
   frameBytesOf,
-  frameText,
-  hasEnded,
+  canonicalFrameText,
+  hasMasterExited,
   type FrameState,
 } from './rules/register.ts';
 import { lastsTooLong } from '../../base/errors/file-failure.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
-import type { CarrierControl } from './carrier.ts';
+import type { WriteModeControl } from './write-mode.ts';
 import { withRetryTime } from '../../base/async/retry-policy.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 
@@ -70,7 +70,7 @@ interface RegisterOptions {
   readonly callRoomBytes?: number;
   /** Support for frame files. Without it, the register is written only in place. */
   readonly carrier?: {
-    readonly control: CarrierControl;
+    readonly control: WriteModeControl;
     /** Creates the directory of frame files. Called when the first one is written. */
     readonly openFrameFiles: () => TrailWriter;
   };
@@ -189,18 +189,18 @@ export class OwnRegister {
   }
 
   beat(): void {
-    this.update({ heartbeat: this.state.heartbeat + 1, carrier: this.nextCarrier() });
+    this.update({ heartbeat: this.state.heartbeat + 1, carrier: this.nextWriteMode() });
   }
 
   /**
    * Collects write mode measurements of the peers' registers. Null if registers are written only in
    * place.
    */
-  get carrierControl(): CarrierControl | null {
+  get carrierControl(): WriteModeControl | null {
     return this.options.carrier?.control ?? null;
   }
 
-  private nextCarrier(): Frame['carrier'] {
+  private nextWriteMode(): Frame['carrier'] {
     if (this.options.carrier === undefined) return this.state.carrier;
     const next = this.options.carrier.control.next();
     const hasFailed = this.options.clock.now() - this.frameFilesFailedAtMs < FRAME_FILES_RETRY_MS;
@@ -329,7 +329,7 @@ export class OwnRegister {
   private writeInPlace(line: Uint8Array, sequence: number): void {
     const atMs = this.options.clock.now();
     // A reader can miss a burst write until the next write, and none follows the last frame [P-341].
-    const inBurst = this.isNextInBurst && !hasEnded(this.state);
+    const inBurst = this.isNextInBurst && !hasMasterExited(this.state);
     this.options.writer.write(line, sequence, inBurst);
     this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
   }
@@ -354,12 +354,12 @@ export class OwnRegister {
    * in.
    */
   private encodeWithCalls(state: FrameState, sequence: number): Uint8Array | null {
-    const text = frameText(state, sequence, JSON.stringify(state.calls));
+    const text = canonicalFrameText(state, sequence, JSON.stringify(state.calls));
     const shown = state.work?.shown;
     const shownBytes = shown === undefined ? 0 : Buffer.byteLength(JSON.stringify(shown));
     const takenBytes = Buffer.byteLength(text) - shownBytes;
     const calls = this.announceCalls(this.capacity - takenBytes - SEAL_BYTES_MAX);
-    const withCalls = calls === '' ? text : frameText(state, sequence, calls);
+    const withCalls = calls === '' ? text : canonicalFrameText(state, sequence, calls);
     return encodeText(withCalls, this.capacity, this.line);
   }
 

@@ -13,7 +13,7 @@ import type { Roster, View } from '../../base/records/record-kinds.ts';
 import { foundedBy, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { CandidatePace } from './candidate-pace.ts';
+import { CandidatePolling } from './candidate-polling.ts';
 import { stoppedEarly } from './events.ts';
 import { wakeRoot } from './wakeup-file.ts';
 import {
@@ -125,12 +125,12 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   let polledAtMs = clock.now();
   let reconnectUntilMs = polledAtMs;
   let context = given;
-  if (anyRun) context = ofRun(given, (await latestView(given, withHeartbeat(given)))?.run);
+  if (anyRun) context = switchToRun(given, (await latestView(given, withHeartbeat(given)))?.run);
   let reader = new RosterReader(context, await announce(context));
   // Disable change notifications. Otherwise each write on this host would wake every waiting
   // master.
   given.wakeup.follow?.([], { othersToo: false });
-  const pace = new CandidatePace(given);
+  const polling = new CandidatePolling(given);
   let why = '';
   let previous: View | null = null;
   for (;;) {
@@ -145,7 +145,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     }
     const latest = reader.previous;
     if (anyRun && latest !== null && latest.run !== context.roster.run) {
-      context = ofRun(given, latest.run);
+      context = switchToRun(given, latest.run);
       reader = new RosterReader(context, await announce(context), latest.view);
       continue;
     }
@@ -156,27 +156,27 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       const resumed = latest.previous !== '';
       return { view: latest, rank, resumed, reconnectMs: reconnectUntilMs - polledAtMs };
     }
-    pace.answer(reader);
+    polling.answer(reader);
     previous = latest;
     probation.follow(latest, reader.invitations);
-    const other = reader.ofOtherRelease();
-    if (other !== '') throw otherRelease(context, other);
-    const judgement = reader.judge();
-    if (judgement.kind === 'refuse')
-      throw new FlockstepError(knownCode(judgement.code), judgement.text);
-    if (judgement.kind === 'propose') {
+    const other = reader.describeOtherRelease();
+    if (other !== '') throw otherReleaseError(context, other);
+    const decision = reader.judge();
+    if (decision.kind === 'refuse')
+      throw new FlockstepError(knownCode(decision.code), decision.text);
+    if (decision.kind === 'propose') {
       await context.beforeFounding(previous);
       if (context.mayFound?.() === false) throw stoppedEarly();
-      await propose(context, reader, judgement.members);
+      await propose(context, reader, decision.members);
       continue;
     }
-    if (judgement.why !== why) context.onWait((why = judgement.why));
+    if (decision.why !== why) context.onWait((why = decision.why));
     await context.onTurn();
     checkStopped(context);
     if (polledAtMs >= deadline) throw timeoutError(context, why + reader.startedText);
-    await pace.sleep(reader);
+    await polling.sleep(reader);
     // These waits have their own bounds, so they do not count towards the join timeout [P-19].
-    if (judgement.untilGone === true || reader.isOpening || probation.isAwaited)
+    if (decision.untilGone === true || reader.isOpening || probation.isAwaited)
       deadline += clock.now() - turnAtMs;
   }
 };
@@ -194,12 +194,12 @@ const reconnectMsAfterOutage = (
   return isRecent || sincePollMs >= OUTAGE_MS_MIN ? reconnectMsOf(options) : 0;
 };
 
-const ofRun = (context: RendezvousContext, run = context.roster.run): RendezvousContext => {
+const switchToRun = (context: RendezvousContext, run = context.roster.run): RendezvousContext => {
   context.own.update({ run });
   return { ...context, roster: { ...context.roster, run } };
 };
 
-const otherRelease = ({ directory }: RendezvousContext, other: string): FlockstepError => {
+const otherReleaseError = ({ directory }: RendezvousContext, other: string): FlockstepError => {
   const path = directory.hostPath(layout.marker);
   return new FlockstepError(
     'E_IN_USE',

@@ -8,12 +8,12 @@
  * another by listing it as seen in its own register.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
+import { UNKNOWN_VERSION_PREFIX } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
 import { gatheredEarlier, possibleGatherers, type Presence } from './rules/gatherer.ts';
-import { largeViewBeatMs, paceFor, pollMsForViewSize } from './rules/pace.ts';
+import { largeViewBeatMs, memberIntervalsFor, pollMsForViewSize } from './rules/intervals.ts';
 import { EVICTED_TEXT } from './rules/view-change.ts';
 import {
   ROSTER,
@@ -23,12 +23,12 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import {
-  followsFirst,
+  followsRankZero,
   hasLiveOwnRun,
-  judgeJoin,
-  judgeRendezvous,
-  type Candidate,
-  type Judgement,
+  decideJoin,
+  decideRendezvous,
+  type RendezvousCandidate,
+  type RendezvousDecision,
   type PreviousMember,
   type RendezvousSnapshot,
 } from './rules/rendezvous.ts';
@@ -37,23 +37,23 @@ import {
   isRetirement,
   latestViewNumber,
   rankIn,
-  viewFault,
+  validateView,
   type Member,
 } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
 import { isWakeupFile, incarnationOfWakeup } from './wakeup-file.ts';
 import { invitationsIn, type Invitation } from './invitation.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { isLost, untilLostMs } from './pace.ts';
+import { isLost, untilLostMs } from './intervals.ts';
 import { PeerRegister, pollQuietly } from './peers.ts';
-import { hasEnded } from './rules/register.ts';
+import { hasMasterExited } from './rules/register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import {
   damagedRecord,
   readRecordOnce,
   readRecord,
   readUnlessRemoved,
-  type WaitOptions,
+  type RecordWaitOptions,
 } from '../../base/async/record-reader.ts';
 import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
@@ -137,10 +137,10 @@ const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 
 
 /** How long a gatherer may be silent (several heartbeats) before the next candidate replaces it. */
 const gathererSilentMs = ({ size, memberTtlMs }: MembershipOptions): number =>
-  Math.max(2_000, 4 * largeViewBeatMs(size, paceFor(memberTtlMs, false)));
+  Math.max(2_000, 4 * largeViewBeatMs(size, memberIntervalsFor(memberTtlMs, false)));
 
 /** The masters that have a record in this listing of the roster. */
-export const incarnationsIn = (names: readonly string[]): string[] =>
+export const incarnationsInRoster = (names: readonly string[]): string[] =>
   names.map((name) => (name.endsWith('.json') ? name.slice(0, -5) : '')).filter(isIncarnation);
 
 export const checkStopped = ({ stopped }: RendezvousContext): void => {
@@ -151,7 +151,7 @@ export const checkStopped = ({ stopped }: RendezvousContext): void => {
  * While waiting for a record to become visible, keeps the heartbeat going and honours a stop
  * request.
  */
-export const withHeartbeat = (context: RendezvousContext): WaitOptions => ({
+export const withHeartbeat = (context: RendezvousContext): RecordWaitOptions => ({
   meanwhile: () => {
     context.own.beat();
     checkStopped(context);
@@ -167,7 +167,7 @@ export class RosterReader {
   /** The latest view, if it marks the job as retired. */
   retirement: View | null = null;
   private readonly context: RendezvousContext;
-  private readonly waiting: WaitOptions;
+  private readonly waiting: RecordWaitOptions;
   private readonly self: Roster;
   private readonly rosters = new Map<string, Roster>();
   private readonly registers = new Map<string, PeerRegister>();
@@ -197,7 +197,7 @@ export class RosterReader {
    */
   private get isFollowing(): boolean {
     const { self, gatherers } = this;
-    return followsFirst(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
+    return followsRankZero(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
   }
 
   /** True once a gatherer has seen this candidate. */
@@ -308,7 +308,8 @@ export class RosterReader {
     const all = [...this.registers.values()];
     if (!this.joinsLargeView || root === undefined) return all;
     const isAlive = (register: PeerRegister): boolean =>
-      !hasEnded(register.frame) && register.silentForMs(clock.now()) < options.memberTtlMs / 4;
+      !hasMasterExited(register.frame) &&
+      register.silentForMs(clock.now()) < options.memberTtlMs / 4;
     if (isAlive(root)) return [root];
     const other = this.registersOf(this.members).find((each) => each.hasMoved && isAlive(each));
     return other === undefined ? all : [root, other];
@@ -322,15 +323,15 @@ export class RosterReader {
     });
   }
 
-  judge(): Judgement {
+  judge(): RendezvousDecision {
     const { self } = this;
     const { failFast, join } = this.context.options;
     const snapshot = this.snapshot();
     const isJoining = self.wants === 'join' || (failFast !== true && hasLiveOwnRun(snapshot));
-    if (!isJoining) return judgeRendezvous(snapshot);
+    if (!isJoining) return decideRendezvous(snapshot);
     const [member = null] = this.members.flatMap((each) => this.rosters.get(each) ?? []);
     const lock = self.lock === 'auto' ? null : this.lockInUse();
-    return judgeJoin({ ...snapshot, member, lock, requiresRun: join?.anyRun !== true });
+    return decideJoin({ ...snapshot, member, lock, requiresRun: join?.anyRun !== true });
   }
 
   private lockInUse(): LockKind | null {
@@ -378,7 +379,7 @@ export class RosterReader {
   }
 
   private async pollRegisters(due: readonly PeerRegister[]): Promise<void> {
-    const registers = due.filter(({ frame }) => !hasEnded(frame));
+    const registers = due.filter(({ frame }) => !hasMasterExited(frame));
     await prefetchRegisters(this.context, registers);
     for (const register of registers) register.poll();
   }
@@ -390,9 +391,9 @@ export class RosterReader {
     if (latest === ((this.previous ?? this.retirement)?.view ?? 0)) return;
     const path = layout.view(latest);
     const view = await readRecord(this.context, path, VIEW, this.waiting);
-    const fault = viewFault(view, latest);
-    if (fault !== '') throw damagedRecord(directory, path, fault);
-    if (rankIn(view, this.self.incarnation) === null) await this.checkUnnamed(latest);
+    const problem = validateView(view, latest);
+    if (problem !== '') throw damagedRecord(directory, path, problem);
+    if (rankIn(view, this.self.incarnation) === null) await this.checkNeverAdmitted(latest);
     [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
   }
 
@@ -405,7 +406,7 @@ export class RosterReader {
    * stalled. It can never be admitted again, so it must stop before it answers the current root
    * [P-193].
    */
-  private async checkUnnamed(latest: number): Promise<void> {
+  private async checkNeverAdmitted(latest: number): Promise<void> {
     for (let number = (this.unnamedUpTo ?? latest) + 1; number < latest; number++) {
       const view = await readRecord(this.context, layout.view(number), VIEW, this.waiting);
       if (rankIn(view, this.self.incarnation) === null) continue;
@@ -420,11 +421,11 @@ export class RosterReader {
     const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
     this.announced = names.length - this.invitations.length;
-    const listed = incarnationsIn(names);
+    const listed = incarnationsInRoster(names);
     const { members } = this;
     const earlier = new Set(members);
     this.candidates = listed.filter((incarnation) => !earlier.has(incarnation));
-    this.gatherers = followsFirst(this.self)
+    this.gatherers = followsRankZero(this.self)
       ? this.candidates.filter((incarnation) => waking.has(incarnation))
       : possibleGatherers(this.preceding, (incarnation) => this.presenceOf(incarnation));
     const readsAll = !this.isFollowing && !this.joinsLargeView;
@@ -449,7 +450,7 @@ export class RosterReader {
     const { options } = this.context;
     const register = this.registers.get(incarnation);
     if (register === undefined) return 'unknown';
-    if (hasEnded(register.frame)) return 'ended';
+    if (hasMasterExited(register.frame)) return 'ended';
     // Measure silence only up to the last poll, because this master may itself have been stalled
     // since then.
     if (register.silentForMs(register.polledAt) > gathererSilentMs(options)) return 'silent';
@@ -479,7 +480,7 @@ export class RosterReader {
   }
 
   /** Describes a live master of another release, whose records are incompatible, or returns ''. */
-  ofOtherRelease(): string {
+  describeOtherRelease(): string {
     const { directory } = this.context;
     const previous = this.seenOfPrevious();
     const alive = (previous?.members ?? []).filter(({ state }) => state === 'alive');
@@ -490,7 +491,7 @@ export class RosterReader {
       const opened = readRecordOnce(directory, path, ROSTER);
       const isOther = opened.ok
         ? opened.value.schema !== ROSTER.schema
-        : opened.reason.startsWith(UNKNOWN_VERSION);
+        : opened.reason.startsWith(UNKNOWN_VERSION_PREFIX);
       if (isOther) return describeMember(member);
     }
     const { candidates } = this.snapshot();
@@ -499,7 +500,7 @@ export class RosterReader {
   }
 
   snapshot(): RendezvousSnapshot {
-    const candidates: Candidate[] = [{ roster: this.self, live: true, failure: null }];
+    const candidates: RendezvousCandidate[] = [{ roster: this.self, live: true, failure: null }];
     // Members of the previous view are not treated as candidates.
     const earlier = new Set(this.members);
     for (const [incarnation, roster] of this.rosters) {
@@ -522,10 +523,12 @@ export class RosterReader {
    * In a large run without preassigned ranks, fills the remaining places with candidates that
    * arrived but died while waiting, so that the run can still start.
    */
-  private withGatheredEarlier(candidates: readonly Candidate[]): readonly Candidate[] {
+  private withGatheredEarlier(
+    candidates: readonly RendezvousCandidate[],
+  ): readonly RendezvousCandidate[] {
     const { size, rank } = this.self;
     if (size <= MASTERS_INLINE_MAX || rank !== null || this.isFollowing) return candidates;
-    const idOf = ({ roster }: Candidate): string => roster.incarnation;
+    const idOf = ({ roster }: RendezvousCandidate): string => roster.incarnation;
     const live = candidates.filter((each) => each.live).map(idOf);
     const others = candidates.filter((each) => !each.live && each.failure === null).map(idOf);
     // A candidate that may still answer must not lose its place to a dead one.
@@ -544,7 +547,7 @@ export class RosterReader {
   private state(member: Member): PreviousMember {
     const register = this.registers.get(member.incarnation);
     const frame = register?.frame ?? null;
-    if (hasEnded(frame)) return { member, state: 'gone' };
+    if (hasMasterExited(frame)) return { member, state: 'gone' };
     if (register === undefined) return { member, state: 'unknown' };
     const { memberTtlMs } = this.context.options;
     const isMissing = (): boolean => this.context.isMissing?.(member) === true;

@@ -7,7 +7,7 @@ import {
   readRecord,
   readRecordOnce,
   type ReadPorts,
-  type WaitOptions,
+  type RecordWaitOptions,
 } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isRetirement, latestViewNumber } from './rules/view.ts';
@@ -18,7 +18,10 @@ type Members = Pick<View, 'run' | 'members'>;
  * Reads the first available roster record, the file in which a member announced its options. Any
  * member's will do, because all agree on the release, cluster key and timing.
  */
-export const rosterOf = (directory: SharedDirectory, { run, members }: Members): Roster | null => {
+export const readMemberRoster = (
+  directory: SharedDirectory,
+  { run, members }: Members,
+): Roster | null => {
   for (const { incarnation } of members) {
     const roster = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
     if (roster.ok) return roster.value;
@@ -30,17 +33,20 @@ export const rosterOf = (directory: SharedDirectory, { run, members }: Members):
  * The longest TTL among these members. Storage formats 1 to 4 did not record it, so the default is
  * assumed for them.
  */
-export const memberTtlOf = (directory: SharedDirectory, { run, members }: Members): number =>
+export const readMemberTtl = (directory: SharedDirectory, { run, members }: Members): number =>
   Math.max(
     ...members.map(
       (member) =>
-        rosterOf(directory, { run, members: [member] })?.memberTtlMs ??
+        readMemberRoster(directory, { run, members: [member] })?.memberTtlMs ??
         MEMBERSHIP_DEFAULTS.memberTtlMs,
     ),
   );
 
 /** Reads the latest view. Returns null if there is none, or if it marks the job as retired. */
-export const latestView = async (ports: ReadPorts, waiting?: WaitOptions): Promise<View | null> => {
+export const latestView = async (
+  ports: ReadPorts,
+  waiting?: RecordWaitOptions,
+): Promise<View | null> => {
   const { directory } = ports;
   const names = await withRetry(directory, () => directory.listFresh(layout.views));
   const latest = latestViewNumber(names ?? []);

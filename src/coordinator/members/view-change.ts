@@ -11,22 +11,22 @@ import { sealRecord } from '../../base/records/envelope.ts';
 import { timingDigest } from './rules/configuration.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Roster } from '../../base/records/record-kinds.ts';
-import { fittingJoiners, type JoinerStatus } from './rules/rendezvous.ts';
+import { compatibleJoiners, type JoinerStatus } from './rules/rendezvous.ts';
 import {
   endsJob,
   neededChange,
   turnOf,
-  type Change,
+  type MembershipChange,
   type MemberStatus,
   type MemberState,
 } from './rules/view-change.ts';
 import type { Member } from './rules/view.ts';
 import { Candidates, type PastMembers } from './candidates.ts';
 import type { ViewMembership } from './membership.ts';
-import { isLost, paceOf } from './pace.ts';
+import { isLost, memberIntervalsOf } from './intervals.ts';
 import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
-import { hasEnded } from './rules/register.ts';
+import { hasMasterExited } from './rules/register.ts';
 
 /** Joins or departures within this time of each other are batched into one view change [P-192]. */
 const BATCH_MS = 250;
@@ -57,7 +57,7 @@ const TURN_SHARE = 1 / 10;
 export type Joiner = Pick<JoinerStatus, 'roster' | 'client'>;
 
 /** Root's side of the probations [P-196]. */
-export interface Examination {
+export interface ProbationReviewer {
   /**
    * Starts the probations that these live candidates need. Returns the candidates that may be
    * admitted, and whether any are still on probation.
@@ -80,7 +80,7 @@ export interface ViewChangeContext {
   /** True while a renewal is in flight. It ends by its deadline, and may end the job. */
   readonly isRenewing: () => boolean;
   /** Null until the view is open. */
-  readonly examination: () => Examination | null;
+  readonly examination: () => ProbationReviewer | null;
   /** The ids of former members, which must never be admitted again. */
   readonly past: PastMembers;
   /**
@@ -181,7 +181,7 @@ export class ViewChange {
   private awaitsLosses(now: number, members: readonly MemberStatus[], sinceMs: number): boolean {
     const { membership } = this.context;
     const { peers, options } = membership;
-    const { beatMs } = paceOf(membership);
+    const { beatMs } = memberIntervalsOf(membership);
     if (!peers.isLargeView || peers.root !== null || now - sinceMs >= beatMs) return false;
     return this.staying(members).some(
       (each) => each.silentForMs(now) > options.memberTtlMs - beatMs,
@@ -258,7 +258,7 @@ export class ViewChange {
     const frame = register?.frame ?? null;
     // This member's failure ends the whole job, so no view must continue without it.
     if (frame?.failure && endsJob(frame.failure.code)) return 'here';
-    if (register === null || hasEnded(frame)) return 'gone';
+    if (register === null || hasMasterExited(frame)) return 'gone';
     if (!peers.watched.includes(member.rank)) return 'here';
     const isMissing = (): boolean => ports.isMissing?.(member) === true;
     const allowedMs = register.allowedSilenceMs(options.memberTtlMs);
@@ -283,7 +283,7 @@ export class ViewChange {
     if (rank !== 0 || examination === null || !mayJoinWithChange()) return [];
     await prefetchRegisters(membership.ports, this.candidates.registers);
     const candidates = this.candidates.poll(options.memberTtlMs);
-    const fitting = fittingJoiners(
+    const fitting = compatibleJoiners(
       view,
       { timing: this.timing, clusterKey, lock: membership.lock.kind },
       candidates,
@@ -296,7 +296,7 @@ export class ViewChange {
     }
     this.joinSinceMs ??= now;
     const { peers } = membership;
-    const suspectMs = Math.max(SUSPECT_MS_MIN, MISSED_BEATS * paceOf(membership).beatMs);
+    const suspectMs = Math.max(SUSPECT_MS_MIN, MISSED_BEATS * memberIntervalsOf(membership).beatMs);
     // Proving a large view is expensive, so require a heartbeat from every member since the
     // candidate arrived [P-191].
     const waitedMs = now - this.joinSinceMs;
@@ -330,7 +330,7 @@ export class ViewChange {
   }
 
   /** Creates the next view unless another proposer was first. */
-  private async propose(change: Change): Promise<void> {
+  private async propose(change: MembershipChange): Promise<void> {
     const { ports, view } = this.context.membership;
     const body = {
       schema: 'flockstep-view-v2',

@@ -12,9 +12,9 @@ import { layout } from '../../base/records/layout.ts';
 import { OWN_NAME_TIMEOUT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
 import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
-import { latestViewNumber, rankIn, viewFault, nameOfRank } from './rules/view.ts';
+import { latestViewNumber, rankIn, validateView, nameOfRank } from './rules/view.ts';
 import type { ViewMembership } from './membership.ts';
-import { paceOf } from './pace.ts';
+import { memberIntervalsOf } from './intervals.ts';
 import { PolledRead } from '../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
@@ -82,7 +82,7 @@ export class ViewMonitor {
   async check({ opening = false } = {}): Promise<View | null> {
     const { peers, ports, view, options } = this.membership;
     const now = ports.clock.now();
-    const { beatMs, pollMs } = paceOf(this.membership);
+    const { beatMs, pollMs } = memberIntervalsOf(this.membership);
     // Reading all registers of a large view takes time, especially on a busy server.
     const readingMs = peers.isLargeView ? options.memberTtlMs / 4 : 0;
     if (now - this.checkedAtMs > SELF_STOPPED_MS + pollMs + readingMs) this.restart();
@@ -96,19 +96,19 @@ export class ViewMonitor {
     const listingMs = isRootLive ? idleListingMs : LISTING_MS;
     if (isAnnounced || now - this.listedAtMs >= listingMs) {
       this.listedAtMs = now;
-      const next = await this.newerView();
+      const next = await this.readNewerView();
       if (next !== null) return next;
       if (!opening) await this.checkAborts();
     }
     if (this.isFixed) this.checkLost(now);
     if (this.change === null) return null;
-    return (await this.change.step(now)) ? this.newerView() : null;
+    return (await this.change.step(now)) ? this.readNewerView() : null;
   }
 
   /** Returns E_EVICTED if a newer view has dropped this master, otherwise null. */
   async eviction(): Promise<FlockstepError | null> {
     try {
-      await this.newerView();
+      await this.readNewerView();
       return null;
     } catch (error) {
       if (hasCode(error, 'E_EVICTED')) return error;
@@ -146,15 +146,15 @@ export class ViewMonitor {
    * Returns the latest view if it is newer than this master's. Throws E_EVICTED if it drops this
    * master.
    */
-  private async newerView(): Promise<View | null> {
+  private async readNewerView(): Promise<View | null> {
     const { ports, view, incarnation } = this.membership;
     const { directory } = ports;
     const latest = latestViewNumber(this.views.poll(() => directory.listFresh(layout.views)) ?? []);
     if (latest <= view.view) return null;
     const path = layout.view(latest);
     const next = await readRecord(ports, path, VIEW, LISTED);
-    const fault = viewFault(next, latest);
-    if (fault !== '') throw damagedRecord(directory, path, fault);
+    const problem = validateView(next, latest);
+    if (problem !== '') throw damagedRecord(directory, path, problem);
     if (this.change !== null && rankIn(next, incarnation) !== null) return next;
     throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
   }

@@ -10,10 +10,10 @@ import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts'
 import { layout } from '../../base/records/layout.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-const ENDING = '.bell';
+const SUFFIX = '.bell';
 
 export const wakeupPath = (run: string, incarnation: string): SharedPath =>
-  `${layout.roster(run)}/${incarnation}${ENDING}`;
+  `${layout.roster(run)}/${incarnation}${SUFFIX}`;
 
 /**
  * Creates a wake-up file, unless it already exists. The file has two other uses: rank 0 of a large
@@ -29,9 +29,9 @@ export const wakeRoot = async (
   await directory.createOnce(wakeupPath(run, incarnation), Buffer.from('\n'), options);
 };
 
-export const incarnationOfWakeup = (name: string): string => name.slice(0, -ENDING.length);
+export const incarnationOfWakeup = (name: string): string => name.slice(0, -SUFFIX.length);
 
-export const isWakeupFile = (name: string): boolean => name.endsWith(ENDING);
+export const isWakeupFile = (name: string): boolean => name.endsWith(SUFFIX);
 
 /** Removes the wake-up files in a listing of the roster, and returns true if there were any. */
 export const takeWakeupFiles = (

@@ -18,7 +18,7 @@ import type { ProofResult } from './rules/result.ts';
 const pathOf = (epoch: string, key: EvidenceKey): string =>
   `${layout.proofDelays(epoch)}/${evidenceName(key)}`;
 
-const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] =>
+const listKeys = (directory: SharedDirectory, epoch: string): EvidenceKey[] =>
   evidenceKeys(directory.listFresh(layout.proofDelays(epoch)) ?? []);
 
 export class DelayStore {
@@ -48,7 +48,7 @@ export class DelayStore {
     });
     try {
       if (this.#keys === null) await directory.makeDirectory(layout.proofDelays(epoch));
-      const keys = (this.#keys ??= keysIn(directory, epoch));
+      const keys = (this.#keys ??= listKeys(directory, epoch));
       // Only this view's root writes this file, so there is no race.
       const options = { durable: false, alone: true };
       await directory.createOnce(pathOf(epoch, { view, generation }), bytes, options);
@@ -64,12 +64,12 @@ export class DelayStore {
 }
 
 /** The readable records among the last `count` of a view, newest first. */
-export const recentDelays = (
+export const readRecentDelays = (
   directory: SharedDirectory,
   { epoch, view }: { readonly epoch: string; readonly view: number },
   count: number,
 ): ProofDelays[] =>
-  keysIn(directory, epoch)
+  listKeys(directory, epoch)
     .filter((key) => key.view === view)
     .slice(-count)
     .toReversed()

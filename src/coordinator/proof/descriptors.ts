@@ -16,7 +16,12 @@ import type {
 import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
-import { boundedBy, contain, FAIR_FRACTION, type Bounded } from '../../base/async/containment.ts';
+import {
+  boundedBy,
+  ignoreOrdinaryError,
+  FAIR_FRACTION,
+  type Bounded,
+} from '../../base/async/containment.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
@@ -53,7 +58,7 @@ export const callForEach = async <T, R>(
 export const sameFile = (left: FileIdentity, right: FileIdentity): boolean =>
   left.device === right.device && left.inode === right.inode;
 
-export const stateOf = (outcome: LockOutcome): string =>
+export const describeLockOutcome = (outcome: LockOutcome): string =>
   outcome.kind === 'failed' ? `failed: ${outcome.text}` : outcome.kind;
 
 interface Closable {
@@ -78,7 +83,7 @@ export interface ProvedFiles {
   readonly locks: Map<string, FileIdentity>;
 }
 
-export const noFiles = (): ProvedFiles => ({ root: null, locks: new Map() });
+export const emptyProvedFiles = (): ProvedFiles => ({ root: null, locks: new Map() });
 
 interface DescriptorSources extends Pick<ControlPorts, 'locks' | 'clock'> {
   readonly proved?: ProvedFiles;
@@ -104,7 +109,7 @@ export class ProofDescriptors {
     const budgetMs = Math.max(0, deadlineMs - clock.now());
     const marginMs = Math.min(OPERATION_MARGIN_MS_MAX, budgetMs * OPERATION_MARGIN_FRACTION);
     this.#sources = sources;
-    this.#proved = sources.proved ?? noFiles();
+    this.#proved = sources.proved ?? emptyProvedFiles();
     this.#record = lockRecord(sources.epoch);
     this.#untilMs = deadlineMs - marginMs;
     this.bounded = boundedBy(clock, this.#untilMs, budgetMs * FAIR_FRACTION);
@@ -226,7 +231,9 @@ export class ProofDescriptors {
   async closeAll(also: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;
     const quietly = (operation: () => Promise<unknown>): Promise<unknown> =>
-      boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation).catch(contain);
+      boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation).catch(
+        ignoreOrdinaryError,
+      );
     this.#isOver = true;
     const open = [...this.#open];
     this.#open.clear();

@@ -31,8 +31,8 @@ import type { ProofResult } from './rules/result.ts';
 import type { Visibility } from './rules/visibility.ts';
 import { EVIDENCE, type Evidence } from '../../base/records/record-kinds.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
-import { openAt } from '../../base/async/record-reader.ts';
-import type { Finding } from '../../base/records/inspection.ts';
+import { readRecordOrReason } from '../../base/async/record-reader.ts';
+import type { InspectionFinding } from '../../base/records/inspection.ts';
 
 /** How many excess records may accumulate before a failed removal becomes an error. */
 const SURPLUS_MAX = EVIDENCE_KEPT_MAX;
@@ -103,7 +103,7 @@ export class EvidenceStore {
     if (this.#keys !== null) return this.#keys;
     const { epoch } = this.#about;
     await this.#directory.makeContainers([layout.evidences(epoch)]);
-    this.#keys = (await withRetry(this.#directory, () => keysIn(this.#directory, epoch))) ?? [];
+    this.#keys = (await withRetry(this.#directory, () => listKeys(this.#directory, epoch))) ?? [];
     return this.#keys;
   }
 
@@ -126,7 +126,7 @@ export class EvidenceStore {
 }
 
 /** Returns null if there is no evidence directory. */
-const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] | null => {
+const listKeys = (directory: SharedDirectory, epoch: string): EvidenceKey[] | null => {
   const names = directory.listFresh(layout.evidences(epoch));
   return names === null ? null : evidenceKeys(names);
 };
@@ -134,14 +134,14 @@ const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] | null
 export interface EvidenceAudit {
   /** The records that could be decoded, in order. */
   readonly records: readonly Evidence[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly InspectionFinding[];
 }
 
 /** Reads and verifies all evidence of an epoch. Throws only if the directory cannot be read. */
 export const auditEvidence = (directory: SharedDirectory, epoch: string): EvidenceAudit => {
   const records: { key: EvidenceKey; record: Evidence }[] = [];
-  const findings: Finding[] = [];
-  const listed = keysIn(directory, epoch);
+  const findings: InspectionFinding[] = [];
+  const listed = listKeys(directory, epoch);
   if (listed === null)
     throw new FlockstepError(
       'E_DIRECTORY',
@@ -150,7 +150,7 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
     );
   for (const key of listed) {
     const path = layout.evidence(epoch, evidenceName(key));
-    const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
+    const opened = readRecordOrReason(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     // A running job removes old records while they are being read.
     if (opened === null) continue;
     if (typeof opened === 'string') findings.push({ path, text: opened });
@@ -165,10 +165,10 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
 };
 
 /** The newest record that can be decoded, without verifying it; null if there is none. */
-export const newestEvidence = (directory: SharedDirectory, epoch: string): Evidence | null => {
-  for (const key of (keysIn(directory, epoch) ?? []).toReversed()) {
+export const readNewestEvidence = (directory: SharedDirectory, epoch: string): Evidence | null => {
+  for (const key of (listKeys(directory, epoch) ?? []).toReversed()) {
     const path = layout.evidence(epoch, evidenceName(key));
-    const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
+    const opened = readRecordOrReason(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     if (opened !== null && typeof opened !== 'string') return opened;
   }
   return null;

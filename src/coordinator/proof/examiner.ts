@@ -13,16 +13,16 @@ import { registerCapacityBytes } from '../../base/records/limits.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import type { Roster } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { CarrierControl } from '../members/carrier.ts';
+import { WriteModeControl } from '../members/write-mode.ts';
 import { removeFrameFiles } from '../members/frame-files.ts';
 import { invitationPath, type Invitation } from '../members/invitation.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { OwnRegister } from '../members/register.ts';
 import { newFrameState } from '../members/rules/register.ts';
-import type { Examination, Joiner } from '../members/view-change.ts';
-import { lockLabelOf, runProbation, undecidedBy } from './probation.ts';
-import { reachOf, type Member } from './rules/phases.ts';
-import { EXAMINER, type ProbationVerdict } from './rules/probation.ts';
+import type { ProbationReviewer, Joiner } from '../members/view-change.ts';
+import { lockLabelOf, runProbation, inconclusiveFromError } from './probation.ts';
+import { reachOf, type ProofMember } from './rules/phases.ts';
+import { EXAMINER, type ProbationDecision } from './rules/probation.ts';
 
 /**
  * Limits concurrent probations. Each costs root about 150 file operations, most of which block its
@@ -32,9 +32,9 @@ const AT_ONCE_MAX = 16;
 /** The delay before an inconclusive probation is repeated. */
 const RETRY_MS = 1_000;
 
-export class Examiner implements Examination {
+export class ProbationExaminer implements ProbationReviewer {
   private readonly membership: ViewMembership;
-  private readonly members: readonly Member[];
+  private readonly members: readonly ProofMember[];
   private readonly fatal: (error: unknown) => void;
   private readonly provedClients: Set<string>;
   private readonly failedClients = new Set<string>();
@@ -46,7 +46,7 @@ export class Examiner implements Examination {
   /** `members` lists the participants of the view's first proof. */
   constructor(
     membership: ViewMembership,
-    members: readonly Member[],
+    members: readonly ProofMember[],
     fatal: (error: unknown) => void,
   ) {
     this.membership = membership;
@@ -87,8 +87,8 @@ export class Examiner implements Examination {
     const candidate = joiner.roster.incarnation;
     const invitation = { candidate, id: ports.random.hex(16), view: view.view };
     const ended = this.examine(invitation, joiner)
-      .catch(undecidedBy)
-      .then((verdict) => this.record(joiner, verdict))
+      .catch(inconclusiveFromError)
+      .then((result) => this.record(joiner, result))
       // A later view cleans up any files that cannot be removed now.
       .then(() => this.removeFiles(invitation).catch(ignoreFailure))
       .catch(this.fatal)
@@ -110,7 +110,7 @@ export class Examiner implements Examination {
     this.membership.ports.reach?.({ here, elsewhere: elsewhere + this.running.size });
   }
 
-  private async examine(invitation: Invitation, { client }: Joiner): Promise<ProbationVerdict> {
+  private async examine(invitation: Invitation, { client }: Joiner): Promise<ProbationDecision> {
     const { view, options, ports, observation, lock } = this.membership;
     const clients = new Set(this.members.map(({ client }) => client)).size;
     const own = this.openRegister(invitation.id);
@@ -147,7 +147,7 @@ export class Examiner implements Examination {
       writer: directory.createRegister(layout.register(id), capacity),
       capacity,
       carrier: {
-        control: new CarrierControl({ clock, option, readsQuickly: () => false }),
+        control: new WriteModeControl({ clock, option, readsQuickly: () => false }),
         openFrameFiles: () => directory.createTrail(layout.trail(id)),
       },
       // Write errors need no handling: the probation times out as inconclusive.
@@ -157,12 +157,12 @@ export class Examiner implements Examination {
     });
   }
 
-  private record({ roster, client }: Joiner, verdict: ProbationVerdict): void {
+  private record({ roster, client }: Joiner, result: ProbationDecision): void {
     const { clock, log, wakeup } = this.membership.ports;
-    if (verdict.kind === 'passed') this.pass(client, verdict.lock);
-    else if (verdict.kind === 'refused') log.warn({}, verdict.text);
-    else log.info({ error: verdict.why }, `the probation of host ${roster.host} is undecided`);
-    const pauseMs = verdict.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
+    if (result.kind === 'passed') this.pass(client, result.lock);
+    else if (result.kind === 'refused') log.warn({}, result.text);
+    else log.info({ error: result.why }, `the probation of host ${roster.host} is undecided`);
+    const pauseMs = result.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
     this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);
     wakeup.nudge();
   }

@@ -14,7 +14,7 @@ import {
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ProofResult } from './rules/result.ts';
 import type { ViewMembership } from '../members/membership.ts';
-import { decodeFailure, isSlow } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure, isSlow } from '../../base/records/proof-failure.ts';
 
 /**
  * How long to wait after a timeout for a peer to report the real cause. A short wait is enough,
@@ -22,20 +22,20 @@ import { decodeFailure, isSlow } from '../../base/records/proof-failure.ts';
  */
 const PEER_REPORT_MS = 2 * HEARTBEAT_MS;
 
-const slow = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => {
+const slowProofError = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
   const why = `${result.error}; --cluster-timeout ${seconds(clusterTimeoutMs)}`;
   const text = `too slow: after ${seconds(result.elapsedMs)} the lock was not proved yet (${why})`;
   return new FlockstepError('E_SLOW', boundedText(text));
 };
 
-export const failedProof = async (
+export const diagnoseFailedProof = async (
   { observation, options, peers, ports, view }: ViewMembership,
   result: ProofResult,
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
   counts?: (code: string) => boolean,
 ): Promise<FlockstepError> => {
-  const failure = decodeFailure(result.error);
+  const failure = decodeProofFailure(result.error);
   const isTimeout = isSlow(failure);
   if (isTimeout) await ports.clock.sleep(PEER_REPORT_MS);
   const polled = peers.pollWatched();
@@ -45,7 +45,7 @@ export const failedProof = async (
   const peerFailure = peers.failure(counts);
   const hasPeerFailed = peerFailure !== null && peerFailure.code !== 'E_SLOW';
   if (isTimeout && observation.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
-    return slow(result, options.clusterTimeoutMs);
+    return slowProofError(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
   const atStart = failure.kind === 'task-limit' ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
   const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';

@@ -18,10 +18,14 @@ import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { LockChoice } from '../members/lock-choice.ts';
-import { newestEvidence } from './evidence.ts';
+import { readNewestEvidence } from './evidence.ts';
 import { observeHost } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
-import { decodeFailure, isLocalOrMissing, isUnanswered } from '../../base/records/proof-failure.ts';
+import {
+  decodeProofFailure,
+  isLocalOrMissing,
+  isUnanswered,
+} from '../../base/records/proof-failure.ts';
 
 /**
  * Truncating a probe error to this length leaves room for the appended advice, and for the rank
@@ -49,9 +53,9 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
  * The lock type in the newest evidence record, if that records a successful proof of this view;
  * otherwise null.
  */
-export const lockOfView = (directory: SharedDirectory, view: View): LockKind | null => {
+export const readLockKindOfView = (directory: SharedDirectory, view: View): LockKind | null => {
   try {
-    const record = newestEvidence(directory, view.epoch);
+    const record = readNewestEvidence(directory, view.epoch);
     return record?.view === view.view && record.clean ? (record.lock ?? 'flock') : null;
   } catch (error) {
     if (mustPropagate(error)) throw error;
@@ -73,12 +77,12 @@ export const probeAtStart = async (
   option: LockOption,
   joinsByNames: () => Promise<boolean>,
 ): Promise<LocalLock> => {
-  const asking = async (wish: LockOption): Promise<LocalLock> => {
-    const lock = new LockChoice(wish);
+  const asking = async (preference: LockOption): Promise<LocalLock> => {
+    const lock = new LockChoice(preference);
     return { lock, observation: await probe(ports, lock.kind) };
   };
   const first = await asking(option);
-  if (option !== 'auto' || !isLocalOrMissing(decodeFailure(first.observation.localError)))
+  if (option !== 'auto' || !isLocalOrMissing(decodeProofFailure(first.observation.localError)))
     return first;
   if (await joinsByNames()) return asking('names');
   const second = await asking('fcntl');
@@ -105,7 +109,7 @@ const observationFor = async (
 };
 
 /** The inputs of a proof that depend on which kind of lock is tried. */
-export interface Attempt {
+export interface ProofAttempt {
   readonly lock: LockKind;
   readonly observation: LocalObservation;
   /**
@@ -122,26 +126,26 @@ export interface Attempt {
  */
 export const proveSomeKind = async (
   own: LocalLock & { readonly ports: ProbePorts },
-  wishes: readonly LockOption[],
-  attempt: (attempt: Attempt) => Promise<ProofResult>,
+  preferences: readonly LockOption[],
+  attempt: (attempt: ProofAttempt) => Promise<ProofResult>,
 ): Promise<ProofResult> => {
   const run = async (lock: LockKind): Promise<ProofResult> => {
     const ofAttempt = (exchange: Exchange): Exchange =>
       lock === 'flock' ? exchange : (phase, payload) => exchange(`${lock}-${phase}`, payload);
     return attempt({ lock, observation: await observationFor(own, lock), ofAttempt });
   };
-  const [kind, fallback] = kindsToTry(wishes);
+  const [kind, fallback] = kindsToTry(preferences);
   if (kind === undefined) {
-    const asked = [...new Set(wishes)].sort().join(', ');
+    const asked = [...new Set(preferences)].sort().join(', ');
     const error = `the masters ask for different locks (${asked}): all need the same --lock`;
     return failedResult({ generation: 0n, capability: null, phases: [], elapsedMs: 0 }, { error });
   }
   const first = await run(kind);
-  const failure = decodeFailure(first.error);
+  const failure = decodeProofFailure(first.error);
   // A host whose own probes failed has tried fcntl already.
   if (fallback === undefined || failure.hasTriedBothLocks || !isLocalOrMissing(failure))
     return first;
   const second = await run(fallback);
-  if (second.clean || isUnanswered(decodeFailure(second.error))) return second;
+  if (second.clean || isUnanswered(decodeProofFailure(second.error))) return second;
   return { ...first, error: boundedWith(first.error, LOCK_TEXTS.bothFailed) };
 };

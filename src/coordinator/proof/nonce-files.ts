@@ -12,11 +12,16 @@
  * in a view's first proof the lowest rank removes every file that no member announced. Nonces are
  * never written to the lock file.
  */
-import { openRecord, openText, sealRecord, sealText } from '../../base/records/envelope.ts';
+import {
+  openRecord,
+  parseSealedRecord,
+  sealRecord,
+  sealText,
+} from '../../base/records/envelope.ts';
 import { NONCE, type Nonce } from '../../base/records/generated/nonce.ts';
 import { layout } from '../../base/records/layout.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../base/records/limits.ts';
-import type { Way } from './rules/phases.ts';
+import type { ReadMethod } from './rules/phases.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
@@ -41,12 +46,12 @@ export const nonceLine = (nonce: string, sequence: number): Uint8Array => {
 };
 
 /** The latest nonce in a record or in a file rewritten in place; null if the bytes are damaged. */
-export const nonceIn = (bytes: Uint8Array): string | null => {
+export const parseLatestNonce = (bytes: Uint8Array): string | null => {
   let latest: Nonce | null = null;
   for (const slot of [0, 1]) {
     const start = slot * REGISTER_PAGE_BYTES;
     const line = Buffer.from(bytes.subarray(start, start + REGISTER_PAGE_BYTES)).toString('utf8');
-    const opened = openText(line.trimEnd(), NONCE);
+    const opened = parseSealedRecord(line.trimEnd(), NONCE);
     if (opened.ok && (latest === null || opened.value.sequence > latest.sequence))
       latest = opened.value;
   }
@@ -54,7 +59,7 @@ export const nonceIn = (bytes: Uint8Array): string | null => {
 };
 
 /** For each read method: '' if it returned the nonce, otherwise what was wrong. */
-export type NonceReadings = Readonly<Record<Way, string>>;
+export type NonceReadings = Readonly<Record<ReadMethod, string>>;
 
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
@@ -187,7 +192,7 @@ export class NonceFiles {
   #readByReopening(file: string, nonce: string): string {
     const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
     if (bytes === null) return 'file is absent';
-    const found = nonceIn(bytes);
+    const found = parseLatestNonce(bytes);
     if (found === null) return 'content is damaged';
     return found === nonce ? '' : 'content is stale';
   }

@@ -14,7 +14,12 @@ import {
 } from '../../base/ports/identity.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { boundedText, isFlockstepError } from '../../base/errors/errors.ts';
-import { isClient, failedResult, isCapability, type ProofResult } from './rules/result.ts';
+import {
+  isClient,
+  failedResult,
+  isFileSystemCapability,
+  type ProofResult,
+} from './rules/result.ts';
 import { isGeneration, type Generation } from './rules/digest.ts';
 import { describe, mustPropagate } from '../../base/async/containment.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
@@ -121,7 +126,7 @@ export const containProof = async (
     if (mustPropagate(error)) throw error;
     const generation = isGeneration(about.generation) ? about.generation : 0n;
     const { capability: observed } = about.observation;
-    const capability = isCapability(observed) ? observed : null;
+    const capability = isFileSystemCapability(observed) ? observed : null;
     const facts = { generation, capability, phases: [], elapsedMs: 0 };
     return failedResult(facts, { error: `cluster lock qualification raised: ${describe(error)}` });
   }

@@ -11,7 +11,7 @@ import type { Exchange } from '../../base/ports/exchange.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { makeExchange, observedExchange } from '../members/exchange.ts';
+import { createExchange, observedExchange } from '../members/exchange.ts';
 import type { Invitation } from '../members/invitation.ts';
 import { PeerRegister, Peers } from '../members/peers.ts';
 import { exchangeFacts } from './evidence.ts';
@@ -21,12 +21,12 @@ import {
   CANDIDATE,
   EXAMINER,
   mayBeRootsFault,
-  probationVerdict,
-  type ProbationVerdict,
+  decideProbation,
+  type ProbationDecision,
 } from './rules/probation.ts';
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -58,7 +58,7 @@ export interface ProbationSide extends Pick<
 /** Distinguishes the lock files of a probation from those of its view. */
 export const lockLabelOf = ({ view, id }: Invitation): string => `${view}.probation-${id}`;
 
-const exchangeOf = (side: ProbationSide, deadlineMs: number): Exchange => {
+const createProbationExchange = (side: ProbationSide, deadlineMs: number): Exchange => {
   const { rank, invitation, view, own, options, signal } = side;
   const { directory, clock } = side.ports;
   const isRoot = rank === EXAMINER;
@@ -73,13 +73,13 @@ const exchangeOf = (side: ProbationSide, deadlineMs: number): Exchange => {
     clock.sleep(Math.max(0, untilMs - clock.now()), signal);
   const wakeup = { wait: sleep, idle: sleep, nudge: () => undefined, close: () => undefined };
   const peers = new Peers(new Map([[isRoot ? CANDIDATE : EXAMINER, other]]));
-  const pace = { sleepFraction: 0, largeViewPollMs: POLL_MS };
+  const polling = { sleepFraction: 0, largeViewPollMs: POLL_MS };
   const token = envelopeToken(
     exchangeToken(lockIdentity(view.epoch), 0n),
     contentDigest(Buffer.from(invitation.id)),
   );
-  const context = { rank, size: 2, own, peers, directory, clock, wakeup, interrupted, ...pace };
-  return makeExchange(context, token, deadlineMs);
+  const context = { rank, size: 2, own, peers, directory, clock, wakeup, interrupted, ...polling };
+  return createExchange(context, token, deadlineMs);
 };
 
 /** Root sends the candidate the number of clients among the members. */
@@ -97,11 +97,14 @@ const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promis
   return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly count: number }).count : 1;
 };
 
-const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
+const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
   const { rank, invitation, view, options, ports, observation } = side;
   const deadlineMs = ports.clock.now() + options.clusterTimeoutMs;
   let isSilent = false;
-  const exchange = observedExchange(exchangeOf(side, deadlineMs), ({ ok }) => (isSilent ||= !ok));
+  const exchange = observedExchange(
+    createProbationExchange(side, deadlineMs),
+    ({ ok }) => (isSilent ||= !ok),
+  );
   const terms = await exchangeTerms(exchange, side);
   if (terms === null) return { kind: 'undecided', why: 'the other side did not answer' };
   const hosts = await exchangeFacts(exchange, {
@@ -131,24 +134,24 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
       }),
     );
     const facts = { hosts, clients: terms.clients, wish, failedClients: 1 };
-    const failure = decodeFailure(result.error);
+    const failure = decodeProofFailure(result.error);
     const wasStalled = ports.clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const hasNoAnswer = isSilent || isInconclusive(failure, options, wasStalled);
-    const verdict = probationVerdict(result, hasNoAnswer, facts);
-    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, failure)) return verdict;
+    const decision = decideProbation(result, hasNoAnswer, facts);
+    if (decision.kind !== 'refused' || !mayBeRootsFault(facts, failure)) return decision;
     // The rejection stands even if this last exchange times out.
     const failedClients = await exchangeFailures(exchange, side);
-    return probationVerdict(result, false, { ...facts, failedClients });
+    return decideProbation(result, false, { ...facts, failedClients });
   } finally {
     // The next view's first proof removes any leftover files.
     nonceFiles.close().catch(ignoreFailure);
   }
 };
 
-export const undecidedBy = (error: unknown): ProbationVerdict => {
+export const inconclusiveFromError = (error: unknown): ProbationDecision => {
   ignoreFailure(error);
   return { kind: 'undecided', why: describe(error) };
 };
 
-export const runProbation = (side: ProbationSide): Promise<ProbationVerdict> =>
-  examine(side).catch(undecidedBy);
+export const runProbation = (side: ProbationSide): Promise<ProbationDecision> =>
+  examine(side).catch(inconclusiveFromError);

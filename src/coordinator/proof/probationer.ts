@@ -59,9 +59,9 @@ export class Probationer implements CandidateProbation {
     const stop = new AbortController();
     const { signal } = stop;
     const side = { ...this.context, rank: CANDIDATE, view, invitation, signal } as const;
-    const ended = runProbation(side).then((verdict) => {
-      if (verdict.kind === 'refused') this.refusal = verdict.text;
-      this.trouble = verdict.kind === 'undecided' ? verdict.why : '';
+    const ended = runProbation(side).then((decision) => {
+      if (decision.kind === 'refused') this.refusal = decision.text;
+      this.trouble = decision.kind === 'undecided' ? decision.why : '';
       this.running = null;
     });
     this.begun.add(invitation.id);

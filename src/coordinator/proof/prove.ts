@@ -14,25 +14,25 @@ import type { Log } from '../../base/ports/log.ts';
 import { proofTranscript } from './rules/digest.ts';
 import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import {
-  admitMembership,
-  admitPhase,
-  admitTranscripts,
+  evaluateMembership,
+  evaluatePhase,
+  evaluateTranscripts,
   ATTESTATION,
   isExpectedTopology,
   MEMBERSHIP,
   lockPhasesOf,
   TRANSCRIPT_COMMIT,
-  type Member,
-  type Phase,
-  type Progress,
+  type ProofMember,
+  type ProofPhase,
+  type ProofProgress,
 } from './rules/phases.ts';
 import { membershipMessage, transcriptMessage } from './rules/messages.ts';
 import {
   failedResult,
   unverifiedResult,
-  verificationRefusal,
+  validateProofEvidence,
   verifiedResult,
-  bindingError,
+  describeRootMismatch,
   isClient,
   preconditionError,
   type PhaseTime,
@@ -62,7 +62,7 @@ export interface ProofInput extends ProofSources {
    * The directories that were probed at startup. The proof checks that they have not been replaced.
    */
   readonly roots: readonly RootObserver[];
-  readonly admitted?: (members: readonly Member[]) => void;
+  readonly admitted?: (members: readonly ProofMember[]) => void;
   /** Receives a debug message for each phase that all masters pass. */
   readonly log?: Log;
 }
@@ -81,7 +81,7 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
     }
   });
 
-const holdersIn = ({ locks }: Progress): number[] => locks.map(({ holder }) => holder);
+const holdersIn = ({ locks }: ProofProgress): number[] => locks.map(({ holder }) => holder);
 
 /**
  * How long each reader took to see a holder's write. Root measures this on its own clock, from
@@ -89,7 +89,7 @@ const holdersIn = ({ locks }: Progress): number[] => locks.map(({ holder }) => h
  * stale cache delays the announcement just as much as the write.
  */
 const delaysIn = (
-  { locks }: Progress,
+  { locks }: ProofProgress,
   announcedAtMs: number,
   receivedAtMs: readonly number[],
 ): WriteDelay[] =>
@@ -121,7 +121,7 @@ class ProofRun {
     const message = membershipMessage(member, await this.#localError());
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
     if (!joined.ok) return this.#failed(joined.error);
-    const admitted = admitMembership(members, joined.payloads, { generation, isWhole });
+    const admitted = evaluateMembership(members, joined.payloads, { generation, isWhole });
     if (!admitted.ok) return this.#failed(admitted.error, admitted.members);
     const { progress } = admitted;
     const { topology } = progress;
@@ -145,21 +145,21 @@ class ProofRun {
       const observed = await retryProofStep(this.#input, () =>
         this.steps.bounded('observing the roots', () => observeRoots(roots)),
       );
-      return bindingError(capability.roots, observed);
+      return describeRootMismatch(capability.roots, observed);
     } catch (failure) {
       if (mustPropagate(failure)) throw failure;
       return `the directories of the job cannot be read: ${describe(failure)}`;
     }
   }
 
-  async #prove(start: Progress): Promise<ProofResult> {
+  async #prove(start: ProofProgress): Promise<ProofResult> {
     let progress = start;
     for (const phase of lockPhasesOf(this.#input.lock)) {
       const localStartMs = this.#input.clock.now();
       const message = await this.steps.run(phase, progress);
       const exchanged = await this.#exchange(phase, message, localStartMs);
       if (!exchanged.ok) return this.#failedAt(progress, exchanged.error);
-      const admitted = admitPhase(progress, phase, exchanged.payloads);
+      const admitted = evaluatePhase(progress, phase, exchanged.payloads);
       if (!admitted.ok) return this.#refusedAt(phase, progress, admitted.error);
       progress = admitted.progress;
       if (phase === 'reacquired' && exchanged.receivedAtMs !== undefined)
@@ -174,7 +174,11 @@ class ProofRun {
    * first confirm that they still hold their locks. A lost lock is then reported as the cause
    * instead [P-39].
    */
-  async #refusedAt(phase: Phase, progress: Progress, error: string): Promise<ProofResult> {
+  async #refusedAt(
+    phase: ProofPhase,
+    progress: ProofProgress,
+    error: string,
+  ): Promise<ProofResult> {
     if (phase !== 'excluded') return this.#failedAt(progress, error);
     const exchanged = await this.#input.exchange(
       ATTESTATION,
@@ -182,7 +186,7 @@ class ProofRun {
     );
     if (!exchanged.ok)
       return this.#failedAt(progress, exchanged.silent === true ? exchanged.error : error);
-    const attested = admitPhase(progress, ATTESTATION, exchanged.payloads);
+    const attested = evaluatePhase(progress, ATTESTATION, exchanged.payloads);
     return this.#failedAt(progress, attested.ok ? error : attested.error);
   }
 
@@ -190,7 +194,7 @@ class ProofRun {
    * Checks that the counts are complete, then agrees with all masters on the transcript, the digest
    * of the proof [P-43, P-44].
    */
-  async #commit(progress: Progress): Promise<ProofResult> {
+  async #commit(progress: ProofProgress): Promise<ProofResult> {
     const failed = (error: string): ProofResult => this.#failedAt(progress, error);
     const { rank, epoch, generation, clock, observation, lock } = this.#input;
     const { topology, counts, ways } = progress;
@@ -198,16 +202,16 @@ class ProofRun {
     const holders = holdersIn(progress);
     const { capability } = observation;
     const evidence = { ...topology, ...counts, generation, holders, ways, capability, lock };
-    const refusal = verificationRefusal(evidence);
+    const refusal = validateProofEvidence(evidence);
     const isRefused = refusal !== '';
     const transcript = isRefused
       ? ''
       : proofTranscript({ epoch, generation, ...topology, ...counts, lock });
-    const verdict = isRefused ? { error: refusal } : { transcript };
-    const message = transcriptMessage(rank, generation, verdict);
+    const outcome = isRefused ? { error: refusal } : { transcript };
+    const message = transcriptMessage(rank, generation, outcome);
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
     if (!exchanged.ok) return failed(exchanged.error);
-    const admitted = admitTranscripts(topology, { generation, transcript }, exchanged.payloads);
+    const admitted = evaluateTranscripts(topology, { generation, transcript }, exchanged.payloads);
     // A failed local check fails the proof regardless of what the others sent. The error names the
     // lowest rank whose check failed.
     if (!admitted.ok) return failed(admitted.error);
@@ -216,7 +220,7 @@ class ProofRun {
     return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
   }
 
-  #logPassed(phase: string, { topology, locks, counts }: Progress): void {
+  #logPassed(phase: string, { topology, locks, counts }: ProofProgress): void {
     const { log, generation } = this.#input;
     const sizes = { masters: topology.members.length, holders: locks.length };
     log?.debug(
@@ -249,7 +253,7 @@ class ProofRun {
     };
   }
 
-  #failedAt(progress: Progress, error: string): ProofResult {
+  #failedAt(progress: ProofProgress, error: string): ProofResult {
     const { topology, counts, ways } = progress;
     return failedResult(this.#facts(), {
       error,
@@ -260,7 +264,7 @@ class ProofRun {
     });
   }
 
-  #failed(error: string, members: readonly Member[] = []): ProofResult {
+  #failed(error: string, members: readonly ProofMember[] = []): ProofResult {
     return failedResult(this.#facts(), { error, members });
   }
 }

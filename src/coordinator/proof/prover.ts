@@ -24,25 +24,35 @@ import {
   OUTAGE_MS_MIN,
 } from '../../base/records/limits.ts';
 import { proofMs, reachOf } from './rules/phases.ts';
-import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
+import {
+  failedAtFirst,
+  renewalMetrics,
+  initialRenewalState,
+  renewalTiming,
+} from './rules/renewal.ts';
 import { withLikelyCause, type HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
-import { boundedBy, describe, mustPropagate, contain } from '../../base/async/containment.ts';
+import {
+  boundedBy,
+  describe,
+  mustPropagate,
+  ignoreOrdinaryError,
+} from '../../base/async/containment.ts';
 import { DelayStore } from './delays.ts';
 import { EvidenceStore, exchangeFacts } from './evidence.ts';
-import { makeExchange, observedExchange } from '../members/exchange.ts';
+import { createExchange, observedExchange } from '../members/exchange.ts';
 import { prove } from './prove.ts';
-import { noFiles, type ProvedFiles } from './descriptors.ts';
+import { emptyProvedFiles, type ProvedFiles } from './descriptors.ts';
 import { shutdownStep } from '../members/membership.ts';
 import { NonceFiles } from './nonce-files.ts';
-import { largeViewPollMsOf } from '../members/pace.ts';
-import { pollMsForViewSize } from '../members/rules/pace.ts';
+import { largeViewPollMsOf } from '../members/intervals.ts';
+import { pollMsForViewSize } from '../members/rules/intervals.ts';
 import { Renewal, type RenewalContext } from './renewal.ts';
 import { measureVisibility } from './visibility.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Visibility } from './rules/visibility.ts';
-import { proveSomeKind, type Attempt } from './lock-kind.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { proveSomeKind, type ProofAttempt } from './lock-kind.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { isInconclusive, outageTimeoutOf } from '../members/outage-policy.ts';
 
 /** The totals of a master's renewals, reported once. */
@@ -108,7 +118,7 @@ export class Prover {
 
   constructor(context: ProverContext) {
     this.context = context;
-    this.proved = context.proved ?? noFiles();
+    this.proved = context.proved ?? emptyProvedFiles();
     this.delays = new DelayStore(context.membership.ports.directory, context.membership.view);
   }
 
@@ -151,7 +161,7 @@ export class Prover {
     const { membership, interrupted, countsFailure } = this.context;
     const { own, peers, rank, view, ports } = membership;
     const token = exchangeToken(lockIdentity(view.epoch), generation);
-    const exchange = makeExchange(
+    const exchange = createExchange(
       {
         ...ports,
         rank,
@@ -190,9 +200,9 @@ export class Prover {
       own.update({ failure: { failedGeneration, code: localCode, text: localError } });
     }
     const reported = [...this.facts.values()].map(({ lock = 'flock' }) => lock);
-    const wishes = [this.context.membership.lock.wish, ...reported];
+    const preferences = [this.context.membership.lock.wish, ...reported];
     let attemptBeganMs: number | null = beganMs;
-    const outcome = await proveSomeKind(this.context.membership, wishes, (attempt) => {
+    const outcome = await proveSomeKind(this.context.membership, preferences, (attempt) => {
       // The first lock type shares its deadline with the exchange of host descriptions. A fallback
       // type gets a new deadline.
       const deadlineMs = (attemptBeganMs ?? clock.now()) + budgetMs;
@@ -202,10 +212,10 @@ export class Prover {
     const lock = outcome.lock ?? 'flock';
     // The lock type is also final if any member explicitly requested it, so that no joiner is
     // admitted with a different type.
-    const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
+    const isDecided = outcome.verified || reported.some((preference) => preference !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
-    const failure = decodeFailure(outcome.error);
+    const failure = decodeProofFailure(outcome.error);
     // Do not retry after a failed local probe: the probes run only once, and have already waited
     // for the outage timeout.
     if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
@@ -237,7 +247,7 @@ export class Prover {
   }
 
   private proveKind(
-    { lock, observation, ofAttempt }: Attempt,
+    { lock, observation, ofAttempt }: ProofAttempt,
     deadlineMs: number,
   ): Promise<ProofResult> {
     const { ports, view, rank } = this.context.membership;
@@ -338,7 +348,9 @@ export class Prover {
     const largeViewMs = pollMsForViewSize(membership.view.members.length, null);
     const timing = { renewalDeadlineMs, pollMs: Math.max(sleepMs, largeViewMs) };
     const bounded = boundedBy(clock, clock.now() + DELAYS_STORE_MS);
-    await bounded('storing the delays', () => this.delays.store(result, timing)).catch(contain);
+    await bounded('storing the delays', () => this.delays.store(result, timing)).catch(
+      ignoreOrdinaryError,
+    );
   }
 
   /** Enables renewals, if the lock was verified across clients and renewal is on. */
@@ -456,7 +468,7 @@ export class Prover {
       };
     if (first === null || !this.hasLostFirst) return null;
     const { epoch, digest } = this.context.membership.view;
-    const state = renewalOf({ epoch, view: digest, timing: this.timing, first }, 0);
+    const state = initialRenewalState({ epoch, view: digest, timing: this.timing, first }, 0);
     return {
       metrics: renewalMetrics(failedAtFirst(state, first.elapsedMs), metrics),
       quarantined,

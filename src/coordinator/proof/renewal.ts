@@ -19,16 +19,16 @@ import {
   begun,
   conceded,
   failed,
-  fitsInto,
+  hasTimeForRenewal,
   hasExpired,
   isDue,
   newestOf,
   nextRequest,
   renewalMetrics,
-  renewalOf,
+  initialRenewalState,
   renewed,
-  requestRefusal,
-  resultRefusal,
+  validateRenewalRequest,
+  validateRenewalResult,
   type RenewalState,
 } from './rules/renewal.ts';
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
@@ -38,8 +38,13 @@ import { observeHost } from './observation.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
-import { isObservedChange, ROOT_CHANGE_CODES, rootChange, UNOBSERVED } from './root-change.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import {
+  isObservedChange,
+  ROOT_CHANGE_CODES,
+  detectRootChange,
+  UNOBSERVED,
+} from './root-change.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -91,7 +96,7 @@ export class Renewal {
     const { timing } = context;
     this.context = context;
     this.first = first;
-    this.state = renewalOf({ epoch, view: digest, timing, first }, this.nowSeconds);
+    this.state = initialRenewalState({ epoch, view: digest, timing, first }, this.nowSeconds);
   }
 
   private get nowSeconds(): number {
@@ -147,7 +152,7 @@ export class Renewal {
 
   private get hasTime(): boolean {
     const { endsAtMs = Number.POSITIVE_INFINITY } = this.context;
-    return fitsInto(this.state, endsAtMs / 1000 - this.nowSeconds);
+    return hasTimeForRenewal(this.state, endsAtMs / 1000 - this.nowSeconds);
   }
 
   private beginsAsRoot(safe: boolean): boolean {
@@ -164,7 +169,7 @@ export class Renewal {
     const text = JSON.stringify(request);
     if (request === null || text === this.lastChecked || text === this.lastAccepted) return false;
     this.lastChecked = text;
-    const error = requestRefusal(this.state, request);
+    const error = validateRenewalRequest(this.state, request);
     if (error === '') this.lastAccepted = text;
     else {
       this.quarantined += 1;
@@ -204,14 +209,14 @@ export class Renewal {
       lock: this.first.lock ?? 'flock',
       deadlineMs,
       observation: await observeHost({
-        localError: await this.heartbeatError(deadlineMs),
+        localError: await this.tryHeartbeat(deadlineMs),
         capability: { known: this.first.capability },
         identity: ports.identity,
       }),
       nonceFiles,
       proved,
     });
-    const refusal = resultRefusal(this.state, result);
+    const refusal = validateRenewalResult(this.state, result);
     if (refusal === '') {
       this.state = renewed(this.state, result.elapsedMs, this.nowSeconds);
       await record(result);
@@ -220,14 +225,14 @@ export class Renewal {
     this.state = failed(this.state, result.elapsedMs);
     this.failure = refusal;
     const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
-    const failure = decodeFailure(refusal);
+    const failure = decodeProofFailure(refusal);
     const error =
       failure.kind === 'full-disk'
         ? new FlockstepError('E_NO_SPACE', boundedText(text))
         : controlError(text);
     const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
-    const fault = mayRepeat ? await this.faultBehind(error) : error;
+    const fault = mayRepeat ? await this.findFatalCause(error) : error;
     // Report the failure before storing it. Otherwise, an operation that is rejected in the
     // meantime would be recorded as the first cause.
     this.end(error, fault);
@@ -238,7 +243,7 @@ export class Renewal {
    * Runs the heartbeat once, without retry, because a failed one may be partly done. Returns its
    * error or '' [P-93].
    */
-  private async heartbeatError(untilMs: number): Promise<string> {
+  private async tryHeartbeat(untilMs: number): Promise<string> {
     const { heartbeat, membership } = this.context;
     try {
       await boundedBy(membership.ports.clock, untilMs)('the heartbeat', heartbeat);
@@ -252,7 +257,7 @@ export class Renewal {
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
     const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
-    const fault = await this.faultBehind(error);
+    const fault = await this.findFatalCause(error);
     if (fault !== null) this.countAsFailed(next, fault.message);
     this.end(error, fault);
   }
@@ -261,10 +266,10 @@ export class Renewal {
    * After a timeout, returns the error that ends the job, or null if another view may succeed. The
    * timeout is fatal if it was caused by one of the job's directories being replaced.
    */
-  private async faultBehind(failure: FlockstepError): Promise<FlockstepError | null> {
+  private async findFatalCause(failure: FlockstepError): Promise<FlockstepError | null> {
     const { onTimeout, membership, proved } = this.context;
     if (onTimeout === null) return failure;
-    const change = await rootChange(membership, proved);
+    const change = await detectRootChange(membership, proved);
     if (!isObservedChange(change)) return null;
     return controlError(boundedText(`${change} (${failure.message})`));
   }
@@ -282,7 +287,7 @@ export class Renewal {
   async explain(error: FlockstepError): Promise<FlockstepError> {
     const isExplained = this.state.failures > 0 || 'failedGeneration' in error.details;
     if (isExplained || !ROOT_CHANGE_CODES.has(error.code)) return error;
-    const change = await rootChange(this.context.membership, this.context.proved);
+    const change = await detectRootChange(this.context.membership, this.context.proved);
     // For a master that was stalled, the check may simply time out. Only an observed change
     // explains its eviction.
     const isLate = error.code === 'E_EVICTED' && change.startsWith(UNOBSERVED);
@@ -302,7 +307,7 @@ export class Renewal {
     const request = rank === 0 ? null : (peers.frame(0)?.renewal ?? null);
     const { failedGeneration } = cause.details;
     const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
-    const isAsked = requestRefusal(this.state, request) === '';
+    const isAsked = validateRenewalRequest(this.state, request) === '';
     this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
   }
 

@@ -8,7 +8,7 @@
 import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
-import { bindingError } from './rules/result.ts';
+import { describeRootMismatch } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { sameFile, type ProvedFiles } from './descriptors.ts';
 import { observeRoots } from './observation.ts';
@@ -37,7 +37,7 @@ export const isObservedChange = (change: string): boolean =>
  * Describes what changed since the proof, or returns ''. A failing or hanging lock service is not a
  * change, nor is a failing server or connection.
  */
-export const rootChange = async (
+export const detectRootChange = async (
   { ports, observation, view }: ViewMembership,
   proved: ProvedFiles,
 ): Promise<string> => {
@@ -45,7 +45,7 @@ export const rootChange = async (
   const bounded = boundedBy(clock, clock.now() + ROOTS_MS_MAX);
   try {
     const observed = await bounded('observing the roots', () => observeRoots(roots));
-    const change = bindingError(observation.capability?.roots ?? observed, observed);
+    const change = describeRootMismatch(observation.capability?.roots ?? observed, observed);
     if (change !== '' || proved.root === null) return change;
   } catch (error) {
     if (mustPropagate(error)) throw error;

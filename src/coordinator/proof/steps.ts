@@ -18,11 +18,11 @@ import { lockRecord } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   freeLockOwnersOf,
-  WAYS,
-  type Phase,
-  type Progress,
+  READ_METHODS,
+  type ProofPhase,
+  type ProofProgress,
   type ProofLock,
-  type Way,
+  type ReadMethod,
 } from './rules/phases.ts';
 import { failedMessage, LOCK_FAILURES, passedMessage } from './rules/messages.ts';
 import type { PayloadPhase } from '../../base/records/generated/payload-phase.ts';
@@ -31,7 +31,7 @@ import {
   callForEach,
   ProofDescriptors,
   sameFile,
-  stateOf,
+  describeLockOutcome,
   type ProvedFiles,
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
@@ -47,7 +47,8 @@ const POLL_MS = 5;
 /** Longer than the longest measured delay before a new file becomes visible (5 s on CephFS). */
 const NAME_VISIBLE_MS_MAX = 6_000;
 
-const waysOf = (readings: NonceReadings): Way[] => WAYS.filter((way) => readings[way] === '');
+const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
+  READ_METHODS.filter((way) => readings[way] === '');
 
 /** Unwraps a value that an earlier phase must have set. */
 const opened = <T>(value: T | null | undefined): T => {
@@ -92,9 +93,9 @@ export class ProofSteps {
 
   /** Closes everything. This cannot fail the proof or delay it for long. */
   cleanUp(isClean: boolean): Promise<void> {
-    const { nonceFiles: kept } = this.#input;
+    const { nonceFiles: reused } = this.#input;
     return this.#descriptors.closeAll(async () => {
-      await (kept ? kept.withdraw() : this.#nonceFiles.close());
+      await (reused ? reused.withdraw() : this.#nonceFiles.close());
       if (isClean) await this.#names?.remove();
     });
   }
@@ -102,7 +103,7 @@ export class ProofSteps {
   /**
    * Runs this master's part of a phase and returns its message, which reports any ordinary failure.
    */
-  async run(phase: Phase, progress: Progress): Promise<PayloadPhase> {
+  async run(phase: ProofPhase, progress: ProofProgress): Promise<PayloadPhase> {
     const { rank } = this.#input;
     try {
       return passedMessage(rank, await this.#step(phase, progress));
@@ -116,7 +117,10 @@ export class ProofSteps {
    * Runs this master's part of a phase, and returns the additional fields of its success message.
    * With `--lock names`, exclusive file creation replaces each lock [P-105].
    */
-  async #step(phase: Phase, progress: Progress): Promise<Parameters<typeof passedMessage>[1]> {
+  async #step(
+    phase: ProofPhase,
+    progress: ProofProgress,
+  ): Promise<Parameters<typeof passedMessage>[1]> {
     const { rank } = this.#input;
     const names = this.#names;
     const own = progress.locks.find(({ holder }) => holder === rank);
@@ -157,7 +161,7 @@ export class ProofSteps {
     }
   }
 
-  async #prepare({ topology }: Progress): Promise<{ nonce: string } | undefined> {
+  async #prepare({ topology }: ProofProgress): Promise<{ nonce: string } | undefined> {
     const { rank } = this.#input;
     this.#root = await this.#descriptors.openAnchoredRoot();
     if (this.#sweeps(topology))
@@ -193,7 +197,7 @@ export class ProofSteps {
    * Every master opens every lock file before any is locked, because SMB refuses that afterwards
    * [P-66].
    */
-  async #open(progress: Progress): Promise<undefined> {
+  async #open(progress: ProofProgress): Promise<undefined> {
     const { rank } = this.#input;
     const { locks } = progress;
     await this.#sweep(progress);
@@ -208,13 +212,13 @@ export class ProofSteps {
    * Whether this master removes leftover nonce files. Only the lowest rank does, and only in a
    * view's first proof, because later it could remove files that renewals reuse.
    */
-  #sweeps(topology: Progress['topology']): boolean {
+  #sweeps(topology: ProofProgress['topology']): boolean {
     const { rank, generation } = this.#input;
     const isFirst = this.#names === null ? !this.#descriptors.isProvedBefore : generation === 0n;
     return rank === topology.members[0]?.rank && isFirst;
   }
 
-  async #sweep({ topology, nonceFiles }: Progress): Promise<void> {
+  async #sweep({ topology, nonceFiles }: ProofProgress): Promise<void> {
     if (this.#sweeps(topology))
       await this.bounded('sweeping old nonce files', () =>
         this.#nonceFiles.sweep(this.#oldNonceFiles, new Set(nonceFiles.values())),
@@ -223,7 +227,7 @@ export class ProofSteps {
 
   async #take(lock: ProofLock, failure: (state: string) => string): Promise<undefined> {
     const outcome = await this.#tryExclusive(this.#lockOf(lock));
-    if (outcome.kind !== 'acquired') throw lockError(failure(stateOf(outcome)));
+    if (outcome.kind !== 'acquired') throw lockError(failure(describeLockOutcome(outcome)));
   }
 
   async #contend(others: readonly ProofLock[]): Promise<void> {
@@ -236,7 +240,8 @@ export class ProofSteps {
     });
     for (const { lock, outcome } of tries) {
       if (outcome.kind === 'acquired') throw lockError(LOCK_FAILURES.granted(lock.holder));
-      if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.contending(stateOf(outcome)));
+      if (outcome.kind === 'failed')
+        throw lockError(LOCK_FAILURES.contending(describeLockOutcome(outcome)));
     }
     await this.#takeFreeLock();
   }
@@ -246,7 +251,7 @@ export class ProofSteps {
    * if the old content is cached. Waits for the file to appear, so that a slow-to-appear name is
    * not mistaken for stale data.
    */
-  async #prime({ locks, nonceFiles }: Progress): Promise<undefined> {
+  async #prime({ locks, nonceFiles }: ProofProgress): Promise<undefined> {
     const { rank, clock, deadlineMs } = this.#input;
     const before = locks.find(({ successor }) => successor === rank);
     if (before === undefined) return;
@@ -267,7 +272,8 @@ export class ProofSteps {
     const outcome = await this.#tryExclusive(free);
     await this.#descriptors.close(free);
     if (outcome.kind === 'contended') throw lockError(LOCK_FAILURES.second);
-    if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.free(stateOf(outcome)));
+    if (outcome.kind === 'failed')
+      throw lockError(LOCK_FAILURES.free(describeLockOutcome(outcome)));
   }
 
   /**
@@ -285,7 +291,11 @@ export class ProofSteps {
     if (this.#names === null) await this.#descriptors.close(this.#lockOf(lock));
   }
 
-  async #reacquire({ locks, nonceFiles, nonces }: Progress): Promise<{ ways: Way[] } | undefined> {
+  async #reacquire({
+    locks,
+    nonceFiles,
+    nonces,
+  }: ProofProgress): Promise<{ ways: ReadMethod[] } | undefined> {
     const { rank, clock } = this.#input;
     const lock = locks.find(({ successor }) => successor === rank);
     if (lock === undefined) return undefined;
@@ -299,11 +309,14 @@ export class ProofSteps {
       (found) => momentaryErrnoIn(Object.values(found).join()),
     );
     // Give the data as long to appear as the message announcing it took to arrive [P-42].
-    while (waysOf(readings).length < WAYS.length && clock.now() + POLL_MS <= untilMs) {
+    while (
+      currentReadMethods(readings).length < READ_METHODS.length &&
+      clock.now() + POLL_MS <= untilMs
+    ) {
       await clock.sleep(POLL_MS);
       readings = read();
     }
-    const ways = waysOf(readings);
+    const ways = currentReadMethods(readings);
     await this.#unlock(lock);
     if (ways.length === 0) throw lockError(LOCK_FAILURES.stale(readings));
     return { ways };

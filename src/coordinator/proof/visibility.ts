@@ -14,7 +14,7 @@ import type { PayloadVisibility } from '../../base/records/generated/payload-vis
 import { layout } from '../../base/records/layout.ts';
 import { REGISTER_PAGE_BYTES, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
 import {
-  admitVisibility,
+  applyVisibilityStep,
   beginVisibility,
   visibilityOf,
   visibilitySteps,
@@ -24,8 +24,8 @@ import {
   type VisibilityProgress,
   type VisibilityStep,
 } from './rules/visibility.ts';
-import { describe, mustPropagate, contain } from '../../base/async/containment.ts';
-import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
+import { describe, mustPropagate, ignoreOrdinaryError } from '../../base/async/containment.ts';
+import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, parseLatestNonce, nonceLine } from './nonce-files.ts';
 import { NONCE } from '../../base/records/generated/nonce.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
@@ -52,7 +52,7 @@ export const measureVisibility = async (context: VisibilityContext): Promise<Vis
       const message = await runStep(context, files, step, progress);
       const exchanged = await context.exchange()(step.phase, message);
       if (!exchanged.ok) return visibilityOf(progress, exchanged.error);
-      const admitted = admitVisibility(progress, step, exchanged.payloads);
+      const admitted = applyVisibilityStep(progress, step, exchanged.payloads);
       if (!admitted.ok) return visibilityOf(progress, admitted.error);
       progress = admitted.progress;
     }
@@ -114,8 +114,8 @@ const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number |
   }
 };
 
-type Ending = 'file' | 'replaced' | 'fresh';
-const ENDINGS_PREPARED = ['replaced', 'file'] as const;
+type Suffix = 'file' | 'replaced' | 'fresh';
+const PREPARED_SUFFIXES = ['replaced', 'file'] as const;
 
 /** Writes this master's test files, and reads those of other writers. */
 class VisibilityFiles {
@@ -161,7 +161,7 @@ class VisibilityFiles {
   /** Loads a writer's files into this client's caches. Returns false while they are not visible. */
   prime(name: string): boolean {
     this.#context.directory.listFresh(this.#root);
-    return ENDINGS_PREPARED.every((ending) => this.#nonceAt(name, ending) !== null);
+    return PREPARED_SUFFIXES.every((suffix) => this.#nonceAt(name, suffix) !== null);
   }
 
   isSeen(kind: VisibilityKind, { name, nonce }: VisibilityProgress): boolean {
@@ -179,14 +179,14 @@ class VisibilityFiles {
     const made = this.#made;
     made?.register.close();
     const paths =
-      made === null ? [] : ENDINGS_PREPARED.map((ending) => this.#path(made.name, ending));
+      made === null ? [] : PREPARED_SUFFIXES.map((suffix) => this.#path(made.name, suffix));
     if (this.#created !== null) paths.push(this.#path(this.#created, 'fresh'));
-    for (const path of paths) await directory.remove(path).catch(contain);
+    for (const path of paths) await directory.remove(path).catch(ignoreOrdinaryError);
   }
 
-  #nonceAt(name: string, ending: Ending): string | null {
-    const bytes = this.#context.directory.readFresh(this.#path(name, ending), NONCE_FILE_BYTES_MAX);
-    return bytes === null ? null : nonceIn(bytes);
+  #nonceAt(name: string, suffix: Suffix): string | null {
+    const bytes = this.#context.directory.readFresh(this.#path(name, suffix), NONCE_FILE_BYTES_MAX);
+    return bytes === null ? null : parseLatestNonce(bytes);
   }
 
   #rewrite(nonce: string): void {
@@ -199,5 +199,5 @@ class VisibilityFiles {
     return sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
   }
 
-  #path = (name: string, ending: Ending): string => `${this.#root}/${name}.${ending}`;
+  #path = (name: string, suffix: Suffix): string => `${this.#root}/${name}.${suffix}`;
 }

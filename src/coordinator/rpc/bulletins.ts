@@ -19,8 +19,12 @@ import {
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import type { OwnRegister } from '../members/register.ts';
-import type { Senders } from './mail.ts';
-import { announcedBulletin, announcementOfBulletin, bodyOf } from './rules/bulletin.ts';
+import type { MailSenders } from './mail.ts';
+import {
+  announcedBulletin,
+  announcementOfBulletin,
+  verifiedBulletinBody,
+} from './rules/bulletin.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 /**
@@ -51,7 +55,7 @@ export class Bulletins {
   private readonly context: BulletinsContext;
   private readonly readings = new Map<string, Reading>();
   private readonly fileCalls = new SerialQueue();
-  private senders: Senders = new Map();
+  private senders: MailSenders = new Map();
   private number = 0;
   /** This member's bulletin, encoded as a one-element JSON list, or '' if it has none. */
   private text = '';
@@ -64,7 +68,7 @@ export class Bulletins {
     context.own.setCallAnnouncer(encode, ANNOUNCER);
   }
 
-  setSenders(senders: Senders): void {
+  setSenders(senders: MailSenders): void {
     this.senders = senders;
     for (const member of this.readings.keys())
       if (!senders.has(member)) this.readings.delete(member);
@@ -130,7 +134,7 @@ export class Bulletins {
       return same.body as T;
     }
     const { clusterKey, clock, directory } = this.context;
-    const shown = entry && bodyOf(entry, member, clusterKey);
+    const shown = entry && verifiedBulletinBody(entry, member, clusterKey);
     const isFile = typeof shown === 'string';
     // Listing the directory invalidates the "file not found" result that the last attempt left in
     // the client's cache.

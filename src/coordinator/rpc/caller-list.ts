@@ -10,7 +10,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { rankOfEndpoint } from './folders.ts';
+import { rankOfEndpoint } from './mail-directories.ts';
 import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
 const LISTED_MS = 2_000;

@@ -43,19 +43,19 @@ export interface ControlHooks {
   readonly releaseQueued: (count: number) => Promise<void>;
 }
 
-export const checker =
+export const createValidator =
   ({ is, why }: RecordKind<unknown>) =>
   (value: unknown): string =>
     is(value) ? '' : why();
 
-const nothing = checker(CONTROL_NOTHING);
+const nothing = createValidator(CONTROL_NOTHING);
 
 /** A procedure without arguments or effect. */
 const query = (name: string, kind: RecordKind<unknown>, read: () => object): ReadingProcedure => ({
   name,
   effect: 'none',
   checkArguments: nothing,
-  checkResult: checker(kind),
+  checkResult: createValidator(kind),
   run: async () => ({ ok: true, result: read() }),
 });
 
@@ -71,8 +71,8 @@ const stricter = (asked: StopKind, current: StopKind | null): StopKind =>
 const stop = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.stop',
   effect: 'marked',
-  checkArguments: checker(CONTROL_STOP),
-  checkResult: checker(CONTROL_STOPPING),
+  checkArguments: createValidator(CONTROL_STOP),
+  checkResult: createValidator(CONTROL_STOPPING),
   prepare: async (args) => {
     const { rank, view } = hooks;
     const kind = stricter((args as { kind: StopKind }).kind, hooks.stopping());
@@ -95,7 +95,7 @@ const renew = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.renew',
   effect: 'marked',
   checkArguments: nothing,
-  checkResult: checker(CONTROL_RENEWAL),
+  checkResult: createValidator(CONTROL_RENEWAL),
   prepare: async () => {
     const next = hooks.nextRenewal();
     if ('refusal' in next) return { outcome: { ok: false, text: next.refusal }, effect: null };
@@ -121,8 +121,8 @@ interface Steal {
 const steal = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.steal',
   effect: 'marked',
-  checkArguments: checker(CONTROL_STEAL),
-  checkResult: checker(CONTROL_STOLEN),
+  checkArguments: createValidator(CONTROL_STEAL),
+  checkResult: createValidator(CONTROL_STOLEN),
   prepare: async (args) => {
     const { rank, view } = hooks;
     const count = Math.min((args as { count: number }).count, hooks.queuedItems());

@@ -51,7 +51,7 @@ interface Entry {
   round: number;
 }
 
-export interface Picked extends Arrival {
+export interface DueCall extends Arrival {
   /**
    * True if the text seemed torn but has not changed for `growMs`, so it must be evaluated as it
    * is.
@@ -73,12 +73,12 @@ export interface InboxContext {
   readonly repeat: (from: string, name: string) => void;
 }
 
-const tailOf = (reading: Picked['mail']): string =>
+const tailOf = (reading: DueCall['mail']): string =>
   reading.kind === 'text' ? reading.text.slice(-80) : `${reading.bytes}`;
 
 const keyOf = (from: string, name: string): string => `${from} ${name}`;
 
-export class Inbox {
+export class CallInbox {
   private readonly context: InboxContext;
   private readonly entries = new Map<string, Entry>();
   private readonly moving = new Set<Promise<void>>();
@@ -90,7 +90,7 @@ export class Inbox {
   }
 
   /** Passes each announced call that is due to `take`. Returns the time of the next poll. */
-  poll(nowMs: number, take: (picked: Picked) => void): number {
+  poll(nowMs: number, take: (picked: DueCall) => void): number {
     const taken = new Map<string, number>();
     let nextMs = Infinity;
     this.round += 1;
@@ -219,7 +219,7 @@ export class Inbox {
     entry.dueMs = Math.min(nowMs + entry.pauseMs, entry.sinceMs + limitMs);
   }
 
-  private consider(entry: Entry, nowMs: number, take: (picked: Picked) => void): void {
+  private consider(entry: Entry, nowMs: number, take: (picked: DueCall) => void): void {
     const { mail, bytesMax, growMs, isHeld, repeat } = this.context;
     const { from, name } = entry.call;
     const isOver = entry.state === 'over' || (entry.state === 'replied' && !isHeld(from, name));

@@ -1,10 +1,10 @@
 /** The interface of the RPC layer. Code outside this directory imports only this file. */
-export { checker, type ControlHooks, controlProcedures } from './control.ts';
-export { rankOfEndpoint } from './folders.ts';
-export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
+export { createValidator, type ControlHooks, controlProcedures } from './control.ts';
+export { rankOfEndpoint } from './mail-directories.ts';
+export { describeJournal, describeJournalGeneration, describeOutbox } from './inspect/journal.ts';
 export { announcementFacts, describeCall, describeReply } from './inspect/mail.ts';
-export { KeptState, type ApplyEffect } from './procedure-state.ts';
-export type { MailPace } from './mail.ts';
+export { ProcedureState, type ApplyEffect } from './procedure-state.ts';
+export type { MailPolling } from './mail.ts';
 export {
   type MemberCallContext,
   type MemberCalls,
@@ -13,7 +13,7 @@ export {
 } from './member-calls.ts';
 export { callRoot } from './outside.ts';
 export { Partners, ROOT_SILENT_MS } from './partners.ts';
-export { OWN_PREFIX, procedureOf, type ProcedureSpec } from './procedures.ts';
+export { BUILT_IN_PREFIX, compileProcedure, type ProcedureSpec } from './procedures.ts';
 export { keyFingerprint } from './rules/authentication.ts';
 export type { SlotAddress } from './rules/envelope.ts';
 export { addressOfMark } from './rules/procedure.ts';

@@ -61,11 +61,11 @@ export interface JournalOptions {
 }
 
 /** The number of generation records to retain. The fence needs only the newest. */
-const LIVES_KEPT = 8;
+const RETAINED_GENERATIONS = 8;
 /** Limit on rereads while a stale writer's compaction changes the set of segments. */
 const READ_ATTEMPTS_MAX = 8;
 const DAMAGED_BYTES_MAX = 4 * 1024 * 1024;
-const LIFE_MAX = 0xffff_ffff;
+const JOURNAL_GENERATION_MAX = 0xffff_ffff;
 
 interface Task {
   readonly kind: 'append' | 'replace';
@@ -142,13 +142,14 @@ export class Journal implements JournalPort {
           `restore lives/ from a backup, or move the journal away and lose its sessions`,
       );
     const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
-    if (life > LIFE_MAX) throw this.#recordError(`has a life number above ${LIFE_MAX}`);
+    if (life > JOURNAL_GENERATION_MAX)
+      throw this.#recordError(`has a life number above ${JOURNAL_GENERATION_MAX}`);
     this.#reach('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
     if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
     this.#reach('life.made');
     this.#checkFence(life);
-    for (const old of lives.slice(0, Math.max(0, lives.length + 1 - LIVES_KEPT)))
+    for (const old of lives.slice(0, Math.max(0, lives.length + 1 - RETAINED_GENERATIONS)))
       await this.#files.removeLife(old);
     this.#reach('life.end');
     return life;

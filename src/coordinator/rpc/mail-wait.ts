@@ -3,7 +3,7 @@
  * expected, the interval grows with the time since the last message [P-188]; otherwise polls are
  * rare. A write on this host ends the sleep immediately. All waiters share one polling loop.
  */
-import { nextPollMs } from '../members/rules/pace.ts';
+import { nextPollMs } from '../members/rules/intervals.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
@@ -15,7 +15,7 @@ const MISSED_MS = 20;
 /** The resolution of timers. */
 const POLL_MS_MIN = 1;
 /** The number of recent round trips that are used to predict the next one's duration. */
-const EXCHANGES_KEPT = 4;
+const ROUND_TRIP_SAMPLES = 4;
 
 /** The registers for which this host gets change notifications, and which therefore need no quick polls. */
 export interface NotifiedRegisters {
@@ -53,7 +53,7 @@ export class MailWait {
   private wakeAtMs = Number.NEGATIVE_INFINITY;
   private hasMissed = false;
   /** The durations of recent round trips, newest last. */
-  private exchangesMs: readonly number[] = [0];
+  private roundTripsMs: readonly number[] = [0];
   private shared: { readonly untilMs: number; readonly ended: Deferred } | null = null;
 
   constructor(context: MailWaitContext) {
@@ -81,7 +81,7 @@ export class MailWait {
    * all recent answers were slow, as in large collectives, polling slows down accordingly.
    */
   answeredAfter(waitedMs: number): void {
-    this.exchangesMs = [...this.exchangesMs, waitedMs].slice(-EXCHANGES_KEPT);
+    this.roundTripsMs = [...this.roundTripsMs, waitedMs].slice(-ROUND_TRIP_SAMPLES);
   }
 
   /** Switches to fast polling, because an answer or another call is likely. */
@@ -135,7 +135,7 @@ export class MailWait {
     // Sleep at least as long as the last poll took, so that polling keeps the server busy at most
     // half the time.
     const leastMs = Math.max(POLL_MS_MIN, readsQuickly() ? 0 : tookMs);
-    const waitedMs = Math.max(endedAtMs - this.activeAtMs, Math.min(...this.exchangesMs));
+    const waitedMs = Math.max(endedAtMs - this.activeAtMs, Math.min(...this.roundTripsMs));
     return endedAtMs + nextPollMs(waitedMs, { leastMs, mostMs: idleMs() });
   }
 

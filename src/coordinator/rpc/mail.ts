@@ -46,26 +46,26 @@ import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import {
   endpointOfRank,
-  MailFolders,
-  NoiseKeeper,
+  MailDirectories,
+  NoiseQuarantine,
   stemOf,
-  fileOf,
-  type FoldersContext,
-} from './folders.ts';
+  mailFileName,
+  type MailDirectoriesContext,
+} from './mail-directories.ts';
 import { MailWait } from './mail-wait.ts';
 import type { Partners } from './partners.ts';
 import { PostedMail, type Posted } from './posted-mail.ts';
 
 /** The polling intervals of a master whose program serves or makes calls. */
-const SERVING: MailPace = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
+const SERVING: MailPolling = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
 
 /**
  * After traffic with a process outside the view, poll every `pollMs` for `lastsMs`, because that
  * process is probably waiting for each answer.
  */
-const EXCHANGE = { lastsMs: 2_000, pollMs: 50 };
+const OUTSIDE_CALL_POLLING = { lastsMs: 2_000, pollMs: 50 };
 
-export interface MailPace {
+export interface MailPolling {
   /** The interval between register polls while no mail is expected. */
   readonly pollMs: number;
   /** The interval between listings for mail from outside the view. */
@@ -88,9 +88,9 @@ export interface Sender {
 }
 
 /** The senders by endpoint. */
-export type Senders = ReadonlyMap<string, Sender>;
+export type MailSenders = ReadonlyMap<string, Sender>;
 
-export const sendersByRank = (peers: Peers): Senders =>
+export const sendersByRank = (peers: Peers): MailSenders =>
   new Map(
     peers.ranks.map((rank) => [
       endpointOfRank(rank),
@@ -98,9 +98,9 @@ export const sendersByRank = (peers: Peers): Senders =>
     ]),
   );
 
-export interface RegisterMailContext extends FoldersContext {
+export interface RegisterMailContext extends MailDirectoriesContext {
   readonly own: OwnRegister;
-  readonly senders: Senders;
+  readonly senders: MailSenders;
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   readonly log: Log;
@@ -109,7 +109,7 @@ export interface RegisterMailContext extends FoldersContext {
   /** True if reading a register needs no request to a server. Default: true. */
   readonly readsQuickly?: () => boolean;
   /** Default: SERVING. */
-  readonly pace?: () => MailPace;
+  readonly pace?: () => MailPolling;
   /** Chooses the registers to read. Without it, the `callers` list returned by `pace` is used. */
   readonly partners?: Partners | null;
   /** Called whenever the newest frames are searched for mail. */
@@ -135,10 +135,10 @@ const pollUnlessFailing = (register: PeerRegister): unknown => unlessFailing(() 
 export class RegisterMail implements ReplierMail {
   readonly endpoint: string;
   private readonly context: RegisterMailContext;
-  private readonly folders: MailFolders;
-  private readonly noise: NoiseKeeper;
+  private readonly directories: MailDirectories;
+  private readonly noise: NoiseQuarantine;
   private readonly isOfMember: boolean;
-  private senders: Senders;
+  private senders: MailSenders;
   private readonly posted = new PostedMail();
   private readonly incoming = new Map<string, PeerAnnouncements>();
   /** Mail that was quarantined. It is hidden until its sender stops announcing it. */
@@ -153,7 +153,7 @@ export class RegisterMail implements ReplierMail {
    * Whether the last listing showed a mailbox for a rank other than root. If so, the other masters
    * must list their mailboxes too.
    */
-  hasFolders = false;
+  hasNonRootMailboxes = false;
   /** The mail that the last frame announced. */
   private lastAnnounced: ReadonlySet<WaitingMail> = new Set();
   /** Whether some mail did not fit into the last frame. */
@@ -167,8 +167,8 @@ export class RegisterMail implements ReplierMail {
   constructor(context: RegisterMailContext) {
     this.context = context;
     this.endpoint = context.endpoint;
-    this.folders = new MailFolders(context);
-    this.noise = new NoiseKeeper(this.folders);
+    this.directories = new MailDirectories(context);
+    this.noise = new NoiseQuarantine(this.directories);
     this.isOfMember = isIncarnation(context.endpoint);
     this.senders = context.senders;
     const { partners } = context;
@@ -180,43 +180,44 @@ export class RegisterMail implements ReplierMail {
         notified: {
           coversAll: () => partners.unnotified.length === 0,
           hasChanges: () => partners.changed.length > 0,
-          look: () => this.readOf(partners, partners.changed),
+          look: () => this.readRegisters(partners, partners.changed),
         },
       }),
       isClosed: () => this.isClosed,
       hasCalls: () =>
         context.isWaiting?.() === true || this.posted.all.some(({ kind }) => kind === 'call'),
-      idleMs: () => this.hastened(this.pace.pollMs),
+      idleMs: () => this.shortenDuringOutsideCalls(this.pace.pollMs),
       readsQuickly: () => context.readsQuickly?.() ?? true,
     });
     context.own.setCallAnnouncer((roomBytes) => this.encodeAnnouncements(roomBytes), this.endpoint);
   }
 
-  private hastened(intervalMs: number): number {
-    const isExchange = this.context.clock.now() - this.outsideChangedAtMs < EXCHANGE.lastsMs;
-    return isExchange ? Math.min(intervalMs, EXCHANGE.pollMs) : intervalMs;
+  private shortenDuringOutsideCalls(intervalMs: number): number {
+    const isExchange =
+      this.context.clock.now() - this.outsideChangedAtMs < OUTSIDE_CALL_POLLING.lastsMs;
+    return isExchange ? Math.min(intervalMs, OUTSIDE_CALL_POLLING.pollMs) : intervalMs;
   }
 
-  private get pace(): MailPace {
+  private get pace(): MailPolling {
     return this.context.pace?.() ?? SERVING;
   }
 
   /** Creates this endpoint's directories, and removes the call files left by a previous process. */
   async open(): Promise<void> {
-    const isNew = !this.folders.exist();
-    await this.folders.open();
+    const isNew = !this.directories.exist();
+    await this.directories.open();
     this.isFound = true;
     if (isNew) return;
-    for (const { to, name } of this.folders.ownCalls())
+    for (const { to, name } of this.directories.ownCalls())
       if (this.posted.to(to, 'call', name) === undefined)
-        await this.folders.remove(to, 'call', name);
+        await this.directories.remove(to, 'call', name);
   }
 
   /**
    * Moves a member endpoint to the next view. Call `pollRegisters` first, to collect the last
    * answers from departing members.
    */
-  setSenders(senders: Senders): void {
+  setSenders(senders: MailSenders): void {
     this.senders = senders;
     for (const endpoint of this.incoming.keys())
       if (!senders.has(endpoint)) this.incoming.delete(endpoint);
@@ -255,7 +256,7 @@ export class RegisterMail implements ReplierMail {
     const before = this.posted.to(to, kind, name);
     if (before !== undefined && before.name === name && before.text === text)
       // A retry: write the file again, in case it was lost.
-      return before.hasFile ? this.folders.write(to, kind, name, text) : 'posted';
+      return before.hasFile ? this.directories.write(to, kind, name, text) : 'posted';
     if (before !== undefined && kind !== 'refusal') return 'conflict';
     const bytes = Buffer.byteLength(text);
     const isOwn = to === this.endpoint;
@@ -279,10 +280,10 @@ export class RegisterMail implements ReplierMail {
       isStuck: false,
     };
     if (envelope === null && !isOwn) {
-      if ((await this.folders.write(to, kind, name, text)) === 'conflict') return 'conflict';
+      if ((await this.directories.write(to, kind, name, text)) === 'conflict') return 'conflict';
       mail.hasFile = true;
       this.checkMayAct();
-    } else if (before?.hasFile === true) await this.folders.remove(to, kind, before.name);
+    } else if (before?.hasFile === true) await this.directories.remove(to, kind, before.name);
     this.posted.add(mail);
     this.keepPartner(to);
     if (kind !== 'call') this.waiting.answeredAfter(0);
@@ -314,7 +315,7 @@ export class RegisterMail implements ReplierMail {
     // Mail that is unknown here may still have a file from a previous process, but only on a rank
     // endpoint.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
-    const removed = this.folders.remove(to, kind, name);
+    const removed = this.directories.remove(to, kind, name);
     // Do not wait for the removal. That would delay the slot's next reply, which would then need a
     // frame of its own.
     if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
@@ -337,7 +338,7 @@ export class RegisterMail implements ReplierMail {
   read(announcement: Announcement, maxBytes: number): MailReading {
     const inline = this.inlineText(announcement);
     if (inline === null) {
-      const reading = this.folders.read(announcement, maxBytes);
+      const reading = this.directories.read(announcement, maxBytes);
       if (reading.kind === 'absent') this.waiting.miss();
       return reading;
     }
@@ -346,7 +347,7 @@ export class RegisterMail implements ReplierMail {
   }
 
   answers(): readonly PostedAnswer[] {
-    return this.isOfMember ? [] : this.folders.answers();
+    return this.isOfMember ? [] : this.directories.answers();
   }
 
   async setAside(announcement: Announcement): Promise<void> {
@@ -355,7 +356,10 @@ export class RegisterMail implements ReplierMail {
     if (from === this.endpoint || this.senders.has(from)) this.ignored.add(key);
     this.outside = this.outside.filter((each) => keyOf(each) !== key);
     if (this.inlineText(announcement) !== null) return;
-    await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
+    await this.directories.setAside(
+      announcement,
+      mailFileName(announcement.kind, announcement.name),
+    );
   }
 
   wait(untilMs: number): Promise<void> {
@@ -377,8 +381,8 @@ export class RegisterMail implements ReplierMail {
     for (const mail of ended) this.posted.delete(mail);
     if (!keepsAnswers) this.context.own.setCallAnnouncer(null, this.endpoint);
     await Promise.all(this.spills);
-    for (const { peer, kind, name } of files) await this.folders.remove(peer, kind, name);
-    await Promise.all([this.folders.settled(), this.noise.settled()]);
+    for (const { peer, kind, name } of files) await this.directories.remove(peer, kind, name);
+    await Promise.all([this.directories.settled(), this.noise.settled()]);
   }
 
   private get isStopped(): boolean {
@@ -444,11 +448,12 @@ export class RegisterMail implements ReplierMail {
     mail.isStuck = true;
     const { peer, kind, name, text } = mail;
     const write = async (): Promise<void> => {
-      const outcome = await this.folders.write(peer, kind, name, text);
+      const outcome = await this.directories.write(peer, kind, name, text);
       if (outcome === 'conflict') throw new FlockstepError('E_RECORD', 'its name is taken');
       mail.hasFile = true;
       mail.isStuck = false;
-      if (this.posted.to(peer, kind, name) !== mail) await this.folders.remove(peer, kind, name);
+      if (this.posted.to(peer, kind, name) !== mail)
+        await this.directories.remove(peer, kind, name);
     };
     // After a failure the mail stays posted, and is announced once its envelope fits into the
     // frame.
@@ -470,7 +475,7 @@ export class RegisterMail implements ReplierMail {
   /** Reads the registers that may have mail, without relying on change notifications. */
   pollRegisters(): void {
     const { partners } = this.context;
-    if (partners) return this.readOf(partners, partners.all);
+    if (partners) return this.readRegisters(partners, partners.all);
     const { callers } = this.pace;
     const called = new Set(this.posted.all.map(({ peer }) => peer));
     for (const [endpoint, { rank, poll }] of this.senders) {
@@ -481,7 +486,7 @@ export class RegisterMail implements ReplierMail {
     this.collectAnnouncements();
   }
 
-  private readOf(partners: Partners, registers: readonly PeerRegister[]): void {
+  private readRegisters(partners: Partners, registers: readonly PeerRegister[]): void {
     partners.read(registers, pollUnlessFailing);
     this.collectAnnouncements();
   }
@@ -548,16 +553,16 @@ export class RegisterMail implements ReplierMail {
   }
 
   private listOutsideIfDue(now: number): void {
-    if (now - this.outsideAtMs < this.hastened(this.pace.outsideMs)) return;
+    if (now - this.outsideAtMs < this.shortenDuringOutsideCalls(this.pace.outsideMs)) return;
     this.outsideAtMs = now;
     try {
-      this.isFound ||= this.folders.exist();
+      this.isFound ||= this.directories.exist();
       if (!this.isFound) return;
       const isOutside = (from: string): boolean =>
         from !== this.endpoint && !this.senders.has(from) && !isIncarnation(from);
-      const { mail, noise, repliers } = this.folders.list(isOutside);
+      const { mail, noise, repliers } = this.directories.list(isOutside);
       this.noise.take(noise);
-      this.hasFolders = repliers.some(
+      this.hasNonRootMailboxes = repliers.some(
         (replier) => replier !== endpointOfRank(0) && !isIncarnation(replier),
       );
       if (!areSame(mail.map(keyOf), this.outside.map(keyOf))) {

@@ -19,7 +19,7 @@ import { Requester } from './requester.ts';
 import type { Procedure } from './rules/procedure.ts';
 import {
   DELIVERY_MS,
-  resultOf,
+  callResultOf,
   type CallOptions,
   type CallResult,
   type CallServiceContext,
@@ -170,7 +170,7 @@ export class MemberCallService {
     if (!this.members.has(member))
       return { kind: 'refused', status: 'GONE', text: 'the called member is gone' };
     const steps = [{ step: procedure, arguments: args }];
-    return resultOf(await this.requester(member).call(steps, options));
+    return callResultOf(await this.requester(member).call(steps, options));
   }
 
   /**

@@ -17,16 +17,16 @@ import type {
 } from '../../base/ports/mail.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { wakeupPath, wakeRoot } from '../members/wakeup-file.ts';
-import { nextPollMs } from '../members/rules/pace.ts';
-import { endpointOfRank, MailFolders, stemOf } from './folders.ts';
+import { nextPollMs } from '../members/rules/intervals.ts';
+import { endpointOfRank, MailDirectories, stemOf } from './mail-directories.ts';
 import { Requester } from './requester.ts';
-import { resultOf, type CallResult } from './service.ts';
+import { callResultOf, type CallResult } from './service.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 const ROOT = endpointOfRank(0);
 const WAKE_MS = 1_000;
 const POLL = { leastMs: 20, mostMs: 500 };
-const FOLDERS = ['calls', 'replies', 'refusals'];
+const SUBDIRECTORIES = ['calls', 'replies', 'refusals'];
 
 type OutsidePorts = Pick<ControlPorts, 'directory' | 'clock' | 'random'>;
 
@@ -51,7 +51,7 @@ class OutsideMail implements MailPort {
   private readonly call: OutsideCall;
   private readonly id: string;
   private readonly mailbox: string;
-  private readonly folders: MailFolders;
+  private readonly directories: MailDirectories;
   private readonly posted = new Set<string>();
   private readonly wokenRuns = new Set<string>();
   private readonly closing = new AbortController();
@@ -64,12 +64,17 @@ class OutsideMail implements MailPort {
     this.id = ports.random.hex(16);
     this.endpoint = `user-${this.id.slice(0, 24)}`;
     this.mailbox = layout.mailbox(call.epoch, ROOT, this.endpoint);
-    this.folders = new MailFolders({ ...ports, epoch: call.epoch, endpoint: this.endpoint });
+    this.directories = new MailDirectories({
+      ...ports,
+      epoch: call.epoch,
+      endpoint: this.endpoint,
+    });
   }
 
   /** Also creates the directories for answers, so that this client never caches them as absent. */
   async open(): Promise<void> {
-    for (const name of FOLDERS) await this.ports.directory.makeDirectory(`${this.mailbox}/${name}`);
+    for (const name of SUBDIRECTORIES)
+      await this.ports.directory.makeDirectory(`${this.mailbox}/${name}`);
     this.waking = this.keepWaking();
   }
 
@@ -88,12 +93,12 @@ class OutsideMail implements MailPort {
   post(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     if (!this.posted.has(name)) this.postedAtMs = this.ports.clock.now();
     this.posted.add(name);
-    return this.folders.write(to, kind, name, text);
+    return this.directories.write(to, kind, name, text);
   }
 
   withdraw(to: string, kind: MailKind, name: string): Promise<void> {
     this.posted.delete(name);
-    return this.folders.remove(to, kind, name);
+    return this.directories.remove(to, kind, name);
   }
 
   announced(): readonly Announcement[] {
@@ -107,11 +112,11 @@ class OutsideMail implements MailPort {
 
   /** Treats a failed listing as "no answer yet". The next poll lists again. */
   private listed(): readonly Announcement[] {
-    return unlessFailing(() => this.folders.list((replier) => replier === ROOT).mail) ?? [];
+    return unlessFailing(() => this.directories.list((replier) => replier === ROOT).mail) ?? [];
   }
 
   read(announcement: Announcement, maxBytes: number): MailReading {
-    return unlessFailing(() => this.folders.read(announcement, maxBytes)) ?? { kind: 'absent' };
+    return unlessFailing(() => this.directories.read(announcement, maxBytes)) ?? { kind: 'absent' };
   }
 
   setAside(): Promise<void> {
@@ -129,8 +134,8 @@ class OutsideMail implements MailPort {
     this.closing.abort();
     await this.waking;
     for (const run of this.wokenRuns) await directory.remove(wakeupPath(run, this.id));
-    for (const folder of directory.listFresh(this.mailbox) ?? []) {
-      const path = `${this.mailbox}/${folder}`;
+    for (const subdirectory of directory.listFresh(this.mailbox) ?? []) {
+      const path = `${this.mailbox}/${subdirectory}`;
       for (const name of directory.listFresh(path) ?? []) await directory.remove(`${path}/${name}`);
       await directory.removeDirectory(path);
     }
@@ -159,5 +164,5 @@ export const callRoot = async (ports: OutsidePorts, call: OutsideCall): Promise<
   await requester.close();
   // Leftover files must not hide the outcome. `gc` removes them.
   await mail.close().catch(ignoreFailure);
-  return resultOf(outcome);
+  return callResultOf(outcome);
 };

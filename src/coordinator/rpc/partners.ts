@@ -17,7 +17,7 @@ import { Bursts } from '../members/bursts.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { hasEnded } from '../members/rules/register.ts';
+import { hasMasterExited } from '../members/rules/register.ts';
 import { CallerList } from './caller-list.ts';
 import { callersOf } from './rules/callers.ts';
 
@@ -214,7 +214,7 @@ export class Partners {
     const { root, ranks } = this.peers;
     if (root === null) return [];
     const now = this.context.clock.now();
-    const isRootSilent = hasEnded(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
+    const isRootSilent = hasMasterExited(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
     const isListCut = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
     const count = isRootSilent || isListCut ? SCANNED.withoutRoot : SCANNED.usually;
     const intervalMs = Math.max(HEARTBEAT_MS, (count * root.readMs) / SCAN_SHARE);

@@ -1,7 +1,7 @@
 /** The RPC messages that an endpoint has sent and not yet withdrawn, oldest first. */
 import type { WaitingMail } from './rules/announcements.ts';
 import type { MailKind } from '../../base/ports/mail.ts';
-import { stemOf } from './folders.ts';
+import { stemOf } from './mail-directories.ts';
 
 export interface Posted extends WaitingMail {
   /** The encoded message, including its digest. */

@@ -15,7 +15,7 @@ import { Replier } from './replier.ts';
 import { REQUESTED_LIMITS } from './rules/requester/state.ts';
 import { Requester } from './requester.ts';
 import type { Procedure } from './rules/procedure.ts';
-import { resultOf, type CallResult } from './service.ts';
+import { callResultOf, type CallResult } from './service.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type {
   Announcement,
@@ -120,7 +120,7 @@ class LocalMail implements ReplierMail {
   }
 }
 
-export class KeptState {
+export class ProcedureState {
   /**
    * False once the journal has failed or been closed. A new `ProcedureState` may then reopen it.
    */
@@ -173,7 +173,7 @@ export class KeptState {
   async commit(kind: 'state' | 'effect', entry: Entry): Promise<CallResult> {
     await this.started;
     const steps = [{ step: kind === 'state' ? STATE : EFFECT, arguments: entry }];
-    return resultOf(await this.requester.call(steps));
+    return callResultOf(await this.requester.call(steps));
   }
 
   close(): Promise<void> {

@@ -7,7 +7,7 @@
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { callForeign } from '../../base/errors/expected-failures.ts';
-import { jsonTextOf } from '../../base/strings/json.ts';
+import { tryStringifyJson } from '../../base/strings/json.ts';
 import { CONTROL_STEPS } from './rules/replier/control-steps.ts';
 import type { CompileSchema } from './schema.ts';
 import type { Procedure } from './rules/procedure.ts';
@@ -33,7 +33,7 @@ export type ProcedureSpec = WithoutChecks<Procedure> & {
 
 export const PROCEDURE_NAME = /^[a-z][a-z0-9.-]{0,63}$/;
 /** The prefix of the built-in procedures, which user procedures may not use. */
-export const OWN_PREFIX = 'flockstep.';
+export const BUILT_IN_PREFIX = 'flockstep.';
 
 /** The functions that each effect class requires. */
 const FUNCTIONS = {
@@ -48,21 +48,23 @@ const refused = (name: unknown, why: string): FlockstepError =>
 
 const isJson = (value: unknown): boolean => {
   const text = callForeign(() => JSON.stringify(value)).value;
-  return text !== undefined && jsonTextOf(JSON.parse(text) as object) === text;
+  return text !== undefined && tryStringifyJson(JSON.parse(text) as object) === text;
 };
 
 /** Why `name` is not a valid procedure name, or ''. */
-const whyNotName = (name: unknown): string => {
+const validateProcedureName = (name: unknown): string => {
   if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
     return 'a name is a lowercase letter and up to 63 lowercase letters, digits, dots and hyphens';
   if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
-  return name.startsWith(OWN_PREFIX) ? `names that begin with ${OWN_PREFIX} are taken` : '';
+  return name.startsWith(BUILT_IN_PREFIX)
+    ? `names that begin with ${BUILT_IN_PREFIX} are taken`
+    : '';
 };
 
 /** Validates a definition and compiles its schemas. Throws E_USAGE. */
-export const procedureOf = (spec: ProcedureSpec, compile: CompileSchema): Procedure => {
+export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): Procedure => {
   const { name, effect } = spec;
-  const why = whyNotName(name);
+  const why = validateProcedureName(name);
   if (why !== '') throw refused(name, why);
   if (!Object.hasOwn(FUNCTIONS, effect))
     throw refused(name, `effect is one of ${Object.keys(FUNCTIONS).join(', ')}`);
@@ -80,7 +82,9 @@ export const procedureOf = (spec: ProcedureSpec, compile: CompileSchema): Proced
 };
 
 /** Indexes procedures by name. Throws E_USAGE for a duplicate name. */
-export const registryOf = (procedures: readonly Procedure[]): ReadonlyMap<string, Procedure> => {
+export const buildProcedureRegistry = (
+  procedures: readonly Procedure[],
+): ReadonlyMap<string, Procedure> => {
   const registry = new Map<string, Procedure>();
   for (const procedure of procedures) {
     if (registry.has(procedure.name)) throw refused(procedure.name, 'is defined twice');

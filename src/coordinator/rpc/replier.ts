@@ -16,23 +16,29 @@
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { NO_VERIFIER, signed } from './rules/authentication.ts';
+import { NO_VERIFIER, signEnvelope } from './rules/authentication.ts';
 import { sealReply } from './rules/envelope.ts';
 import type { Procedure } from './rules/procedure.ts';
 import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
 import { expire } from './rules/replier/leases.ts';
 import { enforce, setTarget } from './rules/replier/resize.ts';
 import type {
-  Answer,
+  ReplierAnswer,
   GoneSession,
   ReplierCounters,
   ReplierRules,
-  Run,
+  RequestRun,
 } from './rules/replier/state.ts';
-import type { Change, PendingEffect } from './rules/replier/table.ts';
-import { beginReplierLife, type ReplierLife } from './replier-life.ts';
-import { Inbox, type Picked } from './inbox.ts';
-import { applyPending, pendingOf, runSteps, type RunEnd, type StepContext } from './run-steps.ts';
+import type { CallTableChange, PendingEffect } from './rules/replier/table.ts';
+import { startReplierGeneration, type ReplierGeneration } from './replier-generation.ts';
+import { CallInbox, type DueCall } from './inbox.ts';
+import {
+  applyPending,
+  pendingOf,
+  runSteps,
+  type RequestRunOutcome,
+  type StepContext,
+} from './run-steps.ts';
 import { Publisher } from './publisher.ts';
 import {
   REPLIER_SETTINGS,
@@ -73,11 +79,11 @@ export class Replier {
   private readonly settings: ReplierSettings;
   private readonly procedures: ReadonlyMap<string, Procedure>;
   private readonly rules: ReplierRules;
-  private readonly inbox: Inbox;
+  private readonly inbox: CallInbox;
   private readonly publisher: Publisher;
   private readonly tasks = new Set<Promise<void>>();
   private readonly stopping = new AbortController();
-  private life: ReplierLife | null = null;
+  private generation: ReplierGeneration | null = null;
   private failure: unknown = null;
   private expiryAtMs = 0;
   private wake: (() => void) | null = null;
@@ -94,11 +100,11 @@ export class Replier {
       now: () => clock.now(),
       onPoint: (point) => this.reach(point),
       refusalGone: (to, name) => {
-        if (this.life !== null) refusalWithdrawn(this.life.state, to, name);
+        if (this.generation !== null) refusalWithdrawn(this.generation.state, to, name);
       },
       failed: (error) => this.fail(error),
     });
-    this.inbox = new Inbox({
+    this.inbox = new CallInbox({
       mail,
       log,
       bytesMax: this.settings.requestBytesMax,
@@ -116,7 +122,7 @@ export class Replier {
    * `run`.
    */
   async start(): Promise<void> {
-    await this.begin();
+    await this.startGeneration();
     await this.clearLeftovers();
     this.reach('recovery.end');
   }
@@ -145,14 +151,14 @@ export class Replier {
    * Handles all work that is due. Returns the time at which to poll again if no call arrives first.
    */
   poll(): number {
-    const { life } = this;
+    const { generation } = this;
     const nowMs = this.context.clock.now();
-    if (life === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
+    if (generation === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
     if (this.context.isPaused?.() === true) return nowMs + PAUSED_MS;
-    if (nowMs >= this.expiryAtMs) this.expire(life, nowMs);
+    if (nowMs >= this.expiryAtMs) this.expire(generation, nowMs);
     let pollAtMs = Infinity;
     try {
-      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(life, picked, nowMs));
+      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(generation, picked, nowMs));
     } catch (error) {
       // Retrying later is safe, because calls stay announced.
       if (!isTransient(error)) throw error;
@@ -166,10 +172,10 @@ export class Replier {
   async stop(): Promise<void> {
     const { clock, journal } = this.context;
     this.stopping.abort();
-    this.life?.askToStop();
+    this.generation?.askToStop();
     await within(clock, this.settings.drainMs, this.settled());
-    this.life?.end();
-    this.life = null;
+    this.generation?.end();
+    this.generation = null;
     journal?.close();
   }
 
@@ -184,17 +190,17 @@ export class Replier {
 
   /** Sets the highest slot number that a session's caller is asked to use. */
   setTarget(session: string, target: number): void {
-    const { life } = this;
-    if (life !== null) void life.commit(setTarget(life.state, session, target));
+    const { generation } = this;
+    if (generation !== null) void generation.commit(setTarget(generation.state, session, target));
   }
 
   enforce(session: string): void {
-    const { life } = this;
-    if (life !== null) void life.commit(enforce(life.state, session));
+    const { generation } = this;
+    if (generation !== null) void generation.commit(enforce(generation.state, session));
   }
 
   statistics(): ReplierStatistics {
-    const { table, counters = null } = this.life?.state ?? {};
+    const { table, counters = null } = this.generation?.state ?? {};
     return {
       counters: counters && { ...counters },
       clients: table?.clients.size ?? 0,
@@ -211,21 +217,21 @@ export class Replier {
    * The current journal generation, or null if there is none. Read-only; used for diagnostics,
    * tests and reading the state of procedures.
    */
-  get current(): ReplierLife | null {
-    return this.life;
+  get current(): ReplierGeneration | null {
+    return this.generation;
   }
 
   // --- Journal generations ---
 
-  private async begin(): Promise<void> {
-    const life = await beginReplierLife(this.context, this.rules, (error) =>
+  private async startGeneration(): Promise<void> {
+    const generation = await startReplierGeneration(this.context, this.rules, (error) =>
       this.journalFailed(error),
     );
     // Apply the effects that were committed but not yet applied. Retries of those requests go
     // unanswered until then.
-    for (const pending of life.state.table.pending.values())
-      this.track(applyPending(this.stepContext(life), pending));
-    this.life = life;
+    for (const pending of generation.state.table.pending.values())
+      this.track(applyPending(this.stepContext(generation), pending));
+    this.generation = generation;
     this.expiryAtMs = this.context.clock.now();
   }
 
@@ -248,10 +254,10 @@ export class Replier {
    * are simply evaluated again.
    */
   private journalFailed(error: unknown): void {
-    if (this.life === null) return;
+    if (this.generation === null) return;
     this.context.log.error({ error: messageOf(error) }, 'the journal failed; reopening it');
-    this.life.end();
-    this.life = null;
+    this.generation.end();
+    this.generation = null;
     this.inbox.clear();
     if (!isTransient(error)) this.fail(error);
     else if (!this.stopping.signal.aborted) this.track(this.reopen());
@@ -265,7 +271,7 @@ export class Replier {
       await clock.sleep(nextPauseMs(), signal);
       if (signal.aborted) return;
       try {
-        await this.begin();
+        await this.startGeneration();
         this.wake?.();
         return;
       } catch (error) {
@@ -281,19 +287,19 @@ export class Replier {
    */
   private fail(error: unknown): void {
     this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'a failure without a reason');
-    this.life?.end();
-    this.life = null;
+    this.generation?.end();
+    this.generation = null;
     this.wake?.();
   }
 
   // --- Requests ---
 
-  private take(life: ReplierLife, picked: Picked, nowMs: number): void {
+  private take(generation: ReplierGeneration, picked: DueCall, nowMs: number): void {
     const { from, name, isStable } = picked;
     // An earlier call in this poll may have ended the generation.
-    if (life.hasEnded) return;
+    if (generation.hasEnded) return;
     this.reach('pick');
-    const admission = admit(life.state, picked, nowMs);
+    const admission = admit(generation.state, picked, nowMs);
     switch (admission.kind) {
       case 'noise':
         return this.inbox.setAside(from, name);
@@ -301,20 +307,20 @@ export class Replier {
         return this.inbox.defer(from, name, nowMs);
       case 'answer':
         if (admission.answer.mayGrow && !isStable) {
-          refusalWithdrawn(life.state, from, name);
+          refusalWithdrawn(generation.state, from, name);
           return this.inbox.torn(from, name, nowMs);
         }
         if (admission.isCached === true) this.context.onReplayed?.();
-        return this.answer(life, admission.answer, []);
+        return this.answer(generation, admission.answer, []);
       case 'execute':
         this.inbox.began(from, name, nowMs);
-        return this.execute(life, admission.run, admission.intent);
+        return this.execute(generation, admission.run, admission.intent);
     }
   }
 
-  private stepContext(life: ReplierLife): StepContext {
+  private stepContext(generation: ReplierGeneration): StepContext {
     return {
-      life,
+      life: generation,
       procedures: this.procedures,
       clock: this.context.clock,
       log: this.context.log,
@@ -324,36 +330,41 @@ export class Replier {
     };
   }
 
-  private execute(life: ReplierLife, run: Run, intent: readonly Change[]): void {
-    if (intent.length > 0) return this.track(this.executeAfter(life, run, intent));
+  private execute(
+    generation: ReplierGeneration,
+    run: RequestRun,
+    intent: readonly CallTableChange[],
+  ): void {
+    if (intent.length > 0) return this.track(this.executeAfter(generation, run, intent));
     try {
-      const ran = runSteps(this.stepContext(life), run);
+      const ran = runSteps(this.stepContext(generation), run);
       // A synchronous request is committed at once, so that no other request runs in between.
-      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(life, run, end)));
-      else this.ended(life, run, ran);
+      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(generation, run, end)));
+      else this.ended(generation, run, ran);
     } catch (error) {
       this.fail(error);
     }
   }
 
   private async executeAfter(
-    life: ReplierLife,
-    run: Run,
-    intent: readonly Change[],
+    generation: ReplierGeneration,
+    run: RequestRun,
+    intent: readonly CallTableChange[],
   ): Promise<void> {
-    await life.commit(intent);
-    if (life.hasEnded) return;
+    await generation.commit(intent);
+    if (generation.hasEnded) return;
     this.reach('intent.durable');
-    this.ended(life, run, await runSteps(this.stepContext(life), run));
+    this.ended(generation, run, await runSteps(this.stepContext(generation), run));
   }
 
-  private ended(life: ReplierLife, run: Run, end: RunEnd): void {
-    if (life.hasEnded) return;
+  private ended(generation: ReplierGeneration, run: RequestRun, end: RequestRunOutcome): void {
+    if (generation.hasEnded) return;
     const { from, name } = run;
     this.inbox.ended(from, name);
-    if (end.kind === 'answer') return this.answer(life, end.answer, pendingOf(life.state, run));
+    if (end.kind === 'answer')
+      return this.answer(generation, end.answer, pendingOf(generation.state, run));
     if (end.kind === 'again') {
-      void life.commit(end.changes);
+      void generation.commit(end.changes);
       this.inbox.scheduleRetry(from, name, this.context.clock.now());
     } else this.inbox.defer(from, name, this.context.clock.now());
     // The retry is due earlier than the loop planned to wake.
@@ -361,40 +372,45 @@ export class Replier {
   }
 
   /** Commits an answer's changes, then applies its `marked` effects, then publishes it. */
-  private answer(life: ReplierLife, answer: Answer, pending: readonly PendingEffect[]): void {
+  private answer(
+    generation: ReplierGeneration,
+    answer: ReplierAnswer,
+    pending: readonly PendingEffect[],
+  ): void {
     if (answer.changes.length > 0) this.reach('commit.begin');
-    const durable = life.commit(answer.changes);
-    this.track(this.publishWhenDurable(life, answer, pending, durable));
+    const durable = generation.commit(answer.changes);
+    this.track(this.publishWhenDurable(generation, answer, pending, durable));
   }
 
   private async publishWhenDurable(
-    life: ReplierLife,
-    answer: Answer,
+    generation: ReplierGeneration,
+    answer: ReplierAnswer,
     pending: readonly PendingEffect[],
     durable: Promise<void>,
   ): Promise<void> {
     await durable;
-    if (life.hasEnded) return;
+    if (generation.hasEnded) return;
     if (answer.changes.length > 0) this.reach('commit.durable');
-    for (const each of pending) await applyPending(this.stepContext(life), each);
-    if (!life.hasEnded) this.publish(answer);
+    for (const each of pending) await applyPending(this.stepContext(generation), each);
+    if (!generation.hasEnded) this.publish(answer);
   }
 
-  private publish(answer: Answer): void {
+  private publish(answer: ReplierAnswer): void {
     const { as, to, name, reply, gone } = answer;
     if (gone.length > 0) this.clear(gone, answer);
-    const text = sealReply(signed({ ...reply, verifier: NO_VERIFIER }, this.context.key));
+    const text = sealReply(signEnvelope({ ...reply, verifier: NO_VERIFIER }, this.context.key));
     this.publisher.publish(as, to, name, text);
     this.inbox.answered(to, name, as, this.context.clock.now());
   }
 
-  private expire(life: ReplierLife, nowMs: number): void {
+  private expire(generation: ReplierGeneration, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
-    for (const { clientId, principal } of life.state.table.clients.values())
-      if (this.context.isAlive?.(principal.id) === true) life.state.leases.set(clientId, nowMs);
-    const { changes, gone } = expire(life.state, nowMs);
+    for (const { clientId, principal } of generation.state.table.clients.values())
+      if (this.context.isAlive?.(principal.id) === true)
+        generation.state.leases.set(clientId, nowMs);
+    const { changes, gone } = expire(generation.state, nowMs);
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
-    for (const renewedAtMs of life.state.leases.values()) {
+    for (const renewedAtMs of generation.state.leases.values()) {
       const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
       // Skip leases that have already expired. They remain only because their callers have a
       // running request.
@@ -402,8 +418,8 @@ export class Replier {
     }
     if (gone.length === 0 && changes.length === 0) return;
     const clear = async (): Promise<void> => {
-      await life.commit(changes);
-      if (life.hasEnded) return;
+      await generation.commit(changes);
+      if (generation.hasEnded) return;
       this.reach('expire.durable');
       this.clear(gone);
     };
@@ -414,7 +430,7 @@ export class Replier {
    * Removes the messages of ended sessions. The call that `last` answers is exempt, because it may
    * have ended its own session and still needs its answer.
    */
-  private clear(gone: readonly GoneSession[], last?: Answer): void {
+  private clear(gone: readonly GoneSession[], last?: ReplierAnswer): void {
     for (const { session, requester } of gone) {
       this.reach('gone.begin');
       this.publisher.withdrawSession(requester, session);
@@ -425,9 +441,9 @@ export class Replier {
   // --- Helpers ---
 
   private track(task: Promise<void>): void {
-    const kept = task.catch((error: unknown) => this.fail(error));
-    this.tasks.add(kept);
-    void kept.then(() => this.tasks.delete(kept));
+    const tracked = task.catch((error: unknown) => this.fail(error));
+    this.tasks.add(tracked);
+    void tracked.then(() => this.tasks.delete(tracked));
   }
 
   private reach(point: ReplierPoint): void {

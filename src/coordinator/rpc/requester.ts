@@ -14,7 +14,7 @@
 import { errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Announcement, MailPort } from '../../base/ports/mail.ts';
-import { credentialOf, isVerified, signed, CREDENTIAL } from './rules/authentication.ts';
+import { credentialOf, isVerified, signEnvelope, CREDENTIAL } from './rules/authentication.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import type { CallStep, Principal } from './rules/envelope.ts';
 import { recoverOutbox, snapshotLines } from './rules/requester/outbox.ts';
@@ -68,7 +68,7 @@ export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'>
   readonly onResent?: (count: number) => void;
 }
 
-export interface CallOptions {
+export interface RequesterCallOptions {
   readonly signal?: AbortSignal | undefined;
   readonly deadlineMs?: number | undefined;
   /** The call is safe to execute twice, so it is resent after its session is lost. */
@@ -88,7 +88,7 @@ const configOf = (options: RequesterOptions): RequesterConfig => {
     epoch,
     principal,
     credential: credentialOf(principal, options.machine ?? ''),
-    sign: (call) => signed(call, key),
+    sign: (call) => signEnvelope(call, key),
     isAuthentic: (reply) => isVerified(reply, key),
     asked: { ...REQUESTED_LIMITS, ...options.limits },
     persistent: options.persistent ?? false,
@@ -139,7 +139,7 @@ export class Requester {
   }
 
   /** Rejects only if the outbox cannot be opened. */
-  async call(steps: readonly CallStep[], options: CallOptions = {}): Promise<CallOutcome> {
+  async call(steps: readonly CallStep[], options: RequesterCallOptions = {}): Promise<CallOutcome> {
     if (this.ready !== null) await this.ready;
     const { signal, deadlineMs = Infinity, guarded = false, cacheThis = true } = options;
     if (signal?.aborted === true)

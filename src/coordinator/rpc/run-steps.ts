@@ -14,16 +14,16 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Procedure, ProcedureOutcome } from './rules/procedure.ts';
 import {
   abandon,
-  applied,
-  doubt,
+  recordApplied,
+  markInDoubt,
   feed,
   finish,
   nextStep,
-  type Outcome,
+  type FedStepOutcome,
 } from './rules/replier/execution.ts';
-import type { Answer, ReplierState, Run, StepToRun } from './rules/replier/state.ts';
-import type { Change, PendingEffect } from './rules/replier/table.ts';
-import type { ReplierLife } from './replier-life.ts';
+import type { ReplierAnswer, ReplierState, RequestRun, StepToRun } from './rules/replier/state.ts';
+import type { CallTableChange, PendingEffect } from './rules/replier/table.ts';
+import type { ReplierGeneration } from './replier-generation.ts';
 import type { ReplierPoint } from './replier-options.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
@@ -31,24 +31,24 @@ const APPLY_MS_MIN = 100;
 const APPLY_MS_MAX = 5_000;
 
 export interface StepContext {
-  readonly life: ReplierLife;
+  readonly life: ReplierGeneration;
   readonly procedures: ReadonlyMap<string, Procedure>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
   readonly attemptsMax: number;
   /** Counts a throw for this request, and returns the total. */
-  readonly threw: (run: Run) => number;
+  readonly threw: (run: RequestRun) => number;
   readonly reach: (point: ReplierPoint) => void;
 }
 
-export type RunEnd =
-  | { readonly kind: 'answer'; readonly answer: Answer }
+export type RequestRunOutcome =
+  | { readonly kind: 'answer'; readonly answer: ReplierAnswer }
   /** The request will be retried. `changes` undo the durable record that it had started. */
-  | { readonly kind: 'again'; readonly changes: readonly Change[] }
+  | { readonly kind: 'again'; readonly changes: readonly CallTableChange[] }
   /** The session ended, or the journal was closed, while the request ran. */
   | { readonly kind: 'gone' };
 
-const endWith = (answer: Answer | null): RunEnd =>
+const endWith = (answer: ReplierAnswer | null): RequestRunOutcome =>
   answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
 
 /** Validates a procedure's outcome. A result that violates its schema becomes SERVERFAULT. */
@@ -56,7 +56,7 @@ const outcomeOf = (
   procedure: Procedure,
   outcome: ProcedureOutcome,
   effect: object | null,
-): Outcome => {
+): FedStepOutcome => {
   const reason = outcome.ok ? procedure.checkResult(outcome.result) : '';
   return reason === ''
     ? { kind: 'outcome', outcome, effect }
@@ -82,7 +82,11 @@ const withDeadline = async <T>(
   }
 };
 
-const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<Outcome> => {
+const startStep = (
+  work: StepContext,
+  run: RequestRun,
+  step: StepToRun,
+): FedStepOutcome | Promise<FedStepOutcome> => {
   const { life, procedures } = work;
   const procedure = procedures.get(step.procedure);
   if (procedure === undefined)
@@ -114,15 +118,15 @@ const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<
  */
 const afterThrow = (
   work: StepContext,
-  run: Run,
+  run: RequestRun,
   step: StepToRun,
   error: unknown,
-): RunEnd | null => {
+): RequestRunOutcome | null => {
   const { life, log, attemptsMax } = work;
   const { state } = life;
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
-  if (run.isOutside) return endWith(doubt(state, run));
+  if (run.isOutside) return endWith(markInDoubt(state, run));
   // Never retry a `journal` step: `decide` is pure, so it would throw again, and its request must
   // finish without yielding.
   if (!run.isDeciding && work.threw(run) < attemptsMax)
@@ -133,10 +137,10 @@ const afterThrow = (
 
 const continueAfter = async (
   work: StepContext,
-  run: Run,
+  run: RequestRun,
   step: StepToRun,
-  first: Promise<Outcome>,
-): Promise<RunEnd> => {
+  first: Promise<FedStepOutcome>,
+): Promise<RequestRunOutcome> => {
   const { life } = work;
   try {
     const outcome = await first;
@@ -151,14 +155,17 @@ const continueAfter = async (
 };
 
 /** Runs the remaining steps of a request. Returns synchronously if no step is asynchronous. */
-export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> => {
+export const runSteps = (
+  work: StepContext,
+  run: RequestRun,
+): RequestRunOutcome | Promise<RequestRunOutcome> => {
   const { life, clock } = work;
   const { state } = life;
   for (;;) {
     const step = nextStep(state, run, clock.now());
     if (step === null) return endWith(finish(state, run, clock.now()));
     try {
-      const outcome = begin(work, run, step);
+      const outcome = startStep(work, run, step);
       if (outcome instanceof Promise) return continueAfter(work, run, step, outcome);
       feed(state, run, step, outcome);
     } catch (error) {
@@ -169,7 +176,7 @@ export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> 
 };
 
 /** The `marked` effects that this request has committed. A request in doubt has none. */
-export const pendingOf = (state: ReplierState, run: Run): readonly PendingEffect[] =>
+export const pendingOf = (state: ReplierState, run: RequestRun): readonly PendingEffect[] =>
   run.prepared.flatMap((change) =>
     change.kind === 'pending' && state.table.pending.has(change.pending.mark)
       ? [change.pending]
@@ -192,7 +199,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
-      if (!life.hasEnded) void life.commit(applied(life.state, mark));
+      if (!life.hasEnded) void life.commit(recordApplied(life.state, mark));
       return;
     } catch (error) {
       log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');

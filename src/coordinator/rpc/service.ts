@@ -18,13 +18,13 @@ import { ignoreFailure, callForeign } from '../../base/errors/expected-failures.
 import type { Peers } from '../members/peers.ts';
 import { Journal } from './journal.ts';
 import { RegisterMail, sendersByRank, type RegisterMailContext } from './mail.ts';
-import { registryOf, PROCEDURE_NAME } from './procedures.ts';
+import { buildProcedureRegistry, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
 import { Requester, type RequesterOutbox } from './requester.ts';
 import type { CallTally } from './tally.ts';
-import { endpointOfRank, isEndpoint, rankOfEndpoint } from './folders.ts';
-import { hasEnded } from '../members/rules/register.ts';
+import { endpointOfRank, isEndpoint, rankOfEndpoint } from './mail-directories.ts';
+import { hasMasterExited } from '../members/rules/register.ts';
 import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
@@ -146,7 +146,7 @@ export interface CallServiceContext extends MailContext {
   readonly drainMs: number;
 }
 
-export const resultOf = (outcome: CallOutcome): CallResult => {
+export const callResultOf = (outcome: CallOutcome): CallResult => {
   if (outcome.kind !== 'replied') return outcome;
   const step = outcome.body.results[0];
   if (step === undefined)
@@ -174,7 +174,7 @@ export class CallService implements Calls {
   constructor(context: CallServiceContext) {
     this.context = context;
     this.endpoint = endpointOfRank(context.rank);
-    this.procedures = registryOf(context.procedures);
+    this.procedures = buildProcedureRegistry(context.procedures);
     this.mail = new RegisterMail({
       ...context.ports,
       ...context,
@@ -193,7 +193,7 @@ export class CallService implements Calls {
    * for calls there.
    */
   get hasMailboxes(): boolean {
-    return this.mail.hasFolders;
+    return this.mail.hasNonRootMailboxes;
   }
 
   /** Called in every iteration of the main loop. Starts the replier when the first call arrives. */
@@ -227,7 +227,7 @@ export class CallService implements Calls {
       const steps = [{ step: procedure, arguments: args }];
       // The replier caches every reply that is small enough anyway. Setting `cacheThis` would make
       // it reject larger replies.
-      return resultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
+      return callResultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
       // `ignoreFailure` treats a TypeError as a bug. Skip it if the cause is arguments that JSON
       // cannot encode, such as a bigint.
@@ -305,7 +305,7 @@ export class CallService implements Calls {
       bytesMax: OUTBOX_BYTES_MAX,
       onResumed: ({ steps }, outcome) => {
         const { step: procedure = '', arguments: args = {} } = steps[0] ?? {};
-        outbox.onResumed?.({ peer, procedure, args }, resultOf(outcome));
+        outbox.onResumed?.({ peer, procedure, args }, callResultOf(outcome));
       },
     };
   }
@@ -357,7 +357,7 @@ export class CallService implements Calls {
     for (const [peer, requester] of this.requesters) {
       const rank = rankOfEndpoint(peer);
       if (!peers.ranks.includes(rank)) continue;
-      if (hasEnded(peers.frame(rank))) {
+      if (hasMasterExited(peers.frame(rank))) {
         requester.peerGone(`master ${rank} has ended`);
         this.requesters.delete(peer);
         void requester.close();

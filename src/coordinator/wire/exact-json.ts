@@ -21,7 +21,7 @@ const isExact = (literal: string): boolean => {
 /**
  * Returns an error message if parsing would change a number in this valid JSON text, or else ''.
  */
-export const whyInexact = (json: string): string => {
+export const validateJsonNumbers = (json: string): string => {
   let isInString = false;
   for (const [token] of json.matchAll(TOKEN)) {
     if (token === '"') isInString = !isInString;

@@ -79,7 +79,7 @@ const LONG_TEXTS = {
   stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
 } as const;
 
-const whyTooLong = (request: object): string => {
+const validateTextLengths = (request: object): string => {
   for (const [name, { max, instead }] of Object.entries(LONG_TEXTS)) {
     const text: unknown = (request as Record<string, unknown>)[name];
     if (typeof text === 'string' && text.length > max)
@@ -107,7 +107,7 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   if (repeated !== null) return refused(`key ${JSON.stringify(repeated.slice(0, 64))} twice`);
   if (type === 'hello' && v !== AGENT_VERSION)
     return refused(`version ${JSON.stringify(v) ?? 'none'}; this agent speaks ${AGENT_VERSION}`);
-  const tooLong = whyTooLong(value);
+  const tooLong = validateTextLengths(value);
   if (tooLong !== '') return refused(`${type}: ${tooLong}`);
   if (!AGENT_REQUEST.is(value)) return refused(`${type}: ${AGENT_REQUEST.why()}`);
   return { ok: true, request: value };

@@ -16,6 +16,7 @@ const CUT = ' [...] ';
  */
 export const withoutMiddle = (text: string, charactersMax: number): string => {
   const half = Math.floor((charactersMax - CUT.length) / 2);
-  const kept = text.length <= charactersMax ? text : text.slice(0, half) + CUT + text.slice(-half);
-  return Buffer.from(kept).toString().replaceAll('\0', '?');
+  const shortened =
+    text.length <= charactersMax ? text : text.slice(0, half) + CUT + text.slice(-half);
+  return Buffer.from(shortened).toString().replaceAll('\0', '?');
 };

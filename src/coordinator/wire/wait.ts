@@ -37,11 +37,11 @@ export const noSuchRank = (rank: number | string, size: number): string =>
  * ignores an E_INVARIANT that terminated the member. That error is reported when the member exits,
  * and rethrowing it here would crash the user's program.
  */
-export const ignoreRefusal = (error: unknown): void => {
+export const ignoreRequestFailure = (error: unknown): void => {
   if (!isFlockstepError(error)) ignoreFailure(error);
 };
 
-export class Wait {
+export class OperationWait {
   /** Aborted at the deadline or on cancellation. Its reason is the E_EXCHANGE error. */
   readonly signal: AbortSignal;
   private readonly over = new AbortController();

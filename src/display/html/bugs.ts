@@ -5,11 +5,11 @@
  *
  * Guarantee: text from the target reaches the markup only through `tag`, which escapes it.
  */
-import { tag, type Child, type Markup } from './markup.ts';
+import { tag, type MarkupChild, type Markup } from './markup.ts';
 import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
-import { frameText, titleOf } from '../../base/records/exploration/bugs.ts';
+import { formatCrashFrame, bugTitleOf } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
-import { findingsText, limitTexts, shownTitle } from '../text/campaign.ts';
+import { findingsText, limitTexts, formatBugTitle } from '../text/campaign.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
 import { countText } from './headline.ts';
 import { momentText, zoneText } from '../text/time.ts';
@@ -41,10 +41,10 @@ const timeOf = (at: number): string => `${momentText(at)} ${zoneText(at)}`;
 const commandOf = (place: string, ...id: string[]): Markup =>
   tag('code', shellWords(['flockstep', 'findings', place, ...id]));
 
-const reportOf = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
+const renderBugReport = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
   const path = reportPathOf(bug);
   if (path === null) return [];
-  const note = (...children: Child[]): Markup => tag('p class="quiet"', ...children);
+  const note = (...children: MarkupChild[]): Markup => tag('p class="quiet"', ...children);
   const command = commandOf(facts.place, bug.id);
   if (!isShown) return [note('Its report is omitted; ', command, ' prints it.')];
   const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
@@ -61,19 +61,19 @@ const reportOf = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
 };
 
 const headingOf = (bug: Bug): string => {
-  const title = shownTitle(titleOf(bug));
+  const title = formatBugTitle(bugTitleOf(bug));
   if (bug.fixedAt !== null) return `Fixed: ${title}`;
   if (bug.movedTo.length > 0) return `Moved: ${title}`;
   return bug.kind === 'unreproduced' ? `Not reproduced: ${title}` : title;
 };
 
-const articleOf = (bug: Bug, report: readonly Markup[]): Markup => {
+const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
   const { id, frames, count, inputs, foundAt, fixedAt, movedTo, smallest } = bug;
-  const row = (name: string, ...values: Child[]): Markup[] => [
+  const row = (name: string, ...values: MarkupChild[]): Markup[] => [
     tag('dt', name),
     tag('dd', ...values),
   ];
-  const stack = frames.map((frame) => tag('div', tag('code', frameText(frame))));
+  const stack = frames.map((frame) => tag('div', tag('code', formatCrashFrame(frame))));
   const seen = `${countText(count)} ${count === 1 ? 'time' : 'times'}, first ${timeOf(foundAt)}`;
   return tag(
     isOpenBug(bug) ? 'article class="bug open"' : 'article class="bug"',
@@ -93,7 +93,7 @@ const articleOf = (bug: Bug, report: readonly Markup[]): Markup => {
 };
 
 /** Open bugs come first and fixed ones last. Returns '' if nothing was found. */
-export const bugsSection = (facts: BugFacts): string => {
+export const renderBugsSection = (facts: BugFacts): string => {
   const { bugs, campaign, place } = facts;
   if (bugs.length === 0) return '';
   const shown = bugs.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, BUGS_SHOWN);
@@ -102,7 +102,9 @@ export const bugsSection = (facts: BugFacts): string => {
     'section id="bugs" aria-labelledby="bugs-title"',
     tag('h2 id="bugs-title"', 'Bugs'),
     tag('p', [findingsText(campaign), ...limitTexts(campaign)].map((text) => `${text}.`).join(' ')),
-    ...shown.map((bug, index) => articleOf(bug, reportOf(bug, facts, index < REPORTS_SHOWN))),
+    ...shown.map((bug, index) =>
+      renderBug(bug, renderBugReport(bug, facts, index < REPORTS_SHOWN)),
+    ),
     ...(bugs.length > shown.length ? [tag('p', more, commandOf(place), ' lists all.')] : []),
   ).html;
 };

@@ -1,15 +1,15 @@
 /** Converts the results of a job into the columns of its report. */
-import { callOf } from '../../base/records/items/python-call.ts';
+import { pythonCallOf } from '../../base/records/items/python-call.ts';
 import { beginningOf } from '../../base/strings/numbers.ts';
 import { itemWord } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
-import { FailureCauses, type FailureCause } from '../text/causes.ts';
+import { FailureCauses, type GroupedCause } from '../text/causes.ts';
 import { headingsOf } from '../text/headings.ts';
 import {
   ITEM_HEADINGS,
   type AttemptColumns,
-  type Cause,
+  type ReportCause,
   type ItemColumns,
   type Parameter,
   type ReportData,
@@ -28,7 +28,7 @@ export interface EarlierAttempt {
 /**
  * The input of `packReport`. Inherited fields are copied unchanged. Times are Unix milliseconds.
  */
-export interface JobFacts extends Pick<
+export interface ReportFacts extends Pick<
   ReportData,
   'madeAt' | 'place' | 'state' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
 > {
@@ -105,10 +105,10 @@ const shortLine = (line: string): string =>
  * a backtrace. A Python call shows only its result or error, because its parameters and the rest of
  * its last line are internal to the Python executor.
  */
-const forPeople = (stored: ItemResult, { messageOf }: JobFacts): ItemResult => {
+const prepareForDisplay = (stored: ItemResult, { messageOf }: ReportFacts): ItemResult => {
   const hasMessage = stored.status === 'failed' && messageOf !== undefined;
   const result = hasMessage ? { ...stored, lastLine: messageOf(stored) } : stored;
-  if (callOf(result) === null) return result;
+  if (pythonCallOf(result) === null) return result;
   const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));
   const error = result.fields?.find(({ name }) => name === 'error')?.text;
   const lastLine = result.status === 'failed' ? (error ?? result.lastLine) : '';
@@ -120,7 +120,7 @@ const OTHERS = 'other causes';
 class Failures {
   private readonly causes = new FailureCauses();
   /** The first item of each cause, by the number of the cause. */
-  private readonly examples: (Omit<Cause, 'text'> & { readonly cause: FailureCause })[] = [];
+  private readonly examples: (Omit<ReportCause, 'text'> & { readonly cause: GroupedCause })[] = [];
 
   /** Returns the number of the cause. */
   add(result: ItemResult, item: number): number {
@@ -135,7 +135,7 @@ class Failures {
    * Sorts the causes by descending frequency, and converts the cause numbers in `numbers` to
    * indexes into the sorted list.
    */
-  sorted(numbers: PackedList<number>): { causes: Cause[]; cause: PackedList<number> } {
+  sorted(numbers: PackedList<number>): { causes: ReportCause[]; cause: PackedList<number> } {
     const sorted = this.examples.toSorted((a, b) => b.cause.count - a.cause.count);
     const indexes = new Map(
       sorted.map(({ cause }, at) => [cause.number, Math.min(at, CAUSES_MAX)]),
@@ -222,7 +222,7 @@ interface Survey {
   readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
 }
 
-const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
+const surveyResults = ({ results, attempts, madeAt }: ReportFacts): Survey => {
   const attempted = new Set(attempts.map(({ item }) => item));
   const lasts = new Map<string, { index: number; startedAt: number | null }>();
   let from = madeAt;
@@ -254,9 +254,9 @@ const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumn
 
 type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
-export const packedReport = (facts: JobFacts): Packed<ReportData> => {
+export const packReport = (facts: ReportFacts): Packed<ReportData> => {
   const { results, attempts: _, messageOf: __, events, ...rest } = facts;
-  const survey = surveyOf(facts);
+  const survey = surveyResults(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
   const storeLine = budgeted('');
@@ -282,7 +282,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
   const words: Record<number, string> = {};
   const named = new NamedColumns();
   for (const stored of results) {
-    const result = forPeople(stored, facts);
+    const result = prepareForDisplay(stored, facts);
     const index = names.length;
     names.push(nameOf(result));
     letters.write(result.current ? LETTERS[result.status] : 'e', index);

@@ -39,7 +39,7 @@ export interface Parameter {
   readonly value: readonly number[];
 }
 
-export interface Cause {
+export interface ReportCause {
   /** The reason and the program's message, without the item-specific parts. */
   readonly text: string;
   /** Index of an example item; `said` is its message. */
@@ -73,7 +73,7 @@ export interface CoverageHistory {
   readonly imported: number;
 }
 
-export type JobState = 'queued' | 'running' | 'finished' | 'stopped' | 'unknown';
+export type ReportJobState = 'queued' | 'running' | 'finished' | 'stopped' | 'unknown';
 
 export interface ReportData {
   readonly version: 1;
@@ -82,7 +82,7 @@ export interface ReportData {
   readonly from: number;
   /** Output directory. */
   readonly place: string;
-  readonly state: JobState;
+  readonly state: ReportJobState;
   readonly items: ItemColumns;
   /**
    * Maps an item's index to the argument that identifies it to `flockstep logs`. Present only for
@@ -95,7 +95,7 @@ export interface ReportData {
   readonly hosts: readonly string[];
   readonly outcomes: readonly string[];
   readonly lines: readonly string[];
-  readonly causes: readonly Cause[];
+  readonly causes: readonly ReportCause[];
   readonly events: readonly JobEvent[];
   readonly commands: readonly string[];
   readonly machines: readonly Machines[];

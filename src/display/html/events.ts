@@ -52,7 +52,7 @@ const COPIED_MS = 60_000;
  * Returns the events oldest first, followed by those whose time is unknown. `endedAt` is when the
  * last command ended.
  */
-export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
+export const collectJobEvents = (records: JobRecords, endedAt: number): JobEvent[] => {
   const hosts = new Map(
     records.views.flatMap(({ record }) =>
       record.members.map(({ incarnation, host }) => [incarnation, host] as const),
@@ -83,7 +83,7 @@ export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
  * Groups the masters' hosts by kernel and mount. Each host's details come from the newest lock
  * proof that includes it.
  */
-export const machinesOf = (
+export const groupMachines = (
   views: readonly Dated<View>[],
   evidence: readonly Dated<Evidence>[],
 ): Machines[] => {

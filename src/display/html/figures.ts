@@ -79,7 +79,7 @@ export const totalsOf = (
   };
 };
 
-export interface Progress {
+export interface ProgressSeries {
   /** Evenly spaced times since the job began. */
   readonly at: readonly number[];
   /** Cumulative counts. */
@@ -98,7 +98,11 @@ const summed = (changes: Float64Array): number[] => {
   return Array.from(changes, (change) => (sum += change));
 };
 
-export const progressOf = (spans: readonly Span[], wallMs: number, steps: number): Progress => {
+export const progressOf = (
+  spans: readonly Span[],
+  wallMs: number,
+  steps: number,
+): ProgressSeries => {
   const step = Math.max(1, wallMs) / steps;
   const done = new Float64Array(steps + 1);
   const failed = new Float64Array(steps + 1);
@@ -158,7 +162,7 @@ export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] =>
   return figures.sort((a, b) => b.failed - a.failed || compareNames(a.host, b.host));
 };
 
-export interface Times {
+export interface DurationStatistics {
   readonly count: number;
   readonly meanMs: number;
   readonly medianMs: number;
@@ -196,11 +200,11 @@ const STEPS = [
  * If the longest duration is at most this many times the shortest, the bins have equal widths.
  * Otherwise, they grow with the duration.
  */
-const WIDE = 20;
+const EQUAL_BINS_RATIO_MAX = 20;
 const PARTS_MAX = 12;
 
 const boundariesOf = (least: number, most: number): number[] => {
-  if (most > WIDE * Math.max(1, least)) {
+  if (most > EQUAL_BINS_RATIO_MAX * Math.max(1, least)) {
     const from = STEPS.findLastIndex((step) => step <= least);
     const to = STEPS.findIndex((step) => step > most);
     const chosen = STEPS.slice(Math.max(0, from), to < 0 ? undefined : to + 1);
@@ -215,7 +219,7 @@ const boundariesOf = (least: number, most: number): number[] => {
 };
 
 /** Computes duration statistics for the current items that have finished. */
-export const timesOf = ({ items }: ReportData): Times => {
+export const computeDurationStatistics = ({ items }: ReportData): DurationStatistics => {
   const times = items.took.map((took, item) => (items.status[item] === 'e' ? -1 : took));
   const ended = Float64Array.from(times.filter((took) => took >= 0)).sort();
   const at = (part: number): number =>

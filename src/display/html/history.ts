@@ -6,7 +6,7 @@ import { isOnItem } from '../../base/records/items/item.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 import type { EarlierAttempt } from './columns.ts';
 
-export class History {
+export class AttemptHistory {
   readonly attempts: EarlierAttempt[] = [];
   /**
    * The number of items that each master held when it left the view, indexed by view number and

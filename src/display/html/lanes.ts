@@ -19,7 +19,7 @@ export interface HostLanes {
 const OVERLAP_MS = 20;
 
 /** `spans` must be sorted by start. */
-export const lanesOf = (hosts: readonly string[], spans: readonly Span[]): HostLanes[] => {
+export const assignLanes = (hosts: readonly string[], spans: readonly Span[]): HostLanes[] => {
   const found = hosts.map(() => new Map<number, Span[][]>());
   for (const span of spans) {
     const ofHost = found[span.host];

@@ -2,9 +2,9 @@
 import { printable } from '../../base/strings/words.ts';
 
 export type Markup = { readonly html: string };
-export type Child = Markup | string;
+export type MarkupChild = Markup | string;
 
-const escaped = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text
     .replaceAll(/[^\n\t]+/g, printable)
     .replaceAll(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
@@ -13,13 +13,15 @@ const escaped = (text: string): string =>
  * Creates an element. `opening` is the tag name, optionally followed by constant attributes, and is
  * not escaped.
  */
-export const tag = (opening: string, ...children: readonly Child[]): Markup => {
-  const inner = children.map((child) => (typeof child === 'string' ? escaped(child) : child.html));
+export const tag = (opening: string, ...children: readonly MarkupChild[]): Markup => {
+  const inner = children.map((child) =>
+    typeof child === 'string' ? escapeHtml(child) : child.html,
+  );
   return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };
 };
 
 /** Returns '' if no result is outdated or lost. */
-export const outdatedSection = (texts: readonly string[]): string =>
+export const renderOutdatedSection = (texts: readonly string[]): string =>
   texts.length === 0
     ? ''
     : tag(

@@ -14,7 +14,7 @@ const GENERATOR = '<meta name="generator" content="flockstep report" />';
 
 export const isReportPage = (beginning: string): boolean => beginning.includes(GENERATOR);
 
-const gzipped = async (parts: Iterable<string>): Promise<Buffer> => {
+const gzipParts = async (parts: Iterable<string>): Promise<Buffer> => {
   const gzip = createGzip();
   const chunks = gzip.toArray() as Promise<Buffer[]>;
   for (const part of parts) await new Promise((resolve) => void gzip.write(part, resolve));
@@ -22,13 +22,13 @@ const gzipped = async (parts: Iterable<string>): Promise<Buffer> => {
   return Buffer.concat(await chunks);
 };
 
-export const pageOf = async (
+export const renderReportPage = async (
   page: string,
   data: Packed<ReportData>,
   sections = '',
 ): Promise<string> => {
   const headline = headlineOf(data, statusCounts(data.items.status));
-  const packed = (await gzipped(jsonParts(data))).toString('base64');
+  const packed = (await gzipParts(jsonParts(data))).toString('base64');
   // The headline needs no escaping: it has only fixed words and numbers.
   return page
     .replaceAll('<!-- headline -->', () => headline)

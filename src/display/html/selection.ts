@@ -17,7 +17,7 @@ export const EVERYTHING: Filter = { text: '', status: '', cause: null, host: nul
 export type SortKey =
   'input' | Exclude<keyof ItemColumns, 'line' | 'cause'> | { readonly parameter: number };
 
-export interface Order {
+export interface SortOrder {
   readonly key: SortKey;
   readonly isDescending: boolean;
 }
@@ -108,7 +108,7 @@ export class Selection {
   }
 
   /** Unknown values sort last in both directions. */
-  private orderOf({ key, isDescending }: Order): Uint32Array {
+  private orderOf({ key, isDescending }: SortOrder): Uint32Array {
     const name = JSON.stringify([key, isDescending]);
     const known = this.orders.get(name);
     if (known !== undefined) return known;
@@ -125,7 +125,7 @@ export class Selection {
   }
 
   /** Returns item indexes. */
-  rows(filter: Filter, order: Order): Uint32Array {
+  rows(filter: Filter, order: SortOrder): Uint32Array {
     const all = this.orderOf(order);
     const { items } = this.data;
     const words = filter.text

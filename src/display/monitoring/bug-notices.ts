@@ -5,12 +5,15 @@
  */
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';
-import type { Notice } from './notify.ts';
+import type { JobNotification } from './notify.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 
 type Found = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
 
-const noticeOf = ({ count, done, failed, left, campaign }: Found, output: string): Notice => {
+const noticeOf = (
+  { count, done, failed, left, campaign }: Found,
+  output: string,
+): JobNotification => {
   const { id = '', title = '' } = campaign.newestBug ?? {};
   const message = [
     `flockstep: ${newBugsText({ count, id, title })}`,
@@ -21,13 +24,13 @@ const noticeOf = ({ count, done, failed, left, campaign }: Found, output: string
 };
 
 export class BugNotices {
-  private readonly send: (notice: Notice) => Promise<void>;
+  private readonly send: (notice: JobNotification) => Promise<void>;
   /** The output directory, for the command that the message suggests. */
   private readonly output: string;
   private waiting: Found | null = null;
   private readonly sending = new SerialQueue();
 
-  constructor(send: (notice: Notice) => Promise<void>, output: string) {
+  constructor(send: (notice: JobNotification) => Promise<void>, output: string) {
     this.send = send;
     this.output = output;
   }

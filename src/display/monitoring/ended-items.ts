@@ -28,7 +28,7 @@ import { hasRawBytes } from '../../base/strings/bytes.ts';
 import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';
 
-export interface OutputWishes {
+export interface ItemOutputOptions {
   readonly print: boolean;
   readonly keepOrder: boolean;
   readonly tag: boolean;
@@ -41,7 +41,7 @@ export interface OutputWishes {
  */
 const needsEscapes = (word: string): boolean => /[\t\r]/.test(word) || hasRawBytes(word);
 
-export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] =>
+export const outputFlagsOf = ({ print, joblog }: ItemOutputOptions): OutputFlag[] =>
   compact<OutputFlag>([print && 'print', joblog !== null && 'joblog']);
 
 export type EndedCommand = Extract<MasterMessage, { kind: 'ended' }>;
@@ -51,7 +51,7 @@ type Stream = EndedCommand['stdout'];
  * Calls `write` to save output that is waiting to be printed, and returns the path of the file.
  * `gc --retire` removes any such files that a killed run leaves behind.
  */
-export const keepForPrinting = (output: string, write: (path: string) => void): string => {
+export const saveForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
   withStoreError('keep output for --print in', dirname(path), () => {
     mkdirSync(dirname(path), { recursive: true });
@@ -75,7 +75,7 @@ interface Receiver {
 }
 
 export class EndedItems implements AttemptListener {
-  private readonly wishes: OutputWishes;
+  private readonly options: ItemOutputOptions;
   private readonly dirs: JobDirectories;
   private readonly receiver: Receiver;
   private readonly host = hostname().slice(0, 128);
@@ -85,8 +85,8 @@ export class EndedItems implements AttemptListener {
   private readonly ended = new Map<string, Ended>();
   private hasSkipped = false;
 
-  constructor(wishes: OutputWishes, dirs: JobDirectories, receiver: Receiver) {
-    this.wishes = wishes;
+  constructor(options: ItemOutputOptions, dirs: JobDirectories, receiver: Receiver) {
+    this.options = options;
     this.dirs = dirs;
     this.receiver = receiver;
   }
@@ -98,7 +98,7 @@ export class EndedItems implements AttemptListener {
     this.ended.clear();
     this.hasSkipped = false;
     this.master = master;
-    this.beginning = createMarkers(this.dirs.dir, master, flagsOf(this.wishes)).then(() =>
+    this.beginning = createMarkers(this.dirs.dir, master, outputFlagsOf(this.options)).then(() =>
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'began', ...master }),
     );
     return this.beginning;
@@ -147,7 +147,7 @@ export class EndedItems implements AttemptListener {
     const { bytes, sha256 } = result[stream];
     const base64 = result[`${stream}Base64`] ?? '';
     const kept = result.spooled?.[stream] ?? null;
-    if (!this.wishes.print) return { bytes, base64: '', file: null };
+    if (!this.options.print) return { bytes, base64: '', file: null };
     if (kept === null || assignment.spool === undefined) return { bytes, base64, file: null };
     const { output } = this.dirs;
     const published = join(output, outputLayout.file(sha256));
@@ -156,7 +156,7 @@ export class EndedItems implements AttemptListener {
     // The output was truncated or not published, and its staging directory is about to be removed,
     // so save a copy.
     const staged = join(assignment.spool.directory, stream);
-    const path = keepForPrinting(output, (target) => {
+    const path = saveForPrinting(output, (target) => {
       try {
         linkSync(staged, target);
       } catch (error) {
@@ -183,9 +183,9 @@ export class EndedItems implements AttemptListener {
   }
 
   onEvent(event: MasterEvent): void {
-    if (event.kind === 'qualified' && event.lock !== undefined && this.wishes.joblog !== null)
+    if (event.kind === 'qualified' && event.lock !== undefined && this.options.joblog !== null)
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'lock', lock: event.lock });
-    if (!this.wishes.keepOrder || event.kind !== 'progress') return;
+    if (!this.options.keepOrder || event.kind !== 'progress') return;
     const position = event.firstOpen?.() ?? 0;
     this.receiver.onMessage({
       schema: 'flockstep-told-v1',

@@ -38,7 +38,7 @@ const signalNumber = (name: string | null): number => {
   return name === null ? 0 : (signals[name] ?? Number(name.slice('SIG'.length)));
 };
 
-export const joblogLine = (ended: EndedCommand): string => {
+export const formatJoblogLine = (ended: EndedCommand): string => {
   const { exit, signal } = ended.timedOut
     ? TIMED_OUT
     : { exit: ended.exitStatus ?? 0, signal: signalNumber(ended.signal) };
@@ -90,7 +90,7 @@ export class Joblog {
   add(ended: EndedCommand): void {
     invariant(this.lock !== null, 'a master begins before it ends an item');
     if (this.isBroken) return;
-    this.pending += `${joblogLine(ended)}\n`;
+    this.pending += `${formatJoblogLine(ended)}\n`;
     this.writing ??= this.writePending(this.lock);
   }
 

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FlockstepError, storeError } from '../../base/errors/errors.ts';
 import { replaceFile } from '../../host/fs/user-files.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
-import { metricsText, NO_FIGURES, type Figures } from '../text/metrics.ts';
+import { formatMetrics, NO_FIGURES, type Figures } from '../text/metrics.ts';
 import { total } from '../../base/records/collections.ts';
 
 const WRITE_MS_MIN = 4_000;
@@ -55,12 +55,12 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   const known = (figures: Figures): number => ended(figures) + figures.pending + figures.running;
   const [latest] = all.toSorted((a, b) => ended(b) - ended(a) || known(b) - known(a));
   if (latest === undefined) return NO_FIGURES;
-  const judged = ({ campaign }: Figures): number => {
+  const evaluatedCount = ({ campaign }: Figures): number => {
     if (campaign === undefined) return -1;
     const { kept, imported, discarded, crashes, hangs } = campaign;
     return kept + imported + discarded + crashes + hangs;
   };
-  const campaign = all.toSorted((a, b) => judged(b) - judged(a))[0]?.campaign;
+  const campaign = all.toSorted((a, b) => evaluatedCount(b) - evaluatedCount(a))[0]?.campaign;
   return {
     ...latest,
     ...mergeCounters(all),
@@ -151,7 +151,7 @@ export class MetricsFile {
   private write(figures: Figures, exitStatus: number | null): Promise<FlockstepError | null> {
     const { pending, running, done, failed, provedAt } = figures;
     const items = pending + running + done + failed;
-    const text = metricsText({
+    const text = formatMetrics({
       labels: { output: this.output, master: `${figures.rank}` },
       figures,
       // `figures.done` already includes the items that are being committed.

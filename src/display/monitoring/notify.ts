@@ -11,7 +11,7 @@ import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
-import { bugCountOf, shownTitle } from '../text/campaign.ts';
+import { bugCountOf, formatBugTitle } from '../text/campaign.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 
@@ -21,7 +21,7 @@ export interface JobDirectories {
 }
 
 const LIMIT_MS = 30_000;
-const LAST_WORDS_MS = 500;
+const STDERR_DRAIN_MS = 500;
 const STDERR_CHARACTERS_MAX = 4_096;
 
 export type Event =
@@ -36,7 +36,7 @@ export type Event =
   | 'alone'
   | 'bug';
 
-export interface Notice {
+export interface JobNotification {
   readonly event: Event;
   readonly message: string;
   readonly counts: { readonly done: number; readonly failed: number; readonly left: number };
@@ -77,7 +77,7 @@ export const endEvent = (
  * runs flockstep does not trigger another notification.
  */
 const environmentOf = (
-  { event, message, counts, exitStatus, campaign }: Notice,
+  { event, message, counts, exitStatus, campaign }: JobNotification,
   { output, dir }: JobDirectories,
 ): NodeJS.ProcessEnv => {
   const environment: NodeJS.ProcessEnv = {
@@ -92,7 +92,7 @@ const environmentOf = (
     FLOCKSTEP_CRASHES: `${campaign?.crashes ?? ''}`,
     FLOCKSTEP_HANGS: `${campaign?.hangs ?? ''}`,
     FLOCKSTEP_BUG_ID: campaign?.newestBug?.id ?? '',
-    FLOCKSTEP_BUG_TITLE: shownTitle(campaign?.newestBug?.title ?? ''),
+    FLOCKSTEP_BUG_TITLE: formatBugTitle(campaign?.newestBug?.title ?? ''),
     FLOCKSTEP_JOB: output,
     FLOCKSTEP_JOB_DIR: dir,
   };
@@ -116,7 +116,7 @@ const runCommand = async (
     signalsGroup: true,
     stdio: ['pipe', 'ignore', 'pipe'],
     stderrCharactersMax: STDERR_CHARACTERS_MAX,
-    pipeWaitMs: (status) => (status === 0 ? 0 : LAST_WORDS_MS),
+    pipeWaitMs: (status) => (status === 0 ? 0 : STDERR_DRAIN_MS),
   });
   child.setDeadline(limitMs);
   child.process.stdin?.end(text);
@@ -151,12 +151,12 @@ export class Notifier {
     this.print = print;
   }
 
-  notify(notice: Notice): void {
+  notify(notice: JobNotification): void {
     if (!this.sent.has(notice.event)) this.sent.set(notice.event, this.send(notice));
   }
 
   /** Resolves when the command has ended or timed out. */
-  async send(notice: Notice): Promise<void> {
+  async send(notice: JobNotification): Promise<void> {
     const environment = environmentOf(notice, this.settings);
     const text = `${notice.message}\n`;
     const why = await runCommand(this.command, environment, text, this.limitMs);

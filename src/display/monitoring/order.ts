@@ -11,21 +11,21 @@ export class InOrder<T> {
    * finished by another master may still be in transit.
    */
   private readonly open: { latest: number; before: number }[];
-  private readonly pass: (value: T) => void;
+  private readonly emit: (value: T) => void;
 
-  constructor(masters: number, pass: (value: T) => void) {
+  constructor(masters: number, emit: (value: T) => void) {
     this.open = Array.from({ length: masters }, () => ({ latest: 0, before: 0 }));
-    this.pass = pass;
+    this.emit = emit;
   }
 
   /** An item without a position is emitted immediately. */
   add(position: number | null, value: T): void {
     if (position === null || position < this.next || this.held.has(position)) {
-      this.pass(value);
+      this.emit(value);
       return;
     }
     this.held.set(position, value);
-    this.follow();
+    this.emitConsecutive();
   }
 
   /** Records that the master will send no more items. */
@@ -48,7 +48,7 @@ export class InOrder<T> {
     for (const each of [...this.held.keys()].toSorted((a, b) => a - b))
       if (each < settled) this.release(each);
     this.next = settled;
-    this.follow();
+    this.emitConsecutive();
   }
 
   /** Emits all items that are still buffered. */
@@ -56,13 +56,13 @@ export class InOrder<T> {
     for (const position of [...this.held.keys()].toSorted((a, b) => a - b)) this.release(position);
   }
 
-  private follow(): void {
+  private emitConsecutive(): void {
     while (this.held.has(this.next)) this.release(this.next++);
   }
 
   private release(position: number): void {
     const value = this.held.get(position);
     this.held.delete(position);
-    if (value !== undefined) this.pass(value);
+    if (value !== undefined) this.emit(value);
   }
 }

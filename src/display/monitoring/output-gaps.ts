@@ -42,40 +42,40 @@ export const createMarkers = async (
   master: MasterId,
   flags: readonly OutputFlag[],
 ): Promise<void> => {
-  const folder = join(dir, layout.outputs(master.epoch));
-  await makeDirectoryDurable(folder);
+  const markerDirectory = join(dir, layout.outputs(master.epoch));
+  await makeDirectoryDurable(markerDirectory);
   const options = { durable: true, isOwn: true };
   for (const flag of flags)
     await writeNewFile(markerPath(dir, master, flag), new Uint8Array(), options);
-  await fsyncDirectory(folder);
+  await fsyncDirectory(markerDirectory);
 };
 
 /**
  * Retries transient errors. A master's retry policy cannot be used, because the process that writes
  * the output may not be a master.
  */
-const retried = <T>(step: () => Promise<T>): Promise<T> =>
+const withRetries = <T>(step: () => Promise<T>): Promise<T> =>
   retryBriefly(step, sleep, (error) => isMomentary(storeErrnoOf(error)));
 
 export const removeMarker = (dir: string, master: MasterId, flag: OutputFlag): Promise<void> =>
-  retried(() => unlinkIfPresent(markerPath(dir, master, flag)));
+  withRetries(() => unlinkIfPresent(markerPath(dir, master, flag)));
 
 /**
  * Lists the masters that have left a marker behind. Members of the latest view are excluded,
  * because they may still be writing, unless they are in `own`: the masters whose output this
  * process writes.
  */
-export const mastersWithGaps = async (
+export const findMastersWithGaps = async (
   dir: string,
   flag: OutputFlag,
   own: ReadonlySet<string>,
 ): Promise<MasterId[]> => {
-  const job = await retried(() => findJob(dir));
+  const job = await withRetries(() => findJob(dir));
   if (job === null) return [];
   const { directory, view } = job;
   const { epoch } = view;
   const members = new Set(view.members.map(({ incarnation }) => incarnation));
-  return ((await retried(async () => directory.listFresh(layout.outputs(epoch)))) ?? [])
+  return ((await withRetries(async () => directory.listFresh(layout.outputs(epoch)))) ?? [])
     .filter((name) => name.endsWith(`.${flag}`))
     .map((name) => ({ epoch, incarnation: name.slice(0, name.lastIndexOf('.')) }))
     .filter(({ incarnation }) => own.has(incarnation) || !members.has(incarnation));

@@ -96,7 +96,7 @@ export const statusWithAllocations = (status: Status, allocations: Allocations |
 /** Returns the named batch system's option for excluding a host, if it has one. */
 type ExcludeHostAdvice = (system: string) => string | undefined;
 
-const afterRefusal = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
+const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
   const option = adviceOf(system);
   const how =
     option === undefined
@@ -121,14 +121,14 @@ export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): st
   return [...earlyRefusals(status), ...refused.map(({ text }) => text)].map((text) =>
     allocations === undefined
       ? text
-      : `${text.replace(/\.$/, '')}. ${afterRefusal(allocations, adviceOf)}`,
+      : `${text.replace(/\.$/, '')}. ${refusalAdvice(allocations, adviceOf)}`,
   );
 };
 
-export type Cause = Why['causes'][number];
+export type WhyCause = Why['causes'][number];
 
 /** A cause that concerns no particular master or item. */
-export const jobCause = (cause: Cause['cause'], text: string, remedy = ''): Cause => ({
+export const jobCause = (cause: WhyCause['cause'], text: string, remedy = ''): WhyCause => ({
   cause,
   text,
   remedy,
@@ -136,7 +136,7 @@ export const jobCause = (cause: Cause['cause'], text: string, remedy = ''): Caus
   item: null,
 });
 
-const causeOf = (allocations: Allocations): Cause => {
+const causeOf = (allocations: Allocations): WhyCause => {
   const { system, running, waiting, trouble, reasons } = allocations;
   const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
   if (trouble !== undefined)
@@ -158,26 +158,35 @@ const causeOf = (allocations: Allocations): Cause => {
       'Repeat the submit command, or use `flockstep resume`, which keeps the stored lists.',
     );
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
-  const verdict = reasons.some(({ isStuck }) => isStuck) ? 'They cannot start as submitted. ' : '';
-  return jobCause(cause, text, `${verdict}${remedyOf(allocations)}`);
+  const conclusion = reasons.some(({ isStuck }) => isStuck)
+    ? 'They cannot start as submitted. '
+    : '';
+  return jobCause(cause, text, `${conclusion}${remedyOf(allocations)}`);
 };
 
 /** The causes that mean that no master is alive, which is normal while batch jobs are queued. */
-export const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
+export const NO_MASTER_CAUSES: ReadonlySet<WhyCause['cause']> = new Set([
+  'nobody-works',
+  'finished',
+]);
 
 /**
  * Replaces advice that does not apply to a submitted job, whose masters are not started manually.
  */
-const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHostAdvice): Cause => {
-  const remedies: Partial<Record<Cause['cause'], string>> = {
-    'refused-hosts': afterRefusal(allocations, adviceOf),
+const withRemedy = (
+  cause: WhyCause,
+  allocations: Allocations,
+  adviceOf: ExcludeHostAdvice,
+): WhyCause => {
+  const remedies: Partial<Record<WhyCause['cause'], string>> = {
+    'refused-hosts': refusalAdvice(allocations, adviceOf),
     'lost-hosts':
       'The batch job of a failed node is replaced; the same submit command adds those that are missing.',
   };
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
 
-const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
+const withRefusal = (causes: WhyCause[], { refusal }: Allocations): WhyCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
   return [...causes, jobCause('refused-hosts', `It has refused a node: ${refusal}`)];
 };
@@ -198,12 +207,12 @@ export const whyWithEarlyEnd = (why: Why, end: string): Why => {
  * The causes reported for the master of a suspended batch job: the first on its own host, and the
  * second on other hosts.
  */
-const SILENT: ReadonlySet<Cause['cause']> = new Set(['sleeping-master', 'silent-master']);
+const SILENT: ReadonlySet<WhyCause['cause']> = new Set(['sleeping-master', 'silent-master']);
 
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const { system, running, suspended = 0 } = allocations;
   const queued = causeOf(allocations);
-  const cause: Cause = {
+  const cause: WhyCause = {
     ...queued,
     text: `${system} has suspended ${plural(suspended, 'batch job')}. ${queued.text}`,
     remedy:
@@ -212,7 +221,7 @@ const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const isExplained = why.causes.filter((each) => SILENT.has(each.cause)).length <= suspended;
   const others = why.causes.filter(
     (each) =>
-      !NOBODY.has(each.cause) &&
+      !NO_MASTER_CAUSES.has(each.cause) &&
       !(isExplained && SILENT.has(each.cause)) &&
       !(suspended === running && each.cause === 'goes-well'),
   );
@@ -235,7 +244,7 @@ export const whyWithAllocations = (
   if (allocations.suspended !== undefined) return whyWithSuspension(why, allocations);
   const { running, waiting, reasons, trouble } = allocations;
   const cause = causeOf(allocations);
-  const others = why.causes.filter((each) => !NOBODY.has(each.cause));
+  const others = why.causes.filter((each) => !NO_MASTER_CAUSES.has(each.cause));
   if (others.length === why.causes.length)
     return waiting === 0 ? why : { ...why, causes: [...why.causes, cause] };
   if (running + waiting === 0) {

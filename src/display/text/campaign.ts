@@ -17,7 +17,7 @@ export const crashesText = (count: number): string =>
  * Sanitizes a bug title, which is derived from the target's output. A long title is shortened in
  * the middle, to preserve the crash type at its start and the file and line at its end.
  */
-export const shownTitle = (title: string): string => {
+export const formatBugTitle = (title: string): string => {
   const characters = Array.from(printable(title));
   const half = TITLE_CHARACTERS_MAX / 2;
   if (characters.length > TITLE_CHARACTERS_MAX)
@@ -54,10 +54,10 @@ export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign):
 /** `jobArguments` are the command-line arguments that identify the job. */
 export const findingsHint = (
   { crashes, hangs, fixedBugs = 0 }: Campaign,
-  place: readonly string[],
+  jobArguments: readonly string[],
 ): string[] =>
   crashes + hangs + fixedBugs > 0
-    ? [`findings:         ${shellWords(['flockstep', 'findings', ...place])}`]
+    ? [`findings:         ${shellWords(['flockstep', 'findings', ...jobArguments])}`]
     : [];
 
 /** A short summary, for lines that also show other statistics. */
@@ -70,7 +70,7 @@ export const campaignBrief = ({ edges, bugs, crashes, hangs }: Campaign): string
   ].join(', ');
 
 export const newBugsText = ({ count, id, title }: NewBugs): string =>
-  `${count === 1 ? 'new bug' : `${count} new bugs, the last is`} ${id}: ${shownTitle(title)}`;
+  `${count === 1 ? 'new bug' : `${count} new bugs, the last is`} ${id}: ${formatBugTitle(title)}`;
 
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
@@ -87,7 +87,7 @@ export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']):
     `found  ${findingsText(campaign)}`,
     ...limitTexts(campaign).map((text) => `       ${text}`),
     // Omit the title once all bugs are fixed, because it would suggest that one is still open.
-    newestBug !== undefined && campaign.bugs !== 0 && `newest ${shownTitle(newestBug.title)}`,
+    newestBug !== undefined && campaign.bugs !== 0 && `newest ${formatBugTitle(newestBug.title)}`,
     fuzzers !== undefined && fuzzersLine(fuzzers),
   ]);
 };

@@ -14,7 +14,7 @@ const PLACEHOLDERS = /\u2026[\u2026./]*/g;
  */
 const WORD_MIN = 3;
 
-export interface Failure {
+export interface GroupableFailure {
   readonly name: string;
   /** The values of the item's parameters. */
   readonly values: readonly string[];
@@ -28,7 +28,7 @@ export interface Failure {
  * The item-specific words that may appear in a message, longest first: the item's name and values,
  * and their base names. Plain numbers are omitted, because they are always replaced.
  */
-const wordsOf = ({ name, values }: Failure): string[] =>
+const wordsOf = ({ name, values }: GroupableFailure): string[] =>
   [name, ...values]
     .flatMap((own) => {
       const base = own.split('/').findLast((part) => part !== '') ?? '';
@@ -38,7 +38,7 @@ const wordsOf = ({ name, values }: Failure): string[] =>
     .toSorted((a, b) => b.length - a.length);
 
 /** Replaces whole words only, so that an item named "ann" does not affect "cannot". */
-const without = (text: string, words: readonly string[]): string =>
+const maskWords = (text: string, words: readonly string[]): string =>
   words.reduce(
     (rest, word) =>
       rest.replaceAll(word, (_, at: number) =>
@@ -48,8 +48,8 @@ const without = (text: string, words: readonly string[]): string =>
   );
 
 /** Replaces `words`, paths, IDs and numbers in the text with placeholders. */
-const folded = (text: string, words: readonly string[]): string =>
-  without(text.replaceAll(QUOTED, "'…'"), words)
+const normalizeMessage = (text: string, words: readonly string[]): string =>
+  maskWords(text.replaceAll(QUOTED, "'…'"), words)
     .replaceAll(PATH, '…')
     .replaceAll(IDENTIFIER, 'N')
     .replaceAll(NUMBER, 'N')
@@ -57,11 +57,14 @@ const folded = (text: string, words: readonly string[]): string =>
     .replaceAll(/'\u2026'|"\u2026"/g, '…')
     .trim();
 
-const textOf = ({ reason, finding, message }: Failure, words: readonly string[]): string => {
-  const parts = [finding ?? '', without(reason, words).replaceAll(PATH, '…')];
+const textOf = (
+  { reason, finding, message }: GroupableFailure,
+  words: readonly string[],
+): string => {
+  const parts = [finding ?? '', maskWords(reason, words).replaceAll(PATH, '…')];
   const why = parts.filter((part) => part !== '').join(', ');
-  const said = folded(message, words);
-  return said === '' ? why : `${why}: ${said}`;
+  const normalized = normalizeMessage(message, words);
+  return normalized === '' ? why : `${why}: ${normalized}`;
 };
 
 /**
@@ -70,7 +73,7 @@ const textOf = ({ reason, finding, message }: Failure, words: readonly string[])
  */
 const comparable = (text: string): string => text.replaceAll(/\bN\b/g, '…');
 
-export interface FailureCause {
+export interface GroupedCause {
   /** Causes are numbered from 0, in order of first occurrence. */
   readonly number: number;
   readonly count: number;
@@ -78,7 +81,7 @@ export interface FailureCause {
   readonly text: string;
 }
 
-interface KnownCause extends FailureCause {
+interface KnownCause extends GroupedCause {
   count: number;
   text: string;
   /**
@@ -99,7 +102,7 @@ export class FailureCauses {
   private count = 0;
 
   /** Returns the same object for failures with the same cause. Later failures update it. */
-  add(failure: Failure): FailureCause {
+  add(failure: GroupableFailure): GroupedCause {
     const words = wordsOf(failure);
     const texts: string[] = [];
     for (const removed of [[], words.filter(({ length }) => length >= WORD_MIN), words]) {

@@ -1,7 +1,7 @@
 /** Formats the output of `gc`. */
 import type { Collection } from '../../base/records/generated/collection.ts';
 import { plural, sizeText } from '../../base/strings/words.ts';
-import { abridged } from './format.ts';
+import { abridgeList } from './format.ts';
 
 const ACTIONS_SHOWN = 50;
 
@@ -48,7 +48,7 @@ const freedLines = ({ freed, dryRun }: Collection): string[] => {
   return [`  ${text}${linkedBytes > 0 ? linked : ''}`];
 };
 
-export const collectionText = (record: Collection): string => {
+export const formatGcReport = (record: Collection): string => {
   const { actions, dryRun, live, removed, failures } = record;
   const verb = dryRun ? 'would ' : '';
   const freed = freedLines(record);
@@ -59,7 +59,7 @@ export const collectionText = (record: Collection): string => {
   const steps = actions.map(({ kind, path }) => `${verb}${kind} ${path}`);
   return [
     `${head}${live > 0 ? ` (${plural(live, 'live master')}: files in use are kept)` : ''}`,
-    ...abridged(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
+    ...abridgeList(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
     ...(record.budgetEnded ? ['  the limit was reached; repeat the command to continue'] : []),

@@ -88,14 +88,14 @@ const worstOf = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Severi
  * works within one host may not work across hosts.
  */
 const unproven = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
-  const isUnfit = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;
-  if (lock === null || isUnfit || isShownByPeer(sources, lock)) return [];
+  const isUnsuitable = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;
+  if (lock === null || isUnsuitable || isShownByPeer(sources, lock)) return [];
   return [{ code: 'lock-unproven', detail: 'looked at from one client' }];
 };
 
 const VERDICTS = { unusable: 'unusable', unfit: 'unfit', remark: 'remarks', note: 'fit' } as const;
 
-export const doctorOf = (sources: DoctorSources): Doctor => {
+export const buildDoctorRecord = (sources: DoctorSources): Doctor => {
   const lock = lockToUse(sources);
   const diagnoses = [...sources.diagnoses, ...unproven(sources, lock)];
   const worst = worstOf(diagnoses, lock);
@@ -130,9 +130,9 @@ const isForOneHost = (record: Doctor): boolean =>
       LOCAL_CODES.test(code),
   );
 
-const verdictText = (record: Doctor, colour: boolean): string => {
+const formatConclusion = (record: Doctor, colour: boolean): string => {
   const where = printable(record.directory);
-  const ending = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
+  const suffix = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
   const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
   const how = isProved ? 'shown by two mounts' : 'as far as one host can tell';
   const several = 'for masters on several hosts';
@@ -142,20 +142,20 @@ const verdictText = (record: Doctor, colour: boolean): string => {
     record.lock !== 'flock' &&
     lacksOnlyLocks(record.findings)
   )
-    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${several} ${ending}`;
+    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${several} ${suffix}`;
   switch (record.verdict) {
     case 'fit':
-      return `${where} ${paint('is fit', 'green', colour)} ${several}, ${how} ${ending}`;
+      return `${where} ${paint('is fit', 'green', colour)} ${several}, ${how} ${suffix}`;
     case 'remarks':
-      return `${where} ${paint('is fit, with remarks', 'yellow', colour)}, ${several}, ${how} ${ending}`;
+      return `${where} ${paint('is fit, with remarks', 'yellow', colour)}, ${several}, ${how} ${suffix}`;
     case 'unfit': {
       const local = paint('is for masters on this host alone', 'yellow', colour);
       return isForOneHost(record)
-        ? `${where} ${local}: other hosts do not share it ${ending}`
-        : `${where} ${paint('is NOT fit', 'red', colour)} ${several} ${ending}`;
+        ? `${where} ${local}: other hosts do not share it ${suffix}`
+        : `${where} ${paint('is NOT fit', 'red', colour)} ${several} ${suffix}`;
     }
     case 'unusable':
-      return `${where} ${paint('cannot be used', 'red', colour)} ${ending}`;
+      return `${where} ${paint('cannot be used', 'red', colour)} ${suffix}`;
   }
 };
 
@@ -202,9 +202,9 @@ const probeRows = ({ probes }: Doctor): string[] => {
 };
 
 /** Ends with a newline. */
-export const doctorText = (record: Doctor, how: { readonly colour: boolean }): string =>
+export const formatDoctorRecord = (record: Doctor, how: { readonly colour: boolean }): string =>
   [
-    `${paint('flockstep', 'bold', how.colour)}: ${verdictText(record, how.colour)}`,
+    `${paint('flockstep', 'bold', how.colour)}: ${formatConclusion(record, how.colour)}`,
     ...mountRows('mount', record.mount),
     ...mountRows('peer', record.peerMount),
     ...lockRows(record),

@@ -5,17 +5,17 @@
 import type { Bug } from '../../jobs/reader/exploration/bugs.ts';
 import {
   byLocation,
-  frameText,
+  formatCrashFrame,
   OVERFLOW,
-  titleOf,
-  type Frame,
+  bugTitleOf,
+  type CrashFrame,
 } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
 import type { Findings } from '../../base/records/generated/findings.ts';
 import { plural, printable, shellWords, sizeText, fewNames } from '../../base/strings/words.ts';
 import { crashesText } from './campaign.ts';
 import { groupBy, compact } from '../../base/records/collections.ts';
-import { aligned } from './format.ts';
+import { alignColumns } from './format.ts';
 
 export type ListedBug = Findings['bugs'][number];
 
@@ -38,7 +38,7 @@ export const idCharactersOf = (ids: readonly string[]): number => {
   return count;
 };
 
-export const stateOf = ({ kind, fixedAt, movedTo }: Bug): ListedBug['state'] => {
+export const bugStateOf = ({ kind, fixedAt, movedTo }: Bug): ListedBug['state'] => {
   if (fixedAt !== null) return 'fixed';
   if (movedTo.length > 0) return 'moved';
   return kind === 'crash' ? 'open' : kind;
@@ -64,7 +64,7 @@ const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string
     const at = bug.frames.findIndex((frame, index) => frame.function !== frames[index]?.function);
     return Math.max(most, at);
   }, 0);
-  return [titleOf(bug), ...bug.frames.slice(1, depth + 1).map(frameText)].join(' from ');
+  return [bugTitleOf(bug), ...bug.frames.slice(1, depth + 1).map(formatCrashFrame)].join(' from ');
 };
 
 /**
@@ -79,18 +79,18 @@ const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
 /** The title comes last and is never truncated, because it ends with the line number. */
 const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] => {
   const head = ['id', 'state', 'count', 'first seen', 'smallest', 'bug'];
-  const byTitle = groupBy(bugs, titleOf);
+  const byTitle = groupBy(bugs, bugTitleOf);
   const rows = bugs.map((bug) => [
     bug.id.slice(0, view.idCharacters),
     stateText(bug),
     `${bug.count}`,
     view.momentText(bug.foundAt),
     sizeText(bug.bytes),
-    printable(distinctTitle(bug, byTitle.get(titleOf(bug)) ?? [])) +
+    printable(distinctTitle(bug, byTitle.get(bugTitleOf(bug)) ?? [])) +
       otherLinesText(bug) +
       movedText(bug, view),
   ]);
-  return aligned([head, ...rows]);
+  return alignColumns([head, ...rows]);
 };
 
 const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
@@ -121,10 +121,10 @@ const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsVi
     const top = bugs[0]?.frames[0];
     if (bugs.length < 2 || top === undefined) return [];
     const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
-    return [`one place:  ${ids} crash in ${frameText(top)}, and may be one bug`];
+    return [`one place:  ${ids} crash in ${formatCrashFrame(top)}, and may be one bug`];
   });
 
-export const listText = (record: Findings, view: FindingsView): string => {
+export const formatBugList = (record: Findings, view: FindingsView): string => {
   const { bugs } = record;
   const [first] = bugs;
   if (first === undefined) return textOf(['no crash or hang was found', ...limitLines(record)]);
@@ -142,20 +142,20 @@ export const listText = (record: Findings, view: FindingsView): string => {
   ]);
 };
 
-const frameLine = ({ function: name, file, line }: Frame, at: number): string =>
+const frameLine = ({ function: name, file, line }: CrashFrame, at: number): string =>
   `  #${at} ${name}${file === undefined ? '' : ` ${file}${line === undefined ? '' : `:${line}`}`}`;
 
 const reportLines = (text: string | undefined): string[] =>
   text === undefined ? [] : ['', ...text.trim().split(/\r?\n/)];
 
 /** The report comes before the input and the command, so that it does not push them off the screen. */
-export const detailText = (bug: ListedBug, view: FindingsView): string => {
+export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => {
   const { id, state, fixedAt, isMinimized, report } = bug;
   const since = fixedAt === null ? '' : ` since ${view.momentText(fixedAt)}`;
   const seen = `${plural(bug.count, 'time')}, first ${view.momentText(bug.foundAt)}`;
   const shrink = command(view, id.slice(0, view.idCharacters), '--minimize');
   const lines = compact([
-    `${id}: ${titleOf(bug)}`,
+    `${id}: ${bugTitleOf(bug)}`,
     ...bug.frames.map(frameLine),
     ...reportLines(bug.reportText),
     '',

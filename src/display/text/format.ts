@@ -7,10 +7,10 @@ export const paint = (text: string, how: keyof typeof CODES, colour: boolean): s
   colour ? `\u001b[${CODES[how]}m${text}\u001b[0m` : text;
 
 /** Like `JSON.stringify`, but also escapes the characters that `printable` removes. */
-export const jsonText = (value: unknown): string => inertJson(JSON.stringify(value));
+export const jsonText = (value: unknown): string => escapeJsonForTerminal(JSON.stringify(value));
 
 /** Like `jsonText`, for a value that is JSON already. */
-export const inertJson = (json: string): string =>
+export const escapeJsonForTerminal = (json: string): string =>
   json.replaceAll(
     /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -29,11 +29,11 @@ export const wrap = (text: string, width: number): string[] => {
 };
 
 /** Returns the first `max` entries, followed by "and N more" if any were omitted. */
-export const abridged = (entries: readonly string[], max: number): readonly string[] =>
+export const abridgeList = (entries: readonly string[], max: number): readonly string[] =>
   entries.length > max ? [...entries.slice(0, max), `and ${entries.length - max} more`] : entries;
 
 /** Pads the cells of each column to one width. */
-export const aligned = (
+export const alignColumns = (
   rows: readonly (readonly string[])[],
   isNumber?: (column: number) => boolean,
 ): string[] => {

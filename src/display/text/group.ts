@@ -1,11 +1,15 @@
 /** Describes what the members of a group are doing, for `status`, `top` and `why`. */
-import { fit, widthOf } from '../../base/strings/columns.ts';
+import { fit, displayWidthOf } from '../../base/strings/columns.ts';
 import { plural, sentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { describeLock } from '../../base/records/lock-names.ts';
 import { isRound } from '../../base/records/member-state.ts';
-import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
-import { roughly } from './job-tables.ts';
+import type {
+  GroupStatus,
+  GroupMemberStatus,
+  GroupWaitStatus,
+} from '../../jobs/reader/rules/group.ts';
+import { formatRoughDuration } from './job-tables.ts';
 import { groupBy } from '../../base/records/collections.ts';
 
 const NAMES_SHOWN = 6;
@@ -35,7 +39,7 @@ export const ranksText = (ranks: readonly number[]): string => {
   return `${ranks.length === 1 ? 'rank' : 'ranks'} ${listOf(names)}`;
 };
 
-const withHosts = ({ members }: Group, ranks: readonly number[]): string => {
+const withHosts = ({ members }: GroupStatus, ranks: readonly number[]): string => {
   const hosts = members.filter(({ rank }) => ranks.includes(rank)).map(({ host }) => host);
   const names = listOf([...new Set(hosts)]);
   return `${ranksText(ranks)}${names === '' ? '' : ` (${names})`}`;
@@ -48,7 +52,7 @@ const messagesText = ({ count, tag }: { count: number; tag?: number }): string =
  * Returns the phrase that follows "waits", such as "for a message from rank 2". `whom` is the text
  * for the ranks being waited for.
  */
-const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
+const describeWaitTarget = (wait: GroupWaitStatus, whom = ranksText(wait.ranks)): string => {
   const { type, name, ranks, count } = wait;
   if (type === 'claim') return 'for an item';
   if (wait.lock !== undefined)
@@ -63,11 +67,12 @@ const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
 };
 
 /** Returns the phrase that follows "has", such as "waited 5 s for an item". */
-const lastingOf = (wait: Wait, whom?: string): string =>
-  `${wait.type === 'probe' ? 'polled' : 'waited'} ${roughly(wait.seconds)} ${objectOf(wait, whom)}`;
+const describeWaitWithDuration = (wait: GroupWaitStatus, whom?: string): string =>
+  `${wait.type === 'probe' ? 'polled' : 'waited'} ${formatRoughDuration(wait.seconds)} ` +
+  describeWaitTarget(wait, whom);
 
 /** Picks the most informative of the operations that a member is waiting on. */
-const mainWaitOf = ({ state, waits }: Member): Wait | undefined => {
+const mainWaitOf = ({ state, waits }: GroupMemberStatus): GroupWaitStatus | undefined => {
   if (state !== 'waits' && state !== 'computes') return undefined;
   const round = waits.find(isRound);
   return round ?? waits.find(({ type }) => type !== 'claim' && type !== 'probe') ?? waits[0];
@@ -77,9 +82,9 @@ const mainWaitOf = ({ state, waits }: Member): Wait | undefined => {
  * Describes a member's state, without the details of its waits. The phrase follows "rank 1" or, in
  * the plural, "ranks 1 and 2".
  */
-const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string => {
+const describeState = ({ state, silentSeconds }: GroupMemberStatus, isPlural = false): string => {
   const [has, is] = isPlural ? ['have', 'are'] : ['has', 'is'];
-  const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
+  const since = silentSeconds === undefined ? '' : ` for ${formatRoughDuration(silentSeconds)}`;
   return {
     computes: isPlural ? 'compute' : 'computes',
     waits: isPlural ? 'wait' : 'waits',
@@ -92,10 +97,10 @@ const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string
 
 /** Builds sentences that trace who is waiting for whom. Each member is described only once. */
 class Explanation {
-  private readonly group: Group;
-  private readonly remaining: Set<Member>;
+  private readonly group: GroupStatus;
+  private readonly remaining: Set<GroupMemberStatus>;
 
-  constructor(group: Group) {
+  constructor(group: GroupStatus) {
     this.group = group;
     this.remaining = new Set(group.members);
   }
@@ -103,7 +108,7 @@ class Explanation {
   sentences(): string[] {
     const sentences: string[] = [];
     while (this.remaining.size > 0 && sentences.length < SENTENCES_MAX)
-      sentences.push(sentence(this.tellAlike()));
+      sentences.push(sentence(this.describeLargestSet()));
     if (this.remaining.size > 0)
       sentences.push(
         `\`flockstep status\` lists the ${plural(this.remaining.size, 'other member')}.`,
@@ -115,26 +120,26 @@ class Explanation {
    * Describes the largest remaining set of members that are doing the same thing. Waiting members
    * take priority.
    */
-  private tellAlike(): string {
+  private describeLargestSet(): string {
     const sets = groupBy(this.remaining, (member) => {
       const wait = mainWaitOf(member);
-      return `${member.state} ${wait === undefined ? '' : objectOf(wait)}`;
+      return `${member.state} ${wait === undefined ? '' : describeWaitTarget(wait)}`;
     });
-    const weightOf = ([first, ...others]: readonly Member[]): number => {
+    const weightOf = ([first, ...others]: readonly GroupMemberStatus[]): number => {
       const wait = first && mainWaitOf(first);
       return wait === undefined ? 0 : others.length + (wait.type === 'collective' ? 1.5 : 1);
     };
     const [members = []] = [...sets.values()].toSorted((a, b) => weightOf(b) - weightOf(a));
     for (const member of members) this.remaining.delete(member);
     const ranks = members.map(({ rank }) => rank);
-    const [first] = members as [Member];
+    const [first] = members as [GroupMemberStatus];
     const isPlural = members.length > 1;
     const waits = members.flatMap((member) => mainWaitOf(member) ?? []);
     const [wait] = waits.toSorted((a, b) => a.seconds - b.seconds);
     if (wait === undefined)
-      return `${withHosts(this.group, ranks)} ${conditionOf(first, isPlural)}`;
-    const meanwhile = first.state === 'computes' ? `${conditionOf(first, isPlural)}, and ` : '';
-    const lasting = lastingOf(wait, this.tellAwaited(wait, 1));
+      return `${withHosts(this.group, ranks)} ${describeState(first, isPlural)}`;
+    const meanwhile = first.state === 'computes' ? `${describeState(first, isPlural)}, and ` : '';
+    const lasting = describeWaitWithDuration(wait, this.describeAwaited(wait, 1));
     return `${ranksText(ranks)} ${meanwhile}${isPlural ? 'have' : 'has'} ${lasting}`;
   }
 
@@ -142,16 +147,16 @@ class Explanation {
    * Names the ranks being waited for. If there is only one, also describes what that member is
    * doing.
    */
-  private tellAwaited({ ranks }: Wait, depth: number): string {
+  private describeAwaited({ ranks }: GroupWaitStatus, depth: number): string {
     const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));
     if (member === undefined) return ranksText(ranks);
     const name = withHosts(this.group, ranks);
     if (ranks.length > 1 || others.length > 0 || depth > CHAIN_MAX) return name;
     this.remaining.delete(member);
     const wait = mainWaitOf(member);
-    if (wait === undefined) return `${name}, which ${conditionOf(member)}`;
+    if (wait === undefined) return `${name}, which ${describeState(member)}`;
     const meanwhile = member.state === 'computes' ? 'computes and ' : '';
-    const object = objectOf(wait, this.tellAwaited(wait, depth + 1));
+    const object = describeWaitTarget(wait, this.describeAwaited(wait, depth + 1));
     return `${name}, which ${meanwhile}${wait.type === 'probe' ? 'polls' : 'waits'} ${object}`;
   }
 }
@@ -160,7 +165,7 @@ class Explanation {
  * Points out messages that were delivered but never received, which often indicates a wrong tag or
  * destination.
  */
-const unreceivedSentences = ({ members }: Group): string[] =>
+const unreceivedSentences = ({ members }: GroupStatus): string[] =>
   members
     .filter(({ state, unreceived }) => state === 'waits' && unreceived.length > 0)
     .slice(0, 2)
@@ -175,10 +180,10 @@ const unreceivedSentences = ({ members }: Group): string[] =>
     });
 
 /** Returns one phrase per lock, to follow "has held". */
-const heldLockTexts = ({ locks = [] }: Member): string[] =>
-  locks.map(({ name, seconds }) => `${describeLock(name)} for ${roughly(seconds)}`);
+const heldLockTexts = ({ locks = [] }: GroupMemberStatus): string[] =>
+  locks.map(({ name, seconds }) => `${describeLock(name)} for ${formatRoughDuration(seconds)}`);
 
-const holderSentences = ({ members }: Group): string[] => {
+const holderSentences = ({ members }: GroupStatus): string[] => {
   const sentences = members.flatMap((member) =>
     heldLockTexts(member).map((text) => `Rank ${member.rank} has held ${text}.`),
   );
@@ -186,17 +191,19 @@ const holderSentences = ({ members }: Group): string[] => {
   return [...sentences.slice(0, SENTENCES_MAX), '`flockstep status --json` lists more locks.'];
 };
 
-const circleText = (circle: readonly number[]): string => {
-  const [first] = circle;
-  if (circle.length === 1) return `only rank ${first} itself could end its wait`;
-  const ranks = ranksText(circle.toSorted((a, b) => a - b));
-  return `${ranks} wait for each other${circle.length > 2 ? ' in a circle' : ''}`;
+const describeCycle = (cycle: readonly number[]): string => {
+  const [first] = cycle;
+  if (cycle.length === 1) return `only rank ${first} itself could end its wait`;
+  const ranks = ranksText(cycle.toSorted((a, b) => a - b));
+  return `${ranks} wait for each other${cycle.length > 2 ? ' in a circle' : ''}`;
 };
 
 /** Who waits for whom, in a few sentences. */
-export const groupText = (group: Group): string =>
+export const groupText = (group: GroupStatus): string =>
   [
-    ...(group.deadlock === undefined ? [] : [`Probable deadlock: ${circleText(group.deadlock)}.`]),
+    ...(group.deadlock === undefined
+      ? []
+      : [`Probable deadlock: ${describeCycle(group.deadlock)}.`]),
     ...new Explanation(group).sentences(),
     ...holderSentences(group),
     ...unreceivedSentences(group),
@@ -206,18 +213,18 @@ export const groupText = (group: Group): string =>
  * Describes which programs of an interrupted group had not finished, and what they were waiting
  * for.
  */
-export const interruptionText = (group: Group): string => {
+export const interruptionText = (group: GroupStatus): string => {
   const ranks = [...new Set(group.members.map(({ rank }) => rank))];
   const which = ranks.length === 0 ? 'its programs' : withHosts(group, ranks);
   const head = `The group was interrupted: no member is alive, and ${which} had not finished.`;
   return `${head} ${lastWaitsText(group)}`.trimEnd();
 };
 
-const lastWaitsText = ({ members }: Group): string => {
+const lastWaitsText = ({ members }: GroupStatus): string => {
   const sets = new Map<string, number[]>();
   for (const member of members) {
     const wait = mainWaitOf({ ...member, state: 'waits' });
-    const object = wait && objectOf(wait);
+    const object = wait && describeWaitTarget(wait);
     if (object !== undefined) sets.set(object, [...(sets.get(object) ?? []), member.rank]);
   }
   const texts = Array.from(
@@ -229,8 +236,8 @@ const lastWaitsText = ({ members }: Group): string => {
 };
 
 /** For example "3 members: 2 waiting, 1 computing". */
-export const groupHeadline = ({ members, deadlock }: Group): string => {
-  const words: Readonly<Record<Member['state'], string>> = {
+export const groupHeadline = ({ members, deadlock }: GroupStatus): string => {
+  const words: Readonly<Record<GroupMemberStatus['state'], string>> = {
     waits: 'waiting',
     computes: 'computing',
     stopped: 'suspended',
@@ -242,8 +249,8 @@ export const groupHeadline = ({ members, deadlock }: Group): string => {
     const { length } = members.filter((member) => member.state === state);
     return length === 0 ? [] : `${length} ${word}`;
   });
-  const circle = deadlock === undefined ? '' : `; probable deadlock: ${circleText(deadlock)}`;
-  return `${plural(members.length, 'member')}: ${counts.join(', ')}${circle}`;
+  const cycle = deadlock === undefined ? '' : `; probable deadlock: ${describeCycle(deadlock)}`;
+  return `${plural(members.length, 'member')}: ${counts.join(', ')}${cycle}`;
 };
 
 /** For example "round 12 with 3 members; the state of round 11 was stored 2 s ago". */
@@ -255,15 +262,15 @@ export const iterationText = (iteration: NonNullable<Status['iteration']>): stri
   const stored =
     storedSecondsAgo === undefined
       ? 'no state is stored yet'
-      : `${which} was stored ${roughly(storedSecondsAgo)} ago`;
+      : `${which} was stored ${formatRoughDuration(storedSecondsAgo)} ago`;
   if (round !== undefined) return `round ${round} with ${plural(members, 'member')}; ${stored}`;
   return storedSecondsAgo === undefined ? stored : `${stored} by a group of ${members}`;
 };
 
-const activityOf = (member: Member): string => {
+const activityOf = (member: GroupMemberStatus): string => {
   const holding = member.locks === undefined ? [] : [`has held ${listOf(heldLockTexts(member))}`];
-  if (mainWaitOf(member) === undefined) return [conditionOf(member), ...holding].join('; ');
-  const waits = member.waits.map((wait) => `has ${lastingOf(wait)}`);
+  if (mainWaitOf(member) === undefined) return [describeState(member), ...holding].join('; ');
+  const waits = member.waits.map((wait) => `has ${describeWaitWithDuration(wait)}`);
   return [...(member.state === 'computes' ? ['computes'] : []), ...holding, ...waits].join('; ');
 };
 
@@ -272,7 +279,7 @@ const activityOf = (member: Member): string => {
  * must be omitted, lock holders and members that are not waiting take priority, because the others
  * are waiting for them.
  */
-export const memberLines = ({ members }: Group, rowsMax: number): string[] => {
+export const memberLines = ({ members }: GroupStatus, rowsMax: number): string[] => {
   const isCut = members.length > rowsMax;
   const shown = members
     .toSorted((a, b) => Number(a.state === 'waits') - Number(b.state === 'waits'))
@@ -280,7 +287,7 @@ export const memberLines = ({ members }: Group, rowsMax: number): string[] => {
     .slice(0, isCut ? Math.max(0, rowsMax - 1) : rowsMax)
     .toSorted((a, b) => a.rank - b.rank);
   const hosts = ['host', ...shown.map(({ host }) => host)];
-  const width = Math.min(HOST_COLUMNS_MAX, Math.max(...hosts.map(widthOf)));
+  const width = Math.min(HOST_COLUMNS_MAX, Math.max(...hosts.map(displayWidthOf)));
   const lineOf = (rank: string, host: string, activity: string): string =>
     `${rank.padStart('rank'.length)}  ${fit(host, width)}  ${activity}`;
   return [

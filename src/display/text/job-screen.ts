@@ -1,21 +1,21 @@
 /** Lays out the screen of `top` from a status record and the size of the terminal. */
 import type { Status } from '../../base/records/generated/status.ts';
-import { fit, widthOf } from '../../base/strings/columns.ts';
+import { fit, displayWidthOf } from '../../base/strings/columns.ts';
 import { campaignLines } from './campaign.ts';
 import {
   hostRows,
   idleLine,
   isIdle,
-  sorted,
+  sortHostRows,
   failureTable,
   hostTable,
   type HostRow,
   type Sort,
-  type Failure,
+  type StatusFailure,
 } from './job-tables.ts';
 import { groupHeadline, iterationText, memberLines } from './group.ts';
 import { absentLines, headline, isGroupWithoutItems, rateText } from './status-text.ts';
-import { bar } from './progress.ts';
+import { progressBar } from './progress.ts';
 import { withinSelection } from './selection-text.ts';
 
 export interface Size {
@@ -23,13 +23,13 @@ export interface Size {
   readonly rows: number;
 }
 
-export interface Line {
+export interface ScreenLine {
   readonly text: string;
   readonly how?: 'red' | 'green' | 'yellow' | 'bold' | 'inverse';
 }
 
 /** A selectable row: a host or a failure. Selecting a host shows the output of its slowest item. */
-export interface Entry {
+export interface SelectableRow {
   readonly key: string;
   /** The item whose output is shown when the row is opened; null if the host is not running any. */
   readonly item: string | null;
@@ -49,18 +49,18 @@ export interface JobScreen {
 }
 
 const hostKey = ({ host }: HostRow): string => `host ${host}`;
-const failureKey = ({ item, host }: Failure): string => `item ${item} ${host}`;
+const failureKey = ({ item, host }: StatusFailure): string => `item ${item} ${host}`;
 
 const hostsOf = (status: Status): HostRow[] =>
   status.state === 'running' && !isGroupWithoutItems(status) ? hostRows(status.masters) : [];
 
 const busyHosts = ({ status, sort }: Pick<JobScreen, 'status' | 'sort'>): HostRow[] =>
-  sorted(hostsOf(status), sort).filter((row) => !isIdle(row));
+  sortHostRows(hostsOf(status), sort).filter((row) => !isIdle(row));
 
-const newestFailures = ({ failures = [] }: Status): Failure[] => failures.toReversed();
+const newestFailures = ({ failures = [] }: Status): StatusFailure[] => failures.toReversed();
 
 /** The selectable rows, from top to bottom. */
-export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): Entry[] => [
+export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): SelectableRow[] => [
   ...busyHosts(screen).map((row) => ({
     key: hostKey(row),
     item: row.slowest?.item ?? null,
@@ -104,12 +104,12 @@ const progressLine = (status: Status): string => {
   const { done, committing, failed, items } = withinSelection(status.items);
   const ended = done + committing + failed;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
-  const pace = rateText(status);
+  const rate = rateText(status);
   const total = status.incomplete === true && items > 0 ? `at least ${items}` : items;
-  return `${bar(ended, items)} ${ended} of ${total} items${failures}${pace === '' ? '' : `, ${pace}`}`;
+  return `${progressBar(ended, items)} ${ended} of ${total} items${failures}${rate === '' ? '' : `, ${rate}`}`;
 };
 
-const endLines = ({ status, results }: JobScreen): Line[] => {
+const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
   const { state, abort, proof } = status;
   if (state === 'running')
     return proof === null || proof.error === ''
@@ -123,12 +123,12 @@ const endLines = ({ status, results }: JobScreen): Line[] => {
   ];
 };
 
-const selectableLine = (text: string, isChosen: boolean, how?: Line['how']): Line => ({
+const selectableLine = (text: string, isChosen: boolean, how?: ScreenLine['how']): ScreenLine => ({
   text: `${isChosen ? MARK : INDENT}${text}`,
   ...(isChosen ? { how: 'inverse' as const } : how === undefined ? {} : { how }),
 });
 
-const hostLines = (screen: JobScreen, columns: number, room: number): Line[] => {
+const hostLines = (screen: JobScreen, columns: number, room: number): ScreenLine[] => {
   const rows = busyHosts(screen);
   const { head, line } = hostTable(rows, screen.sort, columns);
   const at = rows.findIndex((row) => hostKey(row) === screen.chosen);
@@ -143,7 +143,7 @@ const hostLines = (screen: JobScreen, columns: number, room: number): Line[] => 
   ];
 };
 
-const failureLines = (screen: JobScreen, columns: number, room: number): Line[] => {
+const failureLines = (screen: JobScreen, columns: number, room: number): ScreenLine[] => {
   const failures = newestFailures(screen.status);
   const { head, line } = failureTable(failures, columns);
   const at = failures.findIndex((each) => failureKey(each) === screen.chosen);
@@ -155,24 +155,24 @@ const failureLines = (screen: JobScreen, columns: number, room: number): Line[] 
   ];
 };
 
-const clipped = (lines: readonly Line[], { columns, rows }: Size): Line[] =>
+const clipped = (lines: readonly ScreenLine[], { columns, rows }: Size): ScreenLine[] =>
   lines.slice(0, rows).map((line) => ({ ...line, text: fit(line.text, columns).trimEnd() }));
 
 /** Pads `middle` so that `last` is on the bottom line. */
-const filled = (middle: readonly Line[], last: string, size: Size): Line[] => {
-  const kept = Array.from({ length: size.rows - 1 }, (_, row) => middle[row] ?? { text: '' });
-  return clipped([...kept, { text: last, how: 'yellow' }], size);
+const filled = (middle: readonly ScreenLine[], last: string, size: Size): ScreenLine[] => {
+  const visible = Array.from({ length: size.rows - 1 }, (_, row) => middle[row] ?? { text: '' });
+  return clipped([...visible, { text: last, how: 'yellow' }], size);
 };
 
 /** If the headline is too wide, its advice goes on a second line. */
-const headLines = (status: Status, columns: number): Line[] => {
+const headLines = (status: Status, columns: number): ScreenLine[] => {
   const head = headline(status);
-  const parts = widthOf(head) <= columns ? [head] : head.split('; ');
+  const parts = displayWidthOf(head) <= columns ? [head] : head.split('; ');
   return parts.map((text) => ({ text, how: 'bold' }));
 };
 
 /** The member table fills the screen, or half of it if the job also has items. */
-const groupLines = (status: Status, rows: number): Line[] => {
+const groupLines = (status: Status, rows: number): ScreenLine[] => {
   const { group, state, iteration } = status;
   const round = iteration === undefined ? [] : [{ text: iterationText(iteration) }];
   if (group === undefined || state !== 'running') return round;
@@ -186,14 +186,14 @@ const groupLines = (status: Status, rows: number): Line[] => {
   ];
 };
 
-export const jobLines = (screen: JobScreen, size: Size): Line[] => {
+export const jobLines = (screen: JobScreen, size: Size): ScreenLine[] => {
   const { status, remark } = screen;
   const { columns, rows } = size;
   const hosts = busyHosts(screen);
   const hasItems = !isGroupWithoutItems(status);
   const idle = hostsOf(status).filter(isIdle);
   const failures = newestFailures(status);
-  const top: Line[] = [
+  const top: ScreenLine[] = [
     ...headLines(status, columns),
     ...(hasItems ? [{ text: progressLine(status), how: 'green' as const }] : []),
     ...groupLines(status, rows),
@@ -233,7 +233,7 @@ const HELP: readonly string[] = [
   'slowest   the item that has been running for the longest time',
 ];
 
-export const helpLines = (size: Size): Line[] =>
+export const helpLines = (size: Size): ScreenLine[] =>
   filled(
     [{ text: 'flockstep top', how: 'bold' }, { text: '' }, ...HELP.map((text) => ({ text }))],
     'any key: back',
@@ -247,7 +247,7 @@ export interface OutputScreen {
   readonly below: number;
 }
 
-export const outputLines = ({ title, lines, below }: OutputScreen, size: Size): Line[] => {
+export const outputLines = ({ title, lines, below }: OutputScreen, size: Size): ScreenLine[] => {
   const room = Math.max(1, size.rows - 2);
   const end = Math.max(Math.min(room, lines.length), lines.length - below);
   const shown = lines.slice(Math.max(0, end - room), end);

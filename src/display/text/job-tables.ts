@@ -1,12 +1,12 @@
 /** The tables of hosts and of recent failures that `status` and `top` share. */
 import type { Status } from '../../base/records/generated/status.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import { fit, widthOf } from '../../base/strings/columns.ts';
+import { fit, displayWidthOf } from '../../base/strings/columns.ts';
 import { plural } from '../../base/strings/words.ts';
 import { groupBy, total } from '../../base/records/collections.ts';
 
 export type Master = Status['masters'][number];
-export type Failure = NonNullable<Status['failures']>[number];
+export type StatusFailure = NonNullable<Status['failures']>[number];
 
 /** Totals over all masters on one host. */
 export interface HostRow {
@@ -54,14 +54,14 @@ const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>>
 };
 
 /** Sorts by host name, or by a numeric column in descending order. */
-export const sorted = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
+export const sortHostRows = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
   rows.toSorted((a, b) => {
     const difference = sort === 'host' ? 0 : NUMBERS[sort](b) - NUMBERS[sort](a);
     return difference === 0 ? compareNames(a.host, b.host) : difference;
   });
 
 /** A duration rounded to a single unit. */
-export const roughly = (seconds: number): string => {
+export const formatRoughDuration = (seconds: number): string => {
   if (seconds < 100) return `${Math.round(seconds)} s`;
   if (seconds < 100 * 60) return `${Math.round(seconds / 60)} min`;
   if (seconds < 48 * 3600) return `${Math.round(seconds / 3600)} h`;
@@ -74,14 +74,14 @@ const NUMBER_COLUMNS = { busy: 7, done: 8, failed: 6, seen: 7 } as const;
 /** Width of a column of names on a terminal with `columns` columns. */
 const nameColumns = (names: readonly string[], columns: number): number =>
   Math.min(
-    Math.max(HOST_COLUMNS_MIN, ...names.map(widthOf)),
+    Math.max(HOST_COLUMNS_MIN, ...names.map(displayWidthOf)),
     Math.max(HOST_COLUMNS_MIN, Math.floor(columns / 4)),
   );
 
 type HostTexts = Readonly<Record<Sort, string>>;
 
 /** Formats a table's header and rows. The caller adds two spaces of indentation. */
-export interface Table<Row> {
+export interface TableFormatter<Row> {
   readonly head: string;
   readonly line: (row: Row) => string;
 }
@@ -96,7 +96,7 @@ export const hostTable = (
   rows: readonly HostRow[],
   sort: Sort | null,
   columns: number,
-): Table<HostRow> => {
+): TableFormatter<HostRow> => {
   const hosts = rows.map(({ host }) => host);
   const width = nameColumns(hosts, columns);
   const lineOf = (texts: HostTexts): string => {
@@ -118,13 +118,15 @@ const textsOf = (row: HostRow): HostTexts => {
   const { host, masters, silent, slowest } = row;
   const lost = masters === 1 ? 'no heartbeat' : `${silent} of ${masters} masters are silent`;
   const item =
-    slowest === null ? '' : `${roughly(slowest.seconds)}  ${slowest.name || slowest.item}`;
+    slowest === null
+      ? ''
+      : `${formatRoughDuration(slowest.seconds)}  ${slowest.name || slowest.item}`;
   return {
     host: host === '' ? '(no name)' : host,
     busy: `${row.busy}/${row.workers}`,
     done: `${row.done}`,
     failed: `${row.failed}`,
-    seen: roughly(row.seenSeconds),
+    seen: formatRoughDuration(row.seenSeconds),
     slowest: silent > 0 ? lost : item,
   };
 };
@@ -141,16 +143,19 @@ export const idleLine = (rows: readonly HostRow[], columns: number): string => {
 const AGO_COLUMNS = 6;
 const FAILURE_TITLE = 'failed item';
 
-export const failureTable = (failures: readonly Failure[], columns: number): Table<Failure> => {
+export const failureTable = (
+  failures: readonly StatusFailure[],
+  columns: number,
+): TableFormatter<StatusFailure> => {
   const items = failures.map(({ name, item }) => name || item);
   const hosts = failures.map(({ host }) => host);
   const itemWidth = Math.max(FAILURE_TITLE.length, nameColumns(items, columns));
   const hostWidth = nameColumns(hosts, columns / 2);
   const lineOf = (item: string, ago: string, host: string, why: string): string =>
     joined([fit(item, itemWidth), ago.padStart(AGO_COLUMNS), fit(host, hostWidth), why], columns);
-  const line = ({ host, item, name, reason, lastLine, secondsAgo }: Failure): string => {
+  const line = ({ host, item, name, reason, lastLine, secondsAgo }: StatusFailure): string => {
     const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
-    return lineOf(name || item, roughly(secondsAgo), host, why);
+    return lineOf(name || item, formatRoughDuration(secondsAgo), host, why);
   };
   return { head: lineOf(FAILURE_TITLE, 'ago', 'host', 'why'), line };
 };

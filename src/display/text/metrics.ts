@@ -1,7 +1,7 @@
 /** Renders a job's progress and this process's counters in the Prometheus text format. */
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
-import { bugCountOf, shownTitle } from './campaign.ts';
+import { bugCountOf, formatBugTitle } from './campaign.ts';
 
 export type Figures = Omit<Extract<MasterMessage, { kind: 'figures' }>, 'schema' | 'kind'>;
 
@@ -33,12 +33,12 @@ export interface MetricsFacts extends JobProgress {
   readonly exitStatus: number | null;
 }
 
-const escaped = (value: string): string =>
+const escapeLabelValue = (value: string): string =>
   value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
 
 const labelText = (labels: Readonly<Record<string, string>>): string =>
   Object.entries(labels)
-    .map(([name, value]) => `${name}="${escaped(value)}"`)
+    .map(([name, value]) => `${name}="${escapeLabelValue(value)}"`)
     .join(',');
 
 interface Metric {
@@ -239,7 +239,7 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
       name: 'flockstep_newest_bug_info',
       help: 'The id and the title of the bug that was found last.',
       samples: newest
-        ? [{ value: 1, labels: { id: newest.id, title: shownTitle(newest.title) } }]
+        ? [{ value: 1, labels: { id: newest.id, title: formatBugTitle(newest.title) } }]
         : [],
     },
     {
@@ -260,7 +260,7 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
   ];
 };
 
-export const metricsText = (facts: MetricsFacts): string =>
+export const formatMetrics = (facts: MetricsFacts): string =>
   [metricsOf, renewalMetrics, callMetrics, campaignMetrics, bugMetrics]
     .flatMap((group) => group(facts))
     .filter(({ samples }) => samples.length > 0)

@@ -61,7 +61,7 @@ export const progressMode = (
 
 const BAR_WIDTH = 20;
 
-export const bar = (ended: number, items: number): string => {
+export const progressBar = (ended: number, items: number): string => {
   const filled = items === 0 ? 0 : Math.min(BAR_WIDTH, Math.floor((ended / items) * BAR_WIDTH));
   return `[${'#'.repeat(filled)}${'-'.repeat(BAR_WIDTH - filled)}]`;
 };
@@ -72,7 +72,7 @@ interface Throughput {
   readonly ms: number;
 }
 
-export const counterLine = (
+export const formatCounterLine = (
   counters: Counters,
   elapsedMs: number,
   leftMs: number | null = null,
@@ -88,8 +88,8 @@ export const counterLine = (
   // the time left.
   const left = counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
   const now = running === undefined ? '' : `, ${running} running`;
-  const pace = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
-  return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
+  const activity = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
+  return `${progressBar(ended, items)} ${ended}/${items} items${failures}${activity}, ${duration(elapsedMs / 1000)}`;
 };
 
 const renewalCounts = ({
@@ -101,7 +101,7 @@ const renewalCounts = ({
   plural(failures, 'failure');
 
 /** The line to print for an event; null if there is none. */
-export const eventLine = (event: MasterEvent): string | null => {
+export const formatEventLine = (event: MasterEvent): string | null => {
   switch (event.kind) {
     case 'waiting':
       return event.why;
@@ -143,8 +143,8 @@ export const eventLine = (event: MasterEvent): string | null => {
       // The master separately logs which items the change affects.
       return null;
     case 'attempt-failed': {
-      const verdict = event.final ? 'failed' : 'failed, and will be retried';
-      return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;
+      const outcome = event.final ? 'failed' : 'failed, and will be retried';
+      return `${printable(event.name ?? event.item.slice(0, 12))} ${outcome}: ${printable(event.reason)}`;
     }
     case 'resting': {
       const { host, failures, reason, said } = event;
@@ -177,7 +177,7 @@ const isDetail = (event: MasterEvent): boolean =>
   (event.kind === 'qualified' && !event.verified) ||
   (event.kind === 'joined' && event.size === 1);
 
-export class Progress {
+export class ProgressPrinter {
   readonly #options: ProgressOptions;
   readonly #startedMs: number;
   #isRoot = false;
@@ -216,7 +216,8 @@ export class Progress {
   onEvent(event: MasterEvent): void {
     // After a failed renewal, every master prints its renewal counts, so that the user can compare
     // them.
-    if (event.kind === 'renewals' && event.hasFailed) return this.print(eventLine(event) ?? '');
+    if (event.kind === 'renewals' && event.hasFailed)
+      return this.print(formatEventLine(event) ?? '');
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
     if (event.kind === 'waiting') {
@@ -231,7 +232,7 @@ export class Progress {
     if (event.kind === 'joined' || event.kind === 'view') this.#isRoot = event.rank === 0;
     if (event.kind === 'progress') this.#count(event);
     else if (this.#isShown(event)) {
-      const line = eventLine(event);
+      const line = formatEventLine(event);
       if (line !== null) this.print(line);
     }
   }
@@ -304,7 +305,7 @@ export class Progress {
     const interval = this.#options.mode === 'live' ? LIVE_INTERVAL_MS : LINES_INTERVAL_MS;
     if (this.#options.now() - this.#drawnMs < interval) return;
     if (this.#options.mode === 'lines') {
-      const counts = counterLine(counters, 0);
+      const counts = formatCounterLine(counters, 0);
       if (counts === this.#printedCounts) return;
       this.#printedCounts = counts;
     }
@@ -317,7 +318,7 @@ export class Progress {
     const leftMs = this.#timeLeft.leftMs(this.#drawnMs);
     const resumed = this.#resumed;
     const throughput = resumed && { ended: resumed.ended, ms: this.#drawnMs - resumed.sinceMs };
-    const line = counterLine(counters, this.#drawnMs - this.#startedMs, leftMs, throughput);
+    const line = formatCounterLine(counters, this.#drawnMs - this.#startedMs, leftMs, throughput);
     if (mode === 'lines') {
       sink.write(`flockstep: ${line}\n`);
       return;

@@ -80,19 +80,19 @@ export const qualificationOf = (
 const verdict = (record: Qualification, colour: boolean): string => {
   const synthetic = record.syntheticTopology ? ' (injected topology: no evidence)' : '';
   const time = duration(record.elapsedMs / 1000);
-  const ending = `(${time}, exit ${record.exitCode})`;
+  const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
   if (record.exitCode === 0) {
     const clients = plural(record.clients, 'client');
     const text = `lock verified across ${clients}, ${masters}${synthetic}${withKind(record.lock)}`;
-    return `${paint(text, 'green', colour)} ${ending}`;
+    return `${paint(text, 'green', colour)} ${suffix}`;
   }
   if (record.exitCode === 1) {
     const text = `unverified: ${masters} on one client, nothing to prove across hosts`;
-    return `${paint(text, 'yellow', colour)} ${ending}`;
+    return `${paint(text, 'yellow', colour)} ${suffix}`;
   }
   const refused = `lock NOT qualified${withKind(record.lock)}`;
-  return `${paint(record.exitCode === 65 ? refused : 'ended without a verdict', 'red', colour)} ${ending}`;
+  return `${paint(record.exitCode === 65 ? refused : 'ended without a verdict', 'red', colour)} ${suffix}`;
 };
 
 const mountText = ({ type, source, options }: Qualification['members'][number]['mount']): string =>

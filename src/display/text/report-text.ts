@@ -9,8 +9,14 @@ import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { outsideLines } from './selection-text.ts';
-import { openText, duration, plural, printable, shellWords } from '../../base/strings/words.ts';
-import { paint, wrap, aligned } from './format.ts';
+import {
+  formatRemainingCount,
+  duration,
+  plural,
+  printable,
+  shellWords,
+} from '../../base/strings/words.ts';
+import { paint, wrap, alignColumns } from './format.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import { TO_REMAKE } from '../../base/ports/store.ts';
@@ -56,7 +62,7 @@ const keepStart = (text: string, columns: number): string =>
 /** The progress of a job that has not finished. */
 const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
-  openText(remaining, incomplete);
+  formatRemainingCount(remaining, incomplete);
 
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
@@ -116,9 +122,9 @@ const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Rep
 
 const headline = (report: Report, context: TextContext): string => {
   const { colour } = context;
-  const [how, verdict, more = ''] = headlineOf(report, context);
+  const [how, outcome, more = ''] = headlineOf(report, context);
   const counts = more + limitEndsText(context) + ranText(report);
-  return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
+  return `${paint('flockstep', 'bold', colour)}: ${paint(outcome, how, colour)}${counts} ${timeOf(report)}`;
 };
 
 /**
@@ -225,7 +231,7 @@ const masterRows = (report: Report): string[] => {
     String(master.adopted),
     duration(master.busyMs / 1000),
   ]);
-  return aligned([head, ...rows], (at) => head[at] !== 'host').map((row) => `  ${row}`);
+  return alignColumns([head, ...rows], (at) => head[at] !== 'host').map((row) => `  ${row}`);
 };
 
 const detailRows = (report: Report): string[] => {
@@ -259,7 +265,7 @@ const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
 };
 
 /** A one-line summary, used when another master prints the full report. */
-export const textLine = (report: Report, context: TextContext): string => {
+export const formatReportLine = (report: Report, context: TextContext): string => {
   const { colour } = context;
   const { error } = report;
   if (error === null) return `${headline(report, context)}\n`;
@@ -267,7 +273,7 @@ export const textLine = (report: Report, context: TextContext): string => {
 };
 
 /** For quiet runs: only why the run failed. Refused inputs have been printed already. */
-export const textOfFailure = (report: Report, context: TextContext): string =>
+export const formatFailureReport = (report: Report, context: TextContext): string =>
   [headline(report, context), ...failedRows(report, context), ''].join('\n');
 
 /**

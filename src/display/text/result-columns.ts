@@ -3,9 +3,9 @@
  * `--columns` accepts, and the list in the help are all derived from this table. See
  * docs/CONTRIBUTING.md for how to add a column.
  */
-import { callOf, valueTextIn } from '../../base/records/items/python-call.ts';
+import { pythonCallOf, valueTextIn } from '../../base/records/items/python-call.ts';
 import type { Result } from '../../base/records/result.ts';
-import { timeText } from '../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import { duration, sizeText } from '../../base/strings/words.ts';
 import type { ItemResult, ResultField } from '../../jobs/reader/results/item-result.ts';
 import { momentText } from './time.ts';
@@ -17,7 +17,7 @@ export type Cell = string | number | ResultField | null;
  * predicate, which is called on each row in turn and may keep state. The column is shown if the
  * predicate is true for any row.
  */
-export type When = 'always' | (() => (row: ItemResult) => boolean);
+export type ColumnVisibility = 'always' | (() => (row: ItemResult) => boolean);
 
 export interface BuiltInColumn {
   readonly name: string;
@@ -36,12 +36,12 @@ export interface BuiltInColumn {
    * When the column appears in the terminal table. Tab-separated output includes only the columns
    * set to 'always', because it has no header and scripts select its fields by position.
    */
-  readonly inTable?: When;
+  readonly inTable?: ColumnVisibility;
   /**
    * When the column appears in CSV and JSON Lines output. The predicate is called only on a sample
    * of the rows (jobs/reader/results/samples.ts).
    */
-  readonly inData?: When;
+  readonly inData?: ColumnVisibility;
   /**
    * The name of the column that this one follows in the terminal table, overriding the order of
    * this list.
@@ -73,12 +73,12 @@ const seconds = (key: Figure): Cells => figure(key, (ms) => duration(ms / 1000),
 /** Below this, the table would show 0.0 s. */
 const CPU_MS_SHOWN_MIN = 50;
 
-const ifBusy: When = () => (row) => (row.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN;
-const ifNotUpToDate: When = () => (row) => row.state !== undefined;
+const ifBusy: ColumnVisibility = () => (row) => (row.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN;
+const ifNotUpToDate: ColumnVisibility = () => (row) => row.state !== undefined;
 
 /** A limit matters if an item has exceeded it, or if items were retried and had different limits. */
 const ifLimitMatters =
-  (key: Figure, cause: string): When =>
+  (key: Figure, cause: string): ColumnVisibility =>
   () => {
     const limits = new Set<number>();
     let wasRetried = false;
@@ -103,7 +103,7 @@ export const LAST_BEFORE_FIELDS = 'origin';
  * metadata about the files that it used.
  */
 const lastOf = (row: ItemResult): string =>
-  row.status === 'done' && callOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
+  row.status === 'done' && pythonCallOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
 
 /**
  * Listed in output order. Add new columns at the end, so that existing columns keep their
@@ -219,7 +219,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'timeout',
     help: 'seconds that the last attempt had',
-    ...figure('timeoutMs', timeText, 1000),
+    ...figure('timeoutMs', formatCompactDuration, 1000),
     inTable: ifLimitMatters('timeoutMs', 'timeout'),
     inData: 'always',
   },

@@ -7,20 +7,20 @@ import {
   hostRows,
   idleLine,
   isIdle,
-  roughly,
-  sorted,
+  formatRoughDuration,
+  sortHostRows,
   failureTable,
   hostTable,
   type HostRow,
   type Master,
-  type Failure,
+  type StatusFailure,
 } from './job-tables.ts';
 import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideLines, withinSelection } from './selection-text.ts';
-import { openText, plural, printable } from '../../base/strings/words.ts';
+import { formatRemainingCount, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
-import { abridged } from './format.ts';
+import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
 
 const STATES: Readonly<Record<Status['state'], string>> = {
@@ -67,7 +67,7 @@ export const headline = (status: Status): string => {
   if (status.joining !== undefined) return `flockstep: ${status.joining}`;
   const isNow = state !== 'running' || seen < NOW_SECONDS;
   const which = run === null ? '' : `run ${run}: `;
-  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, seen ${roughly(seen)} ago`}`;
+  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, seen ${formatRoughDuration(seen)} ago`}`;
 };
 
 /** The rate and the remaining time; '' if neither is known. */
@@ -87,11 +87,11 @@ const itemsLine = (status: Status): string => {
   // publishes their results without rerunning them.
   const ended = done + committing;
   const left = pending + leased;
-  const pace = rateText(status);
-  const how = pace === '' ? '' : `; ${pace}`;
+  const rateSummary = rateText(status);
+  const how = rateSummary === '' ? '' : `; ${rateSummary}`;
   const least = status.incomplete === true ? 'at least ' : '';
   const total = status.incomplete === true && left === 0 ? '' : ` of ${least}${items}`;
-  return `  items  ${ended} done, ${failed} failed, ${openText(left, status.incomplete)}${total}${how}`;
+  return `  items  ${ended} done, ${failed} failed, ${formatRemainingCount(left, status.incomplete)}${total}${how}`;
 };
 
 const delayedLine = (count: number): string =>
@@ -118,7 +118,7 @@ export const lockText = (
 const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): string => {
   if (alive) return lifecycle ?? 'running';
   if (lifecycle === 'failed') return 'has failed';
-  const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
+  const since = silentSeconds === undefined ? '' : ` for ${formatRoughDuration(silentSeconds)}`;
   return `${stopped === true ? 'suspended' : 'no heartbeat'}${since}`;
 };
 
@@ -148,12 +148,13 @@ export const absentLines = (status: Status): string[] => {
   const { absent = [] } = status;
   const lost = absent.filter(({ cause }) => cause === 'lost');
   const refused = absent.filter(({ cause }) => cause === 'refused');
-  const when = ({ secondsAgo }: { secondsAgo: number }): string => `${roughly(secondsAgo)} ago`;
+  const when = ({ secondsAgo }: { secondsAgo: number }): string =>
+    `${formatRoughDuration(secondsAgo)} ago`;
   const names = lost.map((it) => `${it.host} (pid ${it.pid}, ${when(it)})`);
   const causes = refused.map((it) => `${it.host} (${when(it)}): ${it.text}`);
   return [
-    ...(lost.length === 0 ? [] : [`lost   ${abridged(names, ABSENT_SHOWN).join(', ')}`]),
-    ...[...earlyRefusals(status), ...abridged(causes, ABSENT_SHOWN)].map(
+    ...(lost.length === 0 ? [] : [`lost   ${abridgeList(names, ABSENT_SHOWN).join(', ')}`]),
+    ...[...earlyRefusals(status), ...abridgeList(causes, ABSENT_SHOWN)].map(
       (line) => `refused ${line}`,
     ),
   ];
@@ -162,14 +163,14 @@ export const absentLines = (status: Status): string[] => {
 const tableLines = (rows: readonly HostRow[], columns: number): string[] => {
   const { head, line } = hostTable(rows, null, columns);
   const idle = rows.filter(isIdle);
-  const busy = sorted(rows, 'host').filter((row) => !isIdle(row));
+  const busy = sortHostRows(rows, 'host').filter((row) => !isIdle(row));
   return [
     ...(busy.length === 0 ? [] : [head, ...busy.map(line)]),
     ...(idle.length === 0 ? [] : [idleLine(idle, columns)]),
   ].map((text) => `  ${text}`);
 };
 
-const failureLines = (failures: readonly Failure[], columns: number): string[] => {
+const failureLines = (failures: readonly StatusFailure[], columns: number): string[] => {
   if (failures.length === 0) return [];
   const { head, line } = failureTable(failures, columns);
   return [head, ...failures.toReversed().map(line)].map((text) => `  ${text}`);
@@ -181,7 +182,7 @@ const LINE_CHARACTERS_SHOWN = 2_000;
  * Truncates a long command line. The parentheses cause a shell syntax error, so the truncated line
  * cannot be run by accident.
  */
-const shownLine = (text: string): string =>
+const truncateCommandLine = (text: string): string =>
   text.length > LINE_CHARACTERS_SHOWN
     ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (--json has the rest)`
     : text;
@@ -193,14 +194,14 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   const { text, directory, job, inputsFrom } = commandLine;
   return [
     `  in     ${directory}`,
-    `  line   ${shownLine(text)}`,
-    ...(inputsFrom === undefined ? [] : [`  inputs of ${shownLine(inputsFrom)}`]),
+    `  line   ${truncateCommandLine(text)}`,
+    ...(inputsFrom === undefined ? [] : [`  inputs of ${truncateCommandLine(inputsFrom)}`]),
     ...(moved === true ? [`         check these paths: the job was then in ${job}`] : []),
   ].map(printable);
 };
 
 /** Ends with a newline. */
-export const statusText = (status: Status, columns: number): string => {
+export const formatStatus = (status: Status, columns: number): string => {
   const { state, masters, proof, abort, failures } = status;
   const queue =
     status.allocations === undefined ? [] : [`  nodes  ${allocationsText(status.allocations)}`];

@@ -6,10 +6,10 @@ import { ERRORS } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import { shellWords } from '../../base/strings/words.ts';
-import { areAllStuck, type Allocations, jobCause, type Cause } from './allocations.ts';
+import { areAllStuck, type Allocations, jobCause, type WhyCause } from './allocations.ts';
 
-export type EarlierSteps = NonNullable<Status['from']>;
-type Steps = EarlierSteps['steps'];
+export type UpstreamStatus = NonNullable<Status['from']>;
+type Steps = UpstreamStatus['steps'];
 
 const WORDS: Partial<Record<Steps[number]['state'], string>> = {
   stuck: 'its batch jobs never start',
@@ -19,7 +19,7 @@ const WORDS: Partial<Record<Steps[number]['state'], string>> = {
 const listText = (steps: Steps): string =>
   steps.map(({ name, state }) => `${name} (${WORDS[state] ?? state})`).join(', ');
 
-const awaitedIn = (from: EarlierSteps | undefined): Steps =>
+const awaitedIn = (from: UpstreamStatus | undefined): Steps =>
   from?.steps.filter(({ state }) => state !== 'ended' && state !== 'missing') ?? [];
 
 /**
@@ -40,7 +40,7 @@ export const stepLines = (status: Status): string[] =>
       ];
 
 /** Call this after `statusWithAllocations`. */
-export const statusWithSteps = (given: Status, from: EarlierSteps | null): Status => {
+export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Status => {
   if (from === null) return given;
   const status = { ...given, from };
   if (status.state === 'running') return status;
@@ -51,7 +51,7 @@ export const statusWithSteps = (given: Status, from: EarlierSteps | null): Statu
 };
 
 /** These causes are dropped when waiting for an upstream step accounts for them. */
-const EXPLAINED: readonly Cause['cause'][] = [
+const EXPLAINED: readonly WhyCause['cause'][] = [
   'waits-for-inputs',
   'nobody-works',
   'finished',
@@ -61,11 +61,11 @@ const EXPLAINED: readonly Cause['cause'][] = [
 
 export const whyWithSteps = (
   why: Why,
-  from: EarlierSteps | null,
+  from: UpstreamStatus | null,
   allocations: Allocations | null,
 ): Why => {
   if (from === null) return why;
-  const without = (kinds: readonly Cause['cause'][]): Cause[] =>
+  const without = (kinds: readonly WhyCause['cause'][]): WhyCause[] =>
     why.causes.filter(({ cause }) => !kinds.includes(cause));
   if (from.problems.length > 0) {
     const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');

@@ -1,13 +1,13 @@
 /** Formats durations, and timestamps in the local time zone. */
 import { duration } from '../../base/strings/words.ts';
 
-const two = (number: number): string => String(number).padStart(2, '0');
+const twoDigits = (number: number): string => String(number).padStart(2, '0');
 
 export const dayText = (at: Date): string =>
-  `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
+  `${at.getFullYear()}-${twoDigits(at.getMonth() + 1)}-${twoDigits(at.getDate())}`;
 
 export const clockText = (at: Date, hasSeconds = true): string =>
-  `${two(at.getHours())}:${two(at.getMinutes())}${hasSeconds ? `:${two(at.getSeconds())}` : ''}`;
+  `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}${hasSeconds ? `:${twoDigits(at.getSeconds())}` : ''}`;
 
 /** Formats a timestamp as "YYYY-MM-DD HH:MM:SS", which spreadsheets can parse. */
 export const momentText = (milliseconds: number): string => {
@@ -20,14 +20,14 @@ export const zoneText = (milliseconds: number): string => {
   const minutes = -new Date(milliseconds).getTimezoneOffset();
   const sign = minutes < 0 ? '−' : '+';
   const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
-  return minutes === 0 ? 'UTC' : `UTC${sign}${hours}${rest === 0 ? '' : `:${two(rest)}`}`;
+  return minutes === 0 ? 'UTC' : `UTC${sign}${hours}${rest === 0 ? '' : `:${twoDigits(rest)}`}`;
 };
 
 /**
  * Formats a duration compactly: in milliseconds below one second, and without a trailing "0 s" or
  * "0 min".
  */
-export const timeText = (milliseconds: number): string =>
+export const formatCompactDuration = (milliseconds: number): string =>
   milliseconds < 1000
     ? `${Math.round(milliseconds)} ms`
     : duration(milliseconds / 1000).replace(/(?<=[a-z]) 0 (s|min)$/, '');

@@ -3,8 +3,8 @@
  */
 import type { Why } from '../../base/records/generated/why.ts';
 import { printable } from '../../base/strings/words.ts';
-import { causesOf, needsAction, type Cause } from '../../jobs/reader/rules/why.ts';
-import type { Diagnosis } from '../../jobs/reader/why/facts.ts';
+import { causesOf, needsAction, type WhyCause } from '../../jobs/reader/rules/why.ts';
+import type { GatheredFacts } from '../../jobs/reader/why/facts.ts';
 import { wrap } from './format.ts';
 import { withinSelection } from './selection-text.ts';
 import { describeCause, type JobArguments } from './why.ts';
@@ -12,12 +12,12 @@ import { jobCause } from './allocations.ts';
 
 const COLUMNS = 79;
 
-const rankOf = (cause: Cause): number | null => {
+const rankOf = (cause: WhyCause): number | null => {
   if (cause.kind === 'slow-client') return cause.clients[0]?.rank ?? null;
   return 'master' in cause ? cause.master.rank : 'note' in cause ? cause.note.rank : null;
 };
 
-const causeRecord = (cause: Cause, job: JobArguments): Why['causes'][number] => {
+const causeRecord = (cause: WhyCause, job: JobArguments): Why['causes'][number] => {
   const { text, remedy } = describeCause(cause, job);
   return {
     cause: cause.kind,
@@ -29,7 +29,10 @@ const causeRecord = (cause: Cause, job: JobArguments): Why['causes'][number] => 
 };
 
 /** `typed` holds the arguments that the user gave to identify the job. */
-export const whyRecord = ({ dir, run, epoch, facts }: Diagnosis, typed: readonly string[]): Why => {
+export const buildWhyRecord = (
+  { dir, run, epoch, facts }: GatheredFacts,
+  typed: readonly string[],
+): Why => {
   const causes = causesOf(facts);
   return {
     schema: 'flockstep-why-v1',
@@ -63,11 +66,11 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   ],
 });
 
-const OF_GROUPS = new Set(['deadlock', 'held-up-group', 'working-group', 'interrupted-group']);
+const GROUP_CAUSES = new Set(['deadlock', 'held-up-group', 'working-group', 'interrupted-group']);
 
 const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   const figures: string[] = [];
-  if (counts?.items === 0 && OF_GROUPS.has(causes[0]?.cause ?? '')) return figures;
+  if (counts?.items === 0 && GROUP_CAUSES.has(causes[0]?.cause ?? '')) return figures;
   if (counts !== null && counts.items > 0) {
     const { done, committing, failed, pending, leased, items } = withinSelection(counts);
     figures.push(
@@ -84,7 +87,7 @@ const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
 /** An indented line holds a command for the user to copy, so it is not wrapped. */
 const isIndented = (line: string): boolean => line.startsWith('  ');
 
-export const whyText = (record: Why): string => {
+export const formatWhy = (record: Why): string => {
   const [main, ...others] = record.causes;
   const figures = figuresOf(record);
   const label = record.exitCode === 0 ? 'Hint' : 'To do';

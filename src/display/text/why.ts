@@ -6,7 +6,7 @@ import { restrictionIn } from '../../base/records/items/item.ts';
 import {
   isFatal,
   type AbsentHost,
-  type Cause,
+  type WhyCause,
   type FailedProof,
   type MasterFacts,
   type NoteFacts,
@@ -15,9 +15,9 @@ import { ERRORS, knownCode } from '../../base/errors/errors.ts';
 import { leftText } from '../../runner/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
-import { abridged } from './format.ts';
+import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
-import { decodeFailure, isLocalOrMissing } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure, isLocalOrMissing } from '../../base/records/proof-failure.ts';
 import { describeOutage } from './outages.ts';
 
 interface CauseText {
@@ -26,7 +26,7 @@ interface CauseText {
   readonly remedy: string;
 }
 
-type Of<K extends Cause['kind']> = Cause & { readonly kind: K };
+type Of<K extends WhyCause['kind']> = WhyCause & { readonly kind: K };
 
 const seconds = (ms: number): string => duration(ms / 1000);
 
@@ -41,7 +41,10 @@ const whenReassigned = (backMs: number | null): string => {
 };
 
 /** How long a master has been silent, and what that means for its items. */
-const silenceOf = ({ master, backMs }: Pick<Of<'dead-master'>, 'master' | 'backMs'>): string => {
+const describeSilence = ({
+  master,
+  backMs,
+}: Pick<Of<'dead-master'>, 'master' | 'backMs'>): string => {
   const { silentMs, locks, held } = master;
   const items =
     held === 0
@@ -52,7 +55,7 @@ const silenceOf = ({ master, backMs }: Pick<Of<'dead-master'>, 'master' | 'backM
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
 
-const noted = ({ rank, host, agoMs, text }: NoteFacts): string =>
+const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
   `master ${rank} on ${host} noted ${seconds(agoMs)} ago: ${text}`;
 
 /** Describes masters whose processes have disappeared without recording an exit. */
@@ -67,7 +70,7 @@ const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
 
 const HOSTS_NAMED = 8;
 
-const someOf = (names: readonly string[]): string => abridged(names, HOSTS_NAMED).join(', ');
+const someOf = (names: readonly string[]): string => abridgeList(names, HOSTS_NAMED).join(', ');
 
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
@@ -82,10 +85,10 @@ export const NOTHING_LEFT = 'nothing is left';
 export const resumeText = (restriction: '--touch' | '--only'): string =>
   `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`;
 
-const lastMessage = (said: string, code: string): string =>
-  said === ''
+const lastMessage = (reported: string, code: string): string =>
+  reported === ''
     ? 'No master recorded a reason.'
-    : `The last message was: ${said}${code === '' ? '' : ` [${code}]`}.`;
+    : `The last message was: ${reported}${code === '' ? '' : ` [${code}]`}.`;
 
 /** The arguments that identify the job in suggested commands. */
 export interface JobArguments {
@@ -102,14 +105,18 @@ const command = (...words: readonly string[]): string =>
 const commandLine = (...words: readonly string[]): string =>
   `\n  ${shellWords(['flockstep', ...words])}\n`;
 
-const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: string): string => {
+const proofRemedy = (
+  { hosts, lock, evidence }: FailedProof,
+  reported: string,
+  dir: string,
+): string => {
   // Suggest a subdirectory. In the job's own directory, `qualify` would start a new view, which
   // would hide the current view's failure.
   const place = ['--create', '--dir', `${dir}/.qualify`];
   const size = String(Math.max(2, hosts.length));
   const where =
     hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
-  const isLocal = isLocalOrMissing(decodeFailure(said));
+  const isLocal = isLocalOrMissing(decodeProofFailure(reported));
   return [
     'Have the lock of the file system repaired, or the proof may fail again. ',
     ...(isLocal ? [] : [`This checks the mount of one host:${commandLine('doctor', dir)}`]),
@@ -214,9 +221,9 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
         `it is the parent of process ${member.pid} on ${member.host}.`;
 };
 
-type Describe<K extends Cause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
+type Describe<K extends WhyCause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
 
-const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
+const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   deadlock: (cause) => ({ text: groupText(cause.group), remedy: deadlockRemedy(cause) }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
@@ -253,7 +260,8 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
       restriction !== null
         ? resumeText(restriction)
         : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
-    const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
+    const isMessageIrrelevant =
+      (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
       text: compact([
         failure !== null && failure.text,
@@ -265,7 +273,7 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
             `from the state of round ${storedRound}.`,
         isCutShort && 'It stopped while looking for inputs; the next run picks up any new ones.',
         gone.length !== 0 && goneText(gone),
-        !isSaidMoot && failure === null && lastMessage(said, code),
+        !isMessageIrrelevant && failure === null && lastMessage(said, code),
       ]).join(' '),
       remedy: failure?.remedy ?? resume,
     };
@@ -279,7 +287,7 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
     remedy: 'Wait for one --member-ttl.',
   }),
   'dead-master': (cause) => ({
-    text: `${nameOf(cause.master)} is dead: there is no such process. ${silenceOf(cause)}`,
+    text: `${nameOf(cause.master)} is dead: there is no such process. ${describeSilence(cause)}`,
     remedy: '',
   }),
   'silent-master': (cause, { dir }) =>
@@ -287,30 +295,32 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
       ? {
           text:
             `${nameOf(cause.master)} is not sending heartbeats; ` +
-            `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
+            `whether it is dead, stopped or cut off cannot be seen from here. ${describeSilence(cause)}`,
           remedy: `Run ${command('why', dir)} on ${cause.master.host}.`,
         }
       : {
-          text: `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ${silenceOf(cause)}`,
+          text:
+            `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ` +
+            describeSilence(cause),
           remedy:
             'Check whether this host is overloaded. If this is a copy of a job, the master works in the original.',
         },
   'sleeping-master': (cause) => ({
-    text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${silenceOf(cause)}`,
+    text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
     remedy: `\`kill -CONT ${cause.master.pid}\` resumes it, \`kill -KILL ${cause.master.pid}\` kills it.`,
   }),
   'hanging-master': (cause) => ({
     text:
       `${nameOf(cause.master)} hangs in a system call (${cause.master.waitsIn}), ` +
-      `as when a file system does not answer. ${silenceOf(cause)}`,
+      `as when a file system does not answer. ${describeSilence(cause)}`,
     remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
-    text: `A file call hangs: ${noted(note)}.`,
+    text: `A file call hangs: ${describeNote(note)}.`,
     remedy: `Check whether the file system responds on ${note.host}.`,
   }),
   'lock-held': ({ note }, { dir }) => ({
-    text: `Masters wait for a lock that one of them does not release: ${noted(note)}.`,
+    text: `Masters wait for a lock that one of them does not release: ${describeNote(note)}.`,
     remedy: `${command('why', dir)} on the host of a master that is stopped or hangs names it.`,
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
@@ -421,5 +431,5 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
   }),
 };
 
-export const describeCause = (cause: Cause, place: JobArguments): CauseText =>
-  (SENTENCES[cause.kind] as Describe<Cause['kind']>)(cause, place);
+export const describeCause = (cause: WhyCause, place: JobArguments): CauseText =>
+  (SENTENCES[cause.kind] as Describe<WhyCause['kind']>)(cause, place);

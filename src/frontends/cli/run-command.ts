@@ -18,10 +18,10 @@ import {
 } from '../terminal/output.ts';
 import { parse, type Parsed } from '../../library/options/parse.ts';
 import { commandNamed } from '../../library/options/arguments.ts';
-import { unusedOptions } from '../../library/options/unused.ts';
+import { findUnusedOptions } from '../../library/options/unused.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
 import { exactArguments, exactEnvironment } from '../../host/process/raw-bytes.ts';
-import { beginReadingLine } from '../terminal/reading-line.ts';
+import { startReadingLine } from '../terminal/reading-line.ts';
 import type { withUserCommand } from './user-command.ts';
 import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
@@ -53,15 +53,19 @@ const isFirstWithLine = ({ values, command }: Parsed): boolean => {
  * Whether to show a progress line while reading the job. Masters show their own progress, and a
  * child process leaves that to its parent.
  */
-const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
+const showsReadingProgress = ({ command: { name }, values }: Parsed): boolean =>
   values.quiet !== true &&
   values.parent === undefined &&
   (values['dry-run'] === true || !/^(run|master|explore|agent)$/.test(name));
 
-const begin = (perform: Perform, parsed: Parsed, warnings: readonly string[]): Promise<number> => {
+const startCommand = (
+  perform: Perform,
+  parsed: Parsed,
+  warnings: readonly string[],
+): Promise<number> => {
   if (warnings.length > 0 && isFirstWithLine(parsed))
     for (const text of warnings) printWarning(text);
-  if (readsFromOutside(parsed)) beginReadingLine();
+  if (showsReadingProgress(parsed)) startReadingLine();
   return perform(parsed);
 };
 
@@ -87,7 +91,7 @@ const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
   await printJson(ended).catch(ignoreFailure);
 };
 
-const codeOf = async (commands: Commands, words: readonly string[]): Promise<number> => {
+const dispatchCommand = async (commands: Commands, words: readonly string[]): Promise<number> => {
   const { perform, withUserCommand, executor } = commands;
   try {
     if (words.length === 0) {
@@ -110,8 +114,11 @@ const codeOf = async (commands: Commands, words: readonly string[]): Promise<num
     const { parsed } = result;
     if (RUNS_MASTERS.test(parsed.command.name))
       guardJob(parsed.values, { isDiagnostic: parsed.command.name === 'qualify' });
-    if (withUserCommand === undefined) return await begin(perform, parsed, unusedOptions(parsed));
-    return await withUserCommand(parsed, (meant, warnings) => begin(perform, meant, warnings));
+    if (withUserCommand === undefined)
+      return await startCommand(perform, parsed, findUnusedOptions(parsed));
+    return await withUserCommand(parsed, (meant, warnings) =>
+      startCommand(perform, meant, warnings),
+    );
   } catch (error) {
     if (commandNamed(words) === 'agent' && isFlockstepError(error)) await reportFailedStart(error);
     return reportFailure(error, commandNamed(words));
@@ -128,10 +135,10 @@ export const runCommand = async (
   output: Streams,
 ): Promise<number> => {
   beginOutput(output);
-  return finishOutput(await codeOf(commands, words));
+  return finishOutput(await dispatchCommand(commands, words));
 };
 
-export const answerWith =
+export const createMain =
   (commands: Commands) =>
   async (words: readonly string[]): Promise<never> => {
     mapUncaughtErrors();

@@ -1,9 +1,9 @@
 /** Shared setup for the subcommands that run a user's command, such as `run` and `submit`. */
-import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
+import { resolveValueGroups } from '../../library/api/passed-groups.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { placeholderWarnings } from '../../library/options/placeholders.ts';
 import { coordinationPathOf } from '../../library/options/settings.ts';
-import { unusedOptions } from '../../library/options/unused.ts';
+import { findUnusedOptions } from '../../library/options/unused.ts';
 import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { withStartMark } from '../../host/process/start-marks.ts';
@@ -28,17 +28,17 @@ const NO_INIT =
  */
 export const withUserCommand = async (
   typed: Parsed,
-  begin: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,
+  start: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,
 ): Promise<number> => {
-  const { parsed, warnings: ofGroups } = await withMeaningOfGroups(typed);
+  const { parsed, warnings: ofGroups } = await resolveValueGroups(typed);
   if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
   const warnings = [
     ...ofGroups,
-    ...unusedOptions(parsed),
+    ...findUnusedOptions(parsed),
     ...placeholderWarnings(parsed),
     ...workdirWarnings(parsed),
   ];
-  if (!startsRun(parsed)) return begin(parsed, warnings);
+  if (!startsRun(parsed)) return start(parsed, warnings);
   const dir = coordinationPathOf(parsed.values, workingDirectory());
-  return withStartMark(unlessFailing(() => realPathOf(dir)) ?? dir, () => begin(parsed, warnings));
+  return withStartMark(unlessFailing(() => realPathOf(dir)) ?? dir, () => start(parsed, warnings));
 };

@@ -2,7 +2,7 @@
  * A function call that a Python script has submitted to its `Executor`
  * (python/flockstep/_executor/calls.py).
  */
-export interface Call {
+export interface ExecutorCall {
   readonly id: number;
   readonly name: string;
   /**

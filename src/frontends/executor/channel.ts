@@ -6,11 +6,11 @@
 import { Socket } from 'node:net';
 import { jsonText } from '../../display/text/format.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
-import type { Outcome } from './outcomes.ts';
-import type { Call } from './call.ts';
+import type { ExecutorOutcome } from './outcomes.ts';
+import type { ExecutorCall } from './call.ts';
 
-export type Request =
-  | ({ readonly type: 'call' } & Call)
+export type ExecutorRequest =
+  | ({ readonly type: 'call' } & ExecutorCall)
   /**
    * `abandon` cancels the calls unless `leave` follows immediately, as happens after Ctrl-C in a
    * loop over results.
@@ -26,7 +26,7 @@ export type Request =
 type Message =
   | { readonly type: 'ready' }
   | { readonly type: 'running'; readonly id: number }
-  | ({ readonly type: 'ended' } & Pick<Call, 'id' | 'name'> & Outcome)
+  | ({ readonly type: 'ended' } & Pick<ExecutorCall, 'id' | 'name'> & ExecutorOutcome)
   | { readonly type: 'broken'; readonly code: string; readonly text: string };
 
 const MESSAGES_PER_LINE = 1_000;
@@ -45,8 +45,8 @@ export class Channel {
     setInterval(() => process.ppid === this.parent || resolve(), PARENT_POLL_MS).unref();
   });
 
-  listen(onRequests: (requests: readonly Request[]) => void): void {
-    const onLine = (line: string): void => onRequests(JSON.parse(line) as Request[]);
+  listen(onRequests: (requests: readonly ExecutorRequest[]) => void): void {
+    const onLine = (line: string): void => onRequests(JSON.parse(line) as ExecutorRequest[]);
     this.socket.on('data', forEachLine(onLine));
     void this.gone.then(() => onRequests([{ type: 'leave' }]));
   }

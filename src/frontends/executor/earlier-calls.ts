@@ -7,9 +7,9 @@ import { openSubmission } from '../../library/api/steering/queued.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { findJob, portsOf } from '../../jobs/reader/open.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
-import { additionsOf, belongsTo, readAddition } from '../../runner/steering/additions.ts';
-import { itemRequests, readLogEnd } from '../../runner/steering/log.ts';
-import { doneIn, listedSets } from '../../runner/steering/rules/kept.ts';
+import { readAdditionsOfRun, belongsTo, readAddition } from '../../runner/steering/additions.ts';
+import { readItemRequests, readLogEnd } from '../../runner/steering/log.ts';
+import { doneIn, splitIntoExplicitSets } from '../../runner/steering/rules/reused-set.ts';
 import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 
 /**
@@ -25,7 +25,7 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
   const ports = portsOf(directory);
   const { selection } = await lastSelection(directory, epoch);
   const inherited: string[][] = [];
-  for (const { request } of await itemRequests(ports, await readLogEnd(ports, epoch), 0)) {
+  for (const { request } of await readItemRequests(ports, await readLogEnd(ports, epoch), 0)) {
     if (request.kind !== 'add') continue;
     if (open === null && Math.max(...request.selections) <= selection) continue;
     const items = (await readAddition(ports, epoch, request.addition)).map(({ item }) => item);
@@ -44,7 +44,7 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
  * of those calls, the call moves to a newer selection, and the request no longer matches it. To
  * prevent this, store the explicit keys of all calls that such requests currently match.
  */
-export const listKeptCalls = async (directory: RealDirectory): Promise<void> => {
+export const storeReusedCallKeys = async (directory: RealDirectory): Promise<void> => {
   const submission = await openSubmission(directory);
   const job = submission && (await findJob(directory));
   if (submission === null || job?.hasLedger() !== true) return;
@@ -56,9 +56,9 @@ export const listKeptCalls = async (directory: RealDirectory): Promise<void> => 
   if (!(await belongsTo(directory, run))([submission.record.view + 1])) return;
   const end = await readLogEnd(ports, run.epoch);
   const keys = new Set<string>();
-  for await (const { kept } of additionsOf(ports, run, { end, until: end.position }))
+  for await (const { kept } of readAdditionsOfRun(ports, run, { end, until: end.position }))
     if (kept?.since !== undefined)
       for (const { item } of doneIn((await job.ledger()).states, kept)) keys.add(item);
-  for (const kept of listedSets([...keys]))
+  for (const kept of splitIntoExplicitSets([...keys]))
     await storeAdd(ports, run.epoch, [], { retryFailed: false, kept });
 };

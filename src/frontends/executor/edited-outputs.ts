@@ -8,8 +8,8 @@
  */
 import { resolve } from 'node:path';
 import { SerialQueue } from '../../base/async/queues.ts';
-import { identityIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
-import { COPIED_BYTES_MAX } from '../../host/inputs/paths/old-output.ts';
+import { identityIn, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
+import { BACKUP_BYTES_MAX } from '../../host/inputs/paths/old-output.ts';
 import { copyAside } from '../../host/inputs/paths/saved-files.ts';
 import { readTree, realOf } from '../../host/inputs/paths/trees.ts';
 import { SavedPaths } from '../../host/inputs/saved-paths.ts';
@@ -27,7 +27,7 @@ export class EditedOutputs {
   private otherBytes = 0;
 
   constructor(output: string, files: PythonFiles) {
-    this.saved = new SavedPaths(resolve(output, PYTHON_FOLDER, 'saved'));
+    this.saved = new SavedPaths(resolve(output, PYTHON_DIRECTORY, 'saved'));
     this.files = files;
   }
 
@@ -44,7 +44,7 @@ export class EditedOutputs {
       this.unsaved = edited;
       for (const file of edited) {
         const isOfThese = file.writers.some((identity) => identities.has(identity));
-        const fits = !isOfThese && this.otherBytes + file.bytes <= COPIED_BYTES_MAX;
+        const fits = !isOfThese && this.otherBytes + file.bytes <= BACKUP_BYTES_MAX;
         if (fits) this.otherBytes += file.bytes;
         if (isOfThese || fits) await this.save(file.path);
         else deferred.push(file);

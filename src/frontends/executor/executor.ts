@@ -17,16 +17,16 @@ import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { lastCommand } from '../../runner/ledger/selection/revisions.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
-import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
+import { nextPollMs } from '../../coordinator/members/rules/intervals.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
-import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
-import { failedOutcome } from '../run/run.ts';
-import { Channel, type Request } from './channel.ts';
-import { listKeptCalls, takeOverCalls } from './earlier-calls.ts';
+import { PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
+import { outcomeFromError } from '../run/run.ts';
+import { Channel, type ExecutorRequest } from './channel.ts';
+import { storeReusedCallKeys, takeOverCalls } from './earlier-calls.ts';
 import { EditedOutputs } from './edited-outputs.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
-import { JobLine } from './job-line.ts';
+import { ExecutorConfiguration } from './configuration.ts';
 import { LocalMaster } from './local-master.ts';
 import { OpenCalls } from './open-calls.ts';
 import { CallRequests } from './requests.ts';
@@ -42,7 +42,7 @@ const ABANDON_DELAY_MS = 200;
  * How long an exiting program waits for its master to add the calls with reused results to the
  * selection.
  */
-const KEEPING_MS_MAX = 5_000;
+const REUSE_FLUSH_MS_MAX = 5_000;
 
 interface Opened {
   readonly directory: RealDirectory;
@@ -60,14 +60,14 @@ class Session {
   private readonly edited: EditedOutputs;
   private readonly isResumed: boolean;
   private phase: 'open' | 'close' | 'leave' = 'open';
-  private mayKeep = true;
+  private mayAwaitFlush = true;
   /**
    * Incoming requests, in order. They are queued while the stored outcomes of earlier calls are
    * being read.
    */
-  private readonly inbox: Request[] = [];
+  private readonly inbox: ExecutorRequest[] = [];
   /** The local master's copy of the ledger, which saves the first poll from reading it again. */
-  private ofMaster: readonly ShardState[] = [];
+  private masterLedger: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();
   private newsAtMs = 0;
@@ -82,10 +82,10 @@ class Session {
     },
   };
 
-  constructor(line: JobLine, { directory, selection }: Opened, channel: Channel) {
+  constructor(line: ExecutorConfiguration, { directory, selection }: Opened, channel: Channel) {
     const states = (): readonly ShardState[] => this.follower.states();
     this.isResumed = selection > 0;
-    shareLedger(directory, () => (this.ofMaster.length > 0 ? this.ofMaster : states()));
+    shareLedger(directory, () => (this.masterLedger.length > 0 ? this.masterLedger : states()));
     const ports = portsOf(directory);
     this.channel = channel;
     this.directory = directory;
@@ -106,9 +106,9 @@ class Session {
     try {
       calls.inherit(inherited);
       await runner.begin(this.events);
-      if (this.isResumed) this.ofMaster = (await runner.readLedger?.()) ?? [];
+      if (this.isResumed) this.masterLedger = (await runner.readLedger?.()) ?? [];
       await this.poll();
-      this.ofMaster = [];
+      this.masterLedger = [];
       channel.listen((requests) => this.enqueue(requests));
       channel.send({ type: 'ready' });
       while (!this.isOver) {
@@ -135,13 +135,15 @@ class Session {
   private get isOver(): boolean {
     const { phase, requests } = this;
     if (phase === 'leave')
-      return this.runner.isDetached ? !requests.isBusy : !(requests.isKeeping && this.mayKeep);
+      return this.runner.isDetached
+        ? !requests.isBusy
+        : !(requests.isFlushingReused && this.mayAwaitFlush);
     return phase === 'close' && this.calls.isEmpty && !requests.isBusy;
   }
 
   private async pause(): Promise<void> {
-    const pace = POLL[this.runner.isDetached ? 'nodes' : 'local'];
-    const waitMs = nextPollMs(performance.now() - this.newsAtMs, pace);
+    const interval = POLL[this.runner.isDetached ? 'nodes' : 'local'];
+    const waitMs = nextPollMs(performance.now() - this.newsAtMs, interval);
     const timer = this.calls.isEmpty ? undefined : setTimeout(this.news.resolve, waitMs);
     await this.news.promise;
     clearTimeout(timer);
@@ -157,7 +159,7 @@ class Session {
     calls.expireFiles();
     if (follower.epoch === null) {
       await follower.advance();
-      calls.noteEnded(this.directory);
+      calls.loadFinished(this.directory);
     } else
       for await (const change of follower.changes()) {
         this.newsAtMs = performance.now();
@@ -165,11 +167,11 @@ class Session {
       }
     await calls.deliverEnded();
     if (failure !== null) throw failure.error;
-    calls.noteLeases(this.runner.workers);
+    calls.reportRunningCalls(this.runner.workers);
     if (this.isIdle) await this.edited.noteIdle();
   }
 
-  private enqueue(requests: readonly Request[]): void {
+  private enqueue(requests: readonly ExecutorRequest[]): void {
     const isIdle = this.inbox.length === 0;
     this.inbox.push(...requests);
     if (isIdle) this.receiveAll().catch(this.events.onFailure);
@@ -191,15 +193,15 @@ class Session {
 
   private end(phase: 'close' | 'leave'): void {
     this.phase = phase;
-    this.requests.flushKept();
+    this.requests.flushReused();
     if (phase === 'close') return;
     setTimeout(() => {
-      this.mayKeep = false;
+      this.mayAwaitFlush = false;
       this.events.onNews();
-    }, KEEPING_MS_MAX).unref();
+    }, REUSE_FLUSH_MS_MAX).unref();
   }
 
-  private receive(request: Request): void {
+  private receive(request: ExecutorRequest): void {
     if (this.phase === 'leave') return;
     try {
       if (request.type === 'call') this.calls.add(request);
@@ -213,7 +215,7 @@ class Session {
   }
 }
 
-const openDirectories = async (line: JobLine): Promise<Opened> => {
+const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => {
   const output = await openOutputDirectory(line.output, { create: true });
   const dir = resolve(line.values.dir ?? join(output, '.flockstep'));
   const directory = await openCoordinationDirectory(dir, { create: true });
@@ -222,7 +224,7 @@ const openDirectories = async (line: JobLine): Promise<Opened> => {
   if (command !== '' && !command.includes(RESIDENT_MARK))
     refuseUsage(`${output} holds the job of a command: use another directory for the executor`);
   await endRemovals(portsOf(directory), output);
-  await makeDirectoriesDurable(join(output, PYTHON_FOLDER));
+  await makeDirectoriesDurable(join(output, PYTHON_DIRECTORY));
   await line.writeJoinScript();
   if (job === null) return { directory, selection: 0 };
   return { directory, selection: (await lastSelection(directory, job.view.epoch)).selection };
@@ -231,13 +233,13 @@ const openDirectories = async (line: JobLine): Promise<Opened> => {
 export const executor = async (words: readonly string[]): Promise<number> => {
   const channel = new Channel();
   try {
-    const line = new JobLine(words.slice(1));
+    const line = new ExecutorConfiguration(words.slice(1));
     const opened = await openDirectories(line);
-    if (!line.hasNodes) await listKeptCalls(opened.directory);
+    if (!line.hasNodes) await storeReusedCallKeys(opened.directory);
     await new Session(line, opened, channel).run(await takeOverCalls(opened.directory));
     return 0;
   } catch (cause) {
-    const { error, exitCode } = failedOutcome(cause);
+    const { error, exitCode } = outcomeFromError(cause);
     channel.send({ type: 'broken', code: error?.code ?? '', text: error?.message ?? '' });
     return exitCode;
   } finally {

@@ -13,15 +13,15 @@ import {
   versionIn,
 } from '../../base/records/items/python-call.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
-import type { Call } from './call.ts';
-import { HOST_FAILED, type Outcome } from './outcomes.ts';
+import type { ExecutorCall } from './call.ts';
+import { HOST_FAILED, type ExecutorOutcome } from './outcomes.ts';
 
-export interface Choice {
+export interface CallChoice {
   readonly item: string;
   /** The finished item whose outcome is reused. If absent, the item must run. */
   readonly kept?: EndedItem;
   /** The reused outcome, or null if its record is not yet visible on this host. */
-  readonly outcome?: Outcome | null;
+  readonly outcome?: ExecutorOutcome | null;
   /** Whether the call also has a newer result from a different version of the code. */
   readonly isOlder?: boolean;
   /** The lease token of the failed attempt that is being retried. */
@@ -33,10 +33,10 @@ export interface StoredCalls {
   readonly has: (item: string) => boolean;
   /** Looks up a done item by its key. */
   readonly done: (item: string) => EndedItem;
-  readonly read: (ended: EndedItem, call: Call) => Outcome | null;
+  readonly read: (ended: EndedItem, call: ExecutorCall) => ExecutorOutcome | null;
 }
 
-const isStale = (outcome: Outcome | null): boolean =>
+const isStale = (outcome: ExecutorOutcome | null): boolean =>
   outcome === null || outcome.loss !== undefined || outcome.doubt !== undefined;
 
 export class CallHistory {
@@ -69,7 +69,10 @@ export class CallHistory {
    * Returns the newest finished item with the call's version (`own`), and the newest successful
    * item of any version (`latest`).
    */
-  private endedOf({ identity, version }: Call): Record<'own' | 'latest', string | undefined> {
+  private endedOf({
+    identity,
+    version,
+  }: ExecutorCall): Record<'own' | 'latest', string | undefined> {
     const newestFirst = (this.ended.get(identity) ?? []).toSorted(
       (a, b) => generationIn(b) - generationIn(a),
     );
@@ -83,7 +86,7 @@ export class CallHistory {
    * Predicts which finished item `choose` would read in the current state, so that its record can
    * be prefetched.
    */
-  likelyEnding(call: Call): EndedItem | undefined {
+  predictReusedItem(call: ExecutorCall): EndedItem | undefined {
     const { own, latest } = this.endedOf(call);
     const item = own ?? (this.rerun === 'changed' ? undefined : latest);
     if (item === undefined || this.rerun === 'all') return undefined;
@@ -92,7 +95,7 @@ export class CallHistory {
     return this.retriesFailed ? undefined : failure;
   }
 
-  choose(call: Call): Choice {
+  choose(call: ExecutorCall): CallChoice {
     const { identity, version } = call;
     const { own, latest } = this.endedOf(call);
     this.ended.delete(identity);
@@ -113,7 +116,7 @@ export class CallHistory {
     return updates && isStale(outcome) ? again : { item: kept.item, kept, outcome, isOlder };
   }
 
-  private afterFailure(failed: EndedItem, call: Call): Choice {
+  private afterFailure(failed: EndedItem, call: ExecutorCall): CallChoice {
     const { item, token, state } = failed;
     const runsAnyway =
       this.retriesFailed ||

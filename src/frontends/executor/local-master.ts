@@ -10,7 +10,7 @@ import { guardJob } from '../run/guard.ts';
 import { runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
 import { withHold } from '../run/hold.ts';
-import type { JobLine } from './job-line.ts';
+import type { ExecutorConfiguration } from './configuration.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 
 /**
@@ -26,7 +26,7 @@ const OPENING_MS_MAX = 10_000;
 export class LocalMaster implements Runner {
   readonly isDetached = false;
   workers = Infinity;
-  private readonly line: JobLine;
+  private readonly line: ExecutorConfiguration;
   private readonly isSilent: boolean;
   private readonly started = deferred();
   private readonly opened = deferred();
@@ -40,7 +40,7 @@ export class LocalMaster implements Runner {
   private applyUntil = (_position: number): Promise<void> => Promise.resolve();
   private nudge = (): void => {};
 
-  constructor(line: JobLine) {
+  constructor(line: ExecutorConfiguration) {
     const { progress = 'auto', verbose = false } = line.values;
     this.line = line;
     this.isSilent = ['auto', 'none'].includes(progress) && !verbose;
@@ -48,7 +48,7 @@ export class LocalMaster implements Runner {
 
   async begin({ onNews, onFailure }: RunnerEvents): Promise<void> {
     const { isSilent } = this;
-    const parsed = await this.line.ofRun({ join: true, ...(isSilent && { quiet: true }) });
+    const parsed = await this.line.prepareRun({ join: true, ...(isSilent && { quiet: true }) });
     const onOutcome = ({ error }: MasterOutcome): void => {
       const text = error?.message ?? 'the job has ended';
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));

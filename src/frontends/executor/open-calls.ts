@@ -4,27 +4,31 @@
  */
 import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { NewItem } from '../../runner/ledger/rules/requests.ts';
-import { type EndedItem, type ItemChange, hasEnded } from '../../runner/ledger/shard/follower.ts';
 import {
-  ARGUMENTS,
+  type EndedItem,
+  type ItemChange,
+  isFinishedState,
+} from '../../runner/ledger/shard/follower.ts';
+import {
+  ARGUMENTS_PARAMETER,
   callKeyOf,
-  FUNCTION,
+  FUNCTION_PARAMETER,
   generationIn,
   identityIn,
 } from '../../base/records/items/python-call.ts';
 import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import type { Channel } from './channel.ts';
-import type { Call } from './call.ts';
-import { CallHistory, type Choice } from './history.ts';
-import type { JobLine } from './job-line.ts';
-import { Outcomes, type Outcome } from './outcomes.ts';
+import type { ExecutorCall } from './call.ts';
+import { CallHistory, type CallChoice } from './history.ts';
+import type { ExecutorConfiguration } from './configuration.ts';
+import { Outcomes, type ExecutorOutcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import type { ResultRecords } from '../../jobs/store/records.ts';
-import { searchEnded } from '../../runner/ledger/ended-items.ts';
-import type { Ending } from '../../runner/ledger/endings.ts';
+import { searchFinishedItems } from '../../runner/ledger/finished-items.ts';
+import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { attemptIn } from '../../base/records/result.ts';
 
@@ -34,8 +38,8 @@ import { attemptIn } from '../../base/records/result.ts';
  */
 const UNSEEN_MS_MAX = 65_000;
 
-interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
-  readonly call: Call;
+interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
+  readonly call: ExecutorCall;
   readonly name: string;
   /** The position, in the job's request log, of the request that added the call. */
   position?: number;
@@ -62,8 +66,8 @@ const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
   adopted: false,
   parameters: [
     { name: ITEM_NUMBER, value: String(call.id + 1) },
-    { name: FUNCTION, value: call.function },
-    { name: ARGUMENTS, value: call.arguments },
+    { name: FUNCTION_PARAMETER, value: call.function },
+    { name: ARGUMENTS_PARAMETER, value: call.arguments },
   ],
 });
 
@@ -84,18 +88,18 @@ const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => (
  * failed items need a completion record. It is loaded lazily, from the item's result record if
  * possible, and otherwise by searching the ledger.
  */
-function* endedIn(
+function* finishedItemsIn(
   shard: ShardState,
   directory: SharedDirectory,
   records: Pick<ResultRecords, 'ofAttempt'>,
 ): Generator<EndedItem> {
-  let searched: Map<string, Ending> | undefined;
-  const endingOf = ({ epoch, item, token, state }: EndedItem): Ending | undefined => {
+  let searched: Map<string, CompletionRecord> | undefined;
+  const completionOf = ({ epoch, item, token, state }: EndedItem): CompletionRecord | undefined => {
     if (state.cancelled === true) return undefined;
     const record = records.ofAttempt({ epoch, item, token }, 'failed');
     if (record !== null) return { item, token, reason: state.reason, result: attemptIn(record) };
     searched ??= new Map(
-      Array.from(searchEnded(directory, shard, { mentioning: [] }), ({ ending }) => [
+      Array.from(searchFinishedItems(directory, shard, { mentioning: [] }), ({ ending }) => [
         `${ending.item} ${ending.token}`,
         ending,
       ]),
@@ -103,7 +107,7 @@ function* endedIn(
     return searched.get(`${item} ${token}`);
   };
   for (const [item, state] of shard.items.started()) {
-    if (!hasEnded(state)) continue;
+    if (!isFinishedState(state)) continue;
     const ended = doneItem(shard.epoch, item, state);
     let read: Pick<EndedItem, 'ending'> | undefined;
     yield state.phase === 'failed'
@@ -111,7 +115,7 @@ function* endedIn(
           ...ended,
           status: 'failed',
           get ending() {
-            return (read ??= { ending: endingOf(ended) }).ending;
+            return (read ??= { ending: completionOf(ended) }).ending;
           },
         }
       : ended;
@@ -137,7 +141,7 @@ export class OpenCalls {
   private readonly undelivered: EndedCall[] = [];
 
   constructor(
-    { output, values }: JobLine,
+    { output, values }: ExecutorConfiguration,
     channel: Channel,
     requests: CallRequests,
     {
@@ -154,7 +158,7 @@ export class OpenCalls {
       has: (item) =>
         this.inherited.get(identityIn(item)) === item ||
         this.shardOf(item)?.items.has(item) === true,
-      done: (item) => this.endingOf(item),
+      done: (item) => this.completionOf(item),
       read: (ended, call) => this.outcomes.ofStored(ended, call),
     });
   }
@@ -175,9 +179,9 @@ export class OpenCalls {
    * Loads the items that have already finished. Call this after the first poll, which does not
    * report them as changes.
    */
-  noteEnded(directory: SharedDirectory): void {
+  loadFinished(directory: SharedDirectory): void {
     for (const shard of this.states())
-      for (const ended of endedIn(shard, directory, this.outcomes)) this.note(ended);
+      for (const ended of finishedItemsIn(shard, directory, this.outcomes)) this.note(ended);
   }
 
   /**
@@ -188,25 +192,25 @@ export class OpenCalls {
   }
 
   /** Concurrently prefetches the stored outcomes that `add` will need for these calls. */
-  readAhead(calls: readonly Call[]): Promise<void> {
-    return this.outcomes.readStored(this.endingsOf(calls));
+  readAhead(calls: readonly ExecutorCall[]): Promise<void> {
+    return this.outcomes.readStored(this.reusableItemsOf(calls));
   }
 
   /**
    * Whether everything that `add` needs has been prefetched. This can be false after `readAhead`,
    * if an earlier program's call finished in the meantime.
    */
-  canAdd(calls: readonly Call[]): boolean {
-    return this.endingsOf(calls).every((ended) => this.outcomes.hasRead(ended));
+  canAdd(calls: readonly ExecutorCall[]): boolean {
+    return this.reusableItemsOf(calls).every((ended) => this.outcomes.hasRead(ended));
   }
 
-  add(call: Call): void {
+  add(call: ExecutorCall): void {
     const times = count(this.names, call.name);
     const name = times === 1 ? call.name : `${call.name} (${times})`;
     const { kept, outcome, isOlder, ...choice } = this.history.choose(call);
     const open: OpenCall = { call, name, ...choice };
     if (kept === undefined) return this.run(open);
-    if (isOlder === true) this.requests.keepVersion(kept.epoch, call.version);
+    if (isOlder === true) this.requests.markVersionReused(kept.epoch, call.version);
     if (kept.state.phase === 'done') this.requests.keep(open.item, name);
     else this.requests.select(itemOf(open));
     if (outcome) this.send(open, outcome);
@@ -245,7 +249,7 @@ export class OpenCalls {
    * Notifies the program of calls that have started. A master also leases items in advance and
    * starts them in order, so only its first `workers` leases count as running.
    */
-  noteLeases(workers: number): void {
+  reportRunningCalls(workers: number): void {
     const held = this.states().flatMap(({ leased, items }) =>
       [...leased].flatMap((item) => {
         const open = this.byItem.get(item);
@@ -264,13 +268,13 @@ export class OpenCalls {
     const waiting = this.undelivered.splice(0);
     for (let at = 0; at < waiting.length; at += CALLS_AT_ONCE) {
       const calls = waiting.slice(at, at + CALLS_AT_ONCE);
-      const outcomes = await this.outcomes.ofNew(calls);
+      const outcomes = await this.outcomes.readNew(calls);
       for (const [index, call] of calls.entries()) this.deliver(call, outcomes[index] ?? null);
     }
   }
 
-  private endingsOf(calls: readonly Call[]): EndedItem[] {
-    return calls.flatMap((call) => this.history.likelyEnding(call) ?? []);
+  private reusableItemsOf(calls: readonly ExecutorCall[]): EndedItem[] {
+    return calls.flatMap((call) => this.history.predictReusedItem(call) ?? []);
   }
 
   private forget({ call, item }: OpenCall): void {
@@ -291,14 +295,14 @@ export class OpenCalls {
     return states[shardOf(item, states.length)];
   }
 
-  private endingOf(item: string): EndedItem {
+  private completionOf(item: string): EndedItem {
     const shard = this.shardOf(item);
     const state = shard?.items.get(item);
     invariant(shard !== undefined && state !== undefined, 'the ledger has an item that has ended');
     return doneItem(shard.epoch, item, state);
   }
 
-  private deliver(open: EndedCall, outcome: Outcome | null): void {
+  private deliver(open: EndedCall, outcome: ExecutorOutcome | null): void {
     const { call, name, item, sinceMs } = open;
     if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
       return void this.undelivered.push(open);
@@ -308,7 +312,7 @@ export class OpenCalls {
     this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
   }
 
-  private send({ call, name }: OpenCall, outcome: Outcome): void {
+  private send({ call, name }: OpenCall, outcome: ExecutorOutcome): void {
     this.channel.send({ type: 'ended', id: call.id, name, ...outcome });
   }
 }

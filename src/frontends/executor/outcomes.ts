@@ -10,18 +10,18 @@ import { ResultRecords } from '../../jobs/store/records.ts';
 import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import {
-  callOf,
+  pythonCallOf,
   OUTCOME_BYTES_MAX,
-  outcomeFieldsIn,
+  parseOutcomeFields,
   versionIn,
   type OutcomeFields,
 } from '../../base/records/items/python-call.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import { inlineBytesOf, stagedOf, type Result } from '../../base/records/result.ts';
+import { inlineBytesOf, stagedFilesOf, type Result } from '../../base/records/result.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { PythonFiles, Differences } from '../../jobs/reader/states/python-files.ts';
 import { Losses } from '../../jobs/store/lost-results.ts';
-import type { Call } from './call.ts';
+import type { ExecutorCall } from './call.ts';
 
 const RAISED = 1;
 /**
@@ -36,7 +36,7 @@ const ID_DIGITS = 12;
 /** Why a stored outcome may differ from that of a new run. */
 type Doubt = 'code' | 'argv' | 'file' | 'sharing' | 'failure';
 
-export interface Outcome {
+export interface ExecutorOutcome {
   /** The outcome line, or '' if the worker did not print one. */
   readonly line: string;
   /** Set if the call finished during this run. */
@@ -92,7 +92,11 @@ const warningsIn = ({ stderr }: Result): number | null =>
     ? null
     : (inlineBytesOf(stderr).toString().match(WARNING)?.length ?? 0);
 
-const answerIn = (ended: EndedItem, record: Result | null, lines: readonly string[]): Outcome => {
+const answerIn = (
+  ended: EndedItem,
+  record: Result | null,
+  lines: readonly string[],
+): ExecutorOutcome => {
   const line = hasAnswer(record) ? (lines.at(-1) ?? '') : '';
   if (ended.status === 'done')
     return record?.stderr.bytes ? { line, warnings: warningsIn(record) } : { line };
@@ -129,13 +133,13 @@ export class Outcomes {
    * Reads the outcomes of calls that have just finished. An entry is null if its record is not yet
    * visible on this host.
    */
-  async ofNew(
-    calls: readonly { readonly ended: EndedItem; readonly call: Call }[],
-  ): Promise<(Outcome | null)[]> {
+  async readNew(
+    calls: readonly { readonly ended: EndedItem; readonly call: ExecutorCall }[],
+  ): Promise<(ExecutorOutcome | null)[]> {
     const items = calls.map(({ ended }) => ended);
     const readings = await this.readAll(items, false);
     return calls.map(({ ended, call }) => {
-      const outcome = this.judge(ended, call, readings.get(ended.item) as Reading);
+      const outcome = this.evaluate(ended, call, readings.get(ended.item) as Reading);
       return outcome && { ...outcome, isNew: true };
     });
   }
@@ -160,15 +164,15 @@ export class Outcomes {
   };
 
   /** Returns the outcome of a call that had already finished before this script submitted it. */
-  ofStored(ended: EndedItem, call: Call): Outcome | null {
+  ofStored(ended: EndedItem, call: ExecutorCall): ExecutorOutcome | null {
     invariant(this.hasRead(ended), 'a stored outcome is read before its call is added');
     const reading = this.stored.get(ended.item) as Reading;
     const { record, fields } = reading;
     if (record === 'unseen') return null;
     const { phase } = ended.state;
     const isPublished = phase === 'done' || (phase === 'failed' && record !== null);
-    const loss = isPublished ? this.losses.ofRecord(record, fields) : null;
-    return loss === null ? this.judge(ended, call, reading) : { line: '', loss: loss.reason };
+    const loss = isPublished ? this.losses.checkRecord(record, fields) : null;
+    return loss === null ? this.evaluate(ended, call, reading) : { line: '', loss: loss.reason };
   }
 
   /**
@@ -210,7 +214,7 @@ export class Outcomes {
         (isFinished ? this.records.ofFinished(ended) : this.records.ofEnded(ended));
       const lines = record === 'unseen' ? null : await this.lastLinesOf(record);
       const isAnswered = record !== 'unseen' && hasAnswer(record);
-      const fields = isAnswered ? outcomeFieldsIn(lines?.at(-1) ?? '') : null;
+      const fields = isAnswered ? parseOutcomeFields(lines?.at(-1) ?? '') : null;
       const differences = fields
         ? await this.files.differences(fields, isStored && status === 'done')
         : NO_DIFFERENCES;
@@ -235,13 +239,13 @@ export class Outcomes {
     // path twice. The final lookup also refreshes the NFS client's cache.
     const lines =
       (await read(published)) ??
-      (await read(stagedOf(record).find((file) => file.sha256 === sha256)?.path)) ??
+      (await read(stagedFilesOf(record).find((file) => file.sha256 === sha256)?.path)) ??
       (await read(published)) ??
       (await read(this.records.contentPath(record, sha256)));
     return lines?.filter((line) => line !== '') ?? null;
   }
 
-  private judge(ended: EndedItem, call: Call, reading: Reading): Outcome | null {
+  private evaluate(ended: EndedItem, call: ExecutorCall, reading: Reading): ExecutorOutcome | null {
     const { record, lines, fields, differences } = reading;
     if (record === 'unseen' || lines === null) return null;
     const answer = answerIn(ended, record, lines);
@@ -249,7 +253,7 @@ export class Outcomes {
       return answer.failure ? answer : { ...answer, loss: 'max_output has cut its output' };
     const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
-    const stored = callOf(record ?? {});
+    const stored = pythonCallOf(record ?? {});
     if (fields.edited === true || versionIn(ended.item) !== call.version)
       return { ...answer, doubt: 'code', functions: [stored?.function ?? null, call.function] };
     if ((fields.argv ?? call.argv) !== call.argv) return { ...answer, doubt: 'argv' };

@@ -7,7 +7,7 @@ import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { finishedItemOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
 import type { Appended, WritingPorts } from '../../runner/steering/log.ts';
 import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
-import { KeptCalls } from './kept-calls.ts';
+import { ReusedCalls } from './reused-calls.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { layout } from '../../base/records/layout.ts';
 
@@ -41,7 +41,7 @@ export class CallRequests {
    * True from `flushReused` until the masters have been notified of the calls whose results are
    * reused.
    */
-  isKeeping = false;
+  isFlushingReused = false;
   private readonly ports: WritingPorts;
   private readonly runner: Runner;
   private readonly events: RequestEvents;
@@ -50,14 +50,14 @@ export class CallRequests {
   private readonly toCancel: string[] = [];
   private readonly toMark = new Set<string>();
   private readonly marked = new Set<string>();
-  private readonly kept: KeptCalls;
-  private isKeptDue = false;
+  private readonly kept: ReusedCalls;
+  private isFlushDue = false;
 
   constructor(ports: WritingPorts, runner: Runner, events: RequestEvents) {
     this.ports = ports;
     this.runner = runner;
     this.events = events;
-    this.kept = new KeptCalls(events.states, () => this.flushKept());
+    this.kept = new ReusedCalls(events.states, () => this.flushReused());
   }
 
   run(item: NewItem): void {
@@ -78,10 +78,10 @@ export class CallRequests {
     if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
   }
 
-  flushKept(): void {
+  flushReused(): void {
     if (this.kept.isEmpty) return;
-    this.isKeptDue = true;
-    this.isKeeping = true;
+    this.isFlushDue = true;
+    this.isFlushingReused = true;
     this.wake();
   }
 
@@ -89,7 +89,7 @@ export class CallRequests {
    * Marks the results of an older code version as in use again, so that `gc --replaced` does not
    * remove them.
    */
-  keepVersion(epoch: string, version: string): void {
+  markVersionReused(epoch: string, version: string): void {
     const path = layout.reusedVersion(epoch, version);
     if (this.marked.has(path)) return;
     this.marked.add(path);
@@ -112,14 +112,14 @@ export class CallRequests {
     this.storeAll().then(this.events.onNews, this.events.onFailure);
   }
 
-  private async storeKeptCalls(target: Target): Promise<void> {
-    this.isKeptDue = false;
+  private async storeReusedCalls(target: Target): Promise<void> {
+    this.isFlushDue = false;
     for (const kept of this.kept.take()) {
       const options = { ...target, retryFailed: false, kept };
       const { record } = await storeAdd(this.ports, target.epoch, [], options);
       await this.runner.announce(record, false);
     }
-    this.isKeeping = this.isKeptDue;
+    this.isFlushingReused = this.isFlushDue;
     this.events.onNews();
   }
 
@@ -128,7 +128,7 @@ export class CallRequests {
     await nextTurn();
     while (
       toRun.size + toSelect.length + toCancel.length + this.toMark.size > 0 ||
-      this.isKeptDue
+      this.isFlushDue
     ) {
       const target = await runner.open(toRun.size + toCancel.length > 0);
       for (const path of this.toMark) {
@@ -150,7 +150,7 @@ export class CallRequests {
       if (ended.length > 0)
         last = await storeAdd(ports, epoch, ended, { ...target, retryFailed: false });
       if (last !== null) await runner.announce(last.record, items.length > 0);
-      if (this.isKeptDue) await this.storeKeptCalls(target);
+      if (this.isFlushDue) await this.storeReusedCalls(target);
     }
     this.isBusy = false;
   }

@@ -1,7 +1,7 @@
 /** Runs an executor's calls in batch jobs, which are submitted when the first call has to run. */
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { awaitEnd } from '../../library/api/status/wait.ts';
-import { askForNodes } from '../../library/api/steering/nodes.ts';
+import { waitForJob } from '../../library/api/status/wait.ts';
+import { requestNodesForWork } from '../../library/api/steering/nodes.ts';
 import { openSubmission } from '../../library/api/steering/queued.ts';
 import { confirm, openSteerable } from '../../library/api/steering/request.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -12,9 +12,9 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import { isProgrammingError } from '../../base/errors/expected-failures.ts';
 import { printWarning } from '../terminal/output.ts';
-import { submit } from '../submit/command.ts';
+import { performSubmit } from '../submit/command.ts';
 import { attachedPath } from '../run/hold.ts';
-import { writeJobFile, type JobLine } from './job-line.ts';
+import { writeJobFile, type ExecutorConfiguration } from './configuration.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { sleepExcludingOutages } from '../../base/async/waiting.ts';
@@ -37,13 +37,13 @@ const withinAnswerTimeout = <T>(wait: (signal: AbortSignal) => Promise<T>): Prom
 export class SubmittedNodes implements Runner {
   readonly isDetached = true;
   readonly workers: number;
-  private readonly line: JobLine;
+  private readonly line: ExecutorConfiguration;
   private readonly directory: RealDirectory;
   private hasSubmitted = false;
   private watch: AbortController | null = null;
   private onFailure: RunnerEvents['onFailure'] = () => {};
 
-  constructor(line: JobLine, directory: RealDirectory) {
+  constructor(line: ExecutorConfiguration, directory: RealDirectory) {
     this.line = line;
     this.directory = directory;
     this.workers = line.values.workers ?? Infinity;
@@ -63,18 +63,20 @@ export class SubmittedNodes implements Runner {
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
     // Target the next selection only if no node has started this submission's selection yet. After
     // that, the next selection may belong to another program.
-    const hasBegun =
+    const hasStarted =
       continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
-    return hasBegun ? { epoch } : { epoch, nextSelection: view + 1 };
+    return hasStarted ? { epoch } : { epoch, nextSelection: view + 1 };
   }
 
   async open(hasWork: boolean): ReturnType<Runner['open']> {
     if (this.hasSubmitted) return this.target();
     if (!hasWork) return null;
     const last = await openSubmission(this.directory);
-    const parsed = await this.line.ofRun({}, last?.record.inputs?.[0]?.name);
+    const parsed = await this.line.prepareRun({}, last?.record.inputs?.[0]?.name);
     await writeJobFile(attachedPath(this.line.output), '');
-    await submit(parsed, { expectsItems: true }).finally(() => unlinkQuietlySync(parsed.list));
+    await performSubmit(parsed, { expectsItems: true }).finally(() =>
+      unlinkQuietlySync(parsed.list),
+    );
     this.hasSubmitted = true;
     return this.target();
   }
@@ -93,7 +95,7 @@ export class SubmittedNodes implements Runner {
     // An active submission already has its nodes, so avoid querying the batch system for every
     // call.
     if (!hasWork || (await openSubmission(directory)) !== null) return;
-    const change = await askForNodes(directory, isLive);
+    const change = await requestNodesForWork(directory, isLive);
     if (change?.isPartial === true) for (const text of change.lines) printWarning(text);
   }
 
@@ -109,7 +111,7 @@ export class SubmittedNodes implements Runner {
   }
 
   private async failAtEnd(signal: AbortSignal): Promise<never> {
-    const { error } = await awaitEnd(this.directory.root, { signal });
+    const { error } = await waitForJob(this.directory.root, { signal });
     if (error !== null) throw error;
     await sleep(LAST_RESULTS_MS, signal);
     signal.throwIfAborted();

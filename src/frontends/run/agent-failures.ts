@@ -45,13 +45,13 @@ function* recordsOf({ name = null }: Assignment, result: CommandResult): Generat
   }
   // A program can fail an item without giving an exit status. Log status 1, so that the attempt
   // does not appear successful.
-  const ending = { exitStatus: result.exitStatus || 1, signal: null, timedOut, startError: null };
+  const outcome = { exitStatus: result.exitStatus || 1, signal: null, timedOut, startError: null };
   yield {
     schema,
     kind: 'end',
     ...attempt,
     at,
-    ...ending,
+    ...outcome,
     stdout: whole(Buffer.alloc(0)),
     stderr: whole(text),
   };

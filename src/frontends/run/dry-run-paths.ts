@@ -6,7 +6,7 @@ import {
   classOf,
   namesWith,
   notComparedTexts,
-  type Reason,
+  type PathReason,
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
@@ -71,7 +71,7 @@ export const pathLines = (
 ): string[] => {
   const list = (names: readonly string[]): string =>
     names.slice(0, shown).join(', ') + (names.length > shown ? ' and more (see --verbose)' : '');
-  const line = (title: string, isWanted: (reason: Reason) => boolean): string[] => {
+  const line = (title: string, isWanted: (reason: PathReason) => boolean): string[] => {
     const names = namesWith(all, isWanted);
     return names.length === 0 ? [] : [`${title}: ${list(names)}`];
   };

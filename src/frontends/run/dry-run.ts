@@ -11,7 +11,7 @@ import { below } from '../../base/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
-import { problemOf } from '../../host/fs/open.ts';
+import { findDirectoryProblem } from '../../host/fs/open.ts';
 import { warningsOfRun } from '../../runner/plan/advice.ts';
 import { NEW } from '../../runner/plan/reasons.ts';
 import { printData, printJson, printNotice, printWarning } from '../terminal/output.ts';
@@ -19,7 +19,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import {
   classOf,
-  reasonText,
+  describePathReason,
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { actionLines, outputWarnings, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
@@ -73,7 +73,7 @@ const summaryLines = (
  */
 const warnOfDirectory = (path: string): void => {
   // A missing directory is fine, because a run would create it.
-  const problem = unlessFailing(() => problemOf(path, lstatSync(path)));
+  const problem = unlessFailing(() => findDirectoryProblem(path, lstatSync(path)));
   if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
 };
 
@@ -95,7 +95,7 @@ const recordOf = (
     paths: paths.map(({ name, reason }) => ({
       name,
       standing: classOf(reason),
-      reason: reasonText(reason),
+      reason: describePathReason(reason),
     })),
   };
   assertValid(record, DRY_RUN);
@@ -105,22 +105,22 @@ const recordOf = (
 /** Returns 1 if inputs or their commands are refused, as the run would. */
 export const dryRun = async (settings: Settings): Promise<number> => {
   const { master, quiet, json } = settings;
-  const say = (text: string): Promise<void> => printNotice(printable(text));
+  const notify = (text: string): Promise<void> => printNotice(printable(text));
   const log: Log = {
     ...silentLog,
-    info: (_, text) => void (quiet || say(text)),
-    warn: (_, text) => void say(text),
+    info: (_, text) => void (quiet || notify(text)),
+    warn: (_, text) => void notify(text),
   };
   const shown = settings.isVerbose ? Infinity : SHOWN;
   const found = await previewHost({ ...settings, log }, master, shown);
-  for (const text of found.earlierProblems ?? []) await say(text);
+  for (const text of found.earlierProblems ?? []) await notify(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
   const refuse = (name: string, text: string, prefix = ''): Promise<void> => {
     refused.push({ name, text });
-    return say(`${prefix}${name}: ${text}`);
+    return notify(`${prefix}${name}: ${text}`);
   };
   for (const values of found.first) {
     const name = values.name ?? values.path;
@@ -135,14 +135,14 @@ export const dryRun = async (settings: Settings): Promise<number> => {
   for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
   for (const { name, text } of found.refused)
     if (master.scope?.hasRefused !== false) await refuse(name, text, 'input refused: ');
-    else await say(`input refused: ${name}: ${text}`);
+    else await notify(`input refused: ${name}: ${text}`);
   const paths = await classifiedPathsIn(found, settings);
   const hasSetup = settings.equipment?.setup !== undefined;
-  for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
-  for (const line of actionLines(found, shown)) await say(line);
+  for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await notify(line);
+  for (const line of actionLines(found, shown)) await notify(line);
   for (const text of await outputWarnings(found, settings)) printWarning(text);
   const notices = noticesOf(found, settings);
-  for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
+  for (const line of quiet ? notices : summaryLines(found, notices)) await notify(line);
   const record = recordOf(found, { commands, refused }, paths);
   if (json) await printJson(record);
   return record.exitCode;

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory } from '../../host/fs/durable.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
-import { listNames } from '../../host/fs/read.ts';
+import { listNamesSync } from '../../host/fs/read.ts';
 import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
@@ -14,7 +14,7 @@ export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);
   try {
     if (!isDirectoryAt(root)) return;
-    const names = listNames(root) ?? [];
+    const names = listNamesSync(root) ?? [];
     const { rmdir } = callsFor(root);
     await Promise.all(names.map((name) => rmdir(join(root, name)).catch(ignoreFailure)));
     removeEmptyDirectory(root);

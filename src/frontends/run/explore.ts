@@ -18,7 +18,7 @@ import { FUZZER } from '../../host/fuzzing/afl/fuzzer.ts';
 import { locateHere } from '../../host/process/locate-program.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
-import { tasksHere } from '../../jobs/site/processors.ts';
+import { localTaskCount } from '../../jobs/site/cpus.ts';
 
 /** The default timeout, the same as in SymCC's own drivers. */
 const TIMEOUT_MS = 90_000;
@@ -130,7 +130,8 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
   const hybrid = {
     sync: resolve(sync ?? join(settings.output, outputLayout.afl)),
     fuzzers: fuzzers ?? 0,
-    sharesHost: settings.parent !== null || tasksHere(process.env, placementOf(process.env)) > 1,
+    sharesHost:
+      settings.parent !== null || localTaskCount(process.env, placementOf(process.env)) > 1,
     fuzzerOptions,
   };
   return { hybrid };
@@ -140,14 +141,10 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
  * Subtracts one CPU per fuzzer. A task of a Slurm job step has only its share of the host's CPUs,
  * so it subtracts only its share of the fuzzers.
  */
-export const processorsBesideFuzzers = (
-  processors: number,
-  fuzzers: number,
-  launched: Launched,
-): number => {
+export const cpusAfterFuzzers = (cpus: number, fuzzers: number, launched: Launched): number => {
   const isOfHost = launched.kind === 'task' && launched.placement.localSize !== null;
-  const tasks = isOfHost ? 1 : tasksHere(process.env, launched);
-  return Math.max(1, processors - Math.ceil(fuzzers / tasks));
+  const tasks = isOfHost ? 1 : localTaskCount(process.env, launched);
+  return Math.max(1, cpus - Math.ceil(fuzzers / tasks));
 };
 
 /**

@@ -49,9 +49,9 @@ export const exportResults = async (
   if (source.isQuiet !== true || mended + missing + cut > 0)
     await printNotice(parts.filter(Boolean).join('; '));
   warnOf('files that you changed were kept', typed, [...guard.kept]);
-  for (const [kind, folders] of run.leftovers()) {
+  for (const [kind, directories] of run.leftovers()) {
     const text = await leftoverText(kind, await run.losses.job(), { output: source.output, typed });
-    warnOf(text, typed, [...folders]);
+    warnOf(text, typed, [...directories]);
   }
   const overwritten = await run.countOverwritten();
   if (overwritten > 0)

@@ -15,7 +15,7 @@ const LOST_CHARACTERS_MAX = 4_000;
 type Counted = Pick<Figures, 'renewals' | 'calls'>;
 
 /** Adds the counts from before the master last rejoined, so that no counter ever decreases. */
-const continued = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
+const accumulateCounters = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
   const { resent = 0, replayed = 0 } = before.calls ?? {};
   const sums = { ...calls, resent: calls.resent + resent, replayed: calls.replayed + replayed };
   if (renewals === null) return { ...before, calls: sums };
@@ -57,7 +57,7 @@ export class FiguresPublisher {
     },
     onCounters: (read: () => MasterCounters): void => {
       const before = this.counted();
-      this.counted = () => continued(before, read());
+      this.counted = () => accumulateCounters(before, read());
     },
   };
 

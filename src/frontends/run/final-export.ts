@@ -21,8 +21,8 @@ import { realPathOf } from '../../host/fs/paths.ts';
 const nearestExisting = (path: string): string =>
   existsSync(path) ? path : nearestExisting(dirname(path));
 
-const isWithin = (path: string, folder: string): boolean =>
-  join(realPathOf(path), '/').startsWith(join(realPathOf(folder), '/'));
+const isWithin = (path: string, directory: string): boolean =>
+  join(realPathOf(path), '/').startsWith(join(realPathOf(directory), '/'));
 
 /**
  * Validates the destination up front, so that a mistake is not discovered only after the job has
@@ -34,10 +34,10 @@ export const checkExport = (typed: string, { output, dir, input }: Settings): vo
   const own = [results, failures, files, history, STAGE_DIRECTORY].map((name) =>
     join(output, name),
   );
-  if ([dir, ...own].some((folder) => isWithin(root, folder) || isWithin(folder, root)))
+  if ([dir, ...own].some((directory) => isWithin(root, directory) || isWithin(directory, root)))
     refuseUsage(`--export: the job keeps its own files in ${root}; choose another directory`);
-  for (const folder of [input ?? []].flat())
-    if (isWithin(root, resolve(folder)))
+  for (const directory of [input ?? []].flat())
+    if (isWithin(root, resolve(directory)))
       refuseUsage(
         `--export: ${root} is inside --input, so the next run would take its files as inputs`,
       );

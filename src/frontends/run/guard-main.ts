@@ -6,7 +6,7 @@
 import { workerData } from 'node:worker_threads';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { BlockingCall } from '../../host/fs/hangs/blocking-call.ts';
-import { hangText, TICK_MS } from '../../host/fs/hangs/deadline.ts';
+import { hangText, HANG_TICK_MS } from '../../host/fs/hangs/deadline.ts';
 import { killForHang, noticeLine, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';
 import { SignalCounter } from './signal-counter.ts';
 import { printInBackground } from './background-print.ts';
@@ -50,7 +50,7 @@ const followOutage = (): void => {
     signals = null;
   }
   const stopRequests = read('stopRequests') + (signals?.count ?? 0);
-  stoppingMs = stopRequests >= 2 ? stoppingMs + TICK_MS : 0;
+  stoppingMs = stopRequests >= 2 ? stoppingMs + HANG_TICK_MS : 0;
   if (call === null || blockedMs < OUTAGE_MS_MIN) return;
   blockingCall.markSlow(blockedMs);
   warnOfOutage(slots, { call: call.name, path: call.target.path, waitedMs: blockedMs });
@@ -79,10 +79,10 @@ const reasonToKill = (): string | null => {
 
 setInterval(() => {
   const progress = read('beats') + blockingCall.begun;
-  blockedMs = progress === lastProgress ? blockedMs + TICK_MS : 0;
+  blockedMs = progress === lastProgress ? blockedMs + HANG_TICK_MS : 0;
   lastProgress = progress;
-  if (read('exitWithinMs') > 0) orphanedMs += TICK_MS;
+  if (read('exitWithinMs') > 0) orphanedMs += HANG_TICK_MS;
   if (read('ridesOutOutages') === 1) followOutage();
   const reason = reasonToKill();
   if (reason !== null) killForHang(reason, blockingCall.hold());
-}, TICK_MS);
+}, HANG_TICK_MS);

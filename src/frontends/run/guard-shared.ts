@@ -46,7 +46,7 @@ const CLOSE_MS = 300;
  * Standard streams and sockets are closed immediately, so that other processes see end of file even
  * if a thread is stuck in an uninterruptible call.
  */
-const beginClosingFiles = (): void => {
+const startClosingFiles = (): void => {
   for (const name of readdirSync('/proc/self/fd')) {
     const descriptor = Number(name);
     const target = unlessFailing(() => readlinkSync(`/proc/self/fd/${name}`)) ?? '';
@@ -64,7 +64,7 @@ const beginClosingFiles = (): void => {
 export const killWith = (text: string, isHeld = isMainThread): void => {
   try {
     printInBackground(text).waitBriefly();
-    if (isHeld) beginClosingFiles();
+    if (isHeld) startClosingFiles();
   } finally {
     process.kill(process.pid, 'SIGKILL');
   }

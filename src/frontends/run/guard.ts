@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
-import { callDeadlineMs, TICK_MS } from '../../host/fs/hangs/deadline.ts';
+import { callDeadlineMs, HANG_TICK_MS } from '../../host/fs/hangs/deadline.ts';
 import { watchPool } from '../../host/fs/hangs/pool-watch.ts';
 import {
   blockingCall,
@@ -83,7 +83,7 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
   worker.unref();
   // If the thread cannot start, only the thread pool is watched.
   worker.on('error', () => undefined);
-  setInterval(beat, TICK_MS).unref();
+  setInterval(beat, HANG_TICK_MS).unref();
   watchPool(() => Atomics.load(slots, SLOTS.deadlineMs), {
     onHang: killForHang,
     onSlow: (call) => outages.report(pooledCallsInProgress, call),

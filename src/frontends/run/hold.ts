@@ -7,17 +7,17 @@ import { isResident } from '../../base/template/resident.ts';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import type { MasterRunner } from './idle.ts';
 
-const LOOK_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /**
  * A marker file that exists while a program may submit more calls to the batch jobs. It is left
  * behind if the program is killed.
  */
-export const attachedPath = (output: string): string => join(output, PYTHON_FOLDER, 'attached');
+export const attachedPath = (output: string): string => join(output, PYTHON_DIRECTORY, 'attached');
 
 export const withHold = (ports: MasterPorts, expectsInputs: () => boolean): MasterPorts => ({
   ...ports,
@@ -31,7 +31,7 @@ export const waitingForCalls =
   (options, ports, control) => {
     if (!isResident(options.command)) return run(options, ports, control);
     let busy = { atMs: ports.clock.now(), items: -1 };
-    let look = { atMs: Number.NEGATIVE_INFINITY, isAttached: false };
+    let lastPoll = { atMs: Number.NEGATIVE_INFINITY, isAttached: false };
     const onEvent = (event: MasterEvent): void => {
       control.onEvent(event);
       if (event.kind === 'progress' && (event.leased > 0 || event.items !== busy.items))
@@ -39,9 +39,9 @@ export const waitingForCalls =
     };
     const expectsCalls = (): boolean => {
       const atMs = ports.clock.now();
-      if (atMs - look.atMs >= LOOK_MS)
-        look = { atMs, isAttached: freshStatus(attachedPath(output)) !== null };
-      return look.isAttached && atMs - busy.atMs < idleMs;
+      if (atMs - lastPoll.atMs >= POLL_INTERVAL_MS)
+        lastPoll = { atMs, isAttached: freshStatus(attachedPath(output)) !== null };
+      return lastPoll.isAttached && atMs - busy.atMs < idleMs;
     };
     return run(options, withHold(ports, expectsCalls), { ...control, onEvent });
   };

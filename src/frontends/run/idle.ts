@@ -9,7 +9,7 @@
  */
 import type { runMaster } from '../../runner/master/master.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
-import { timeText } from '../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 
 export type MasterRunner = typeof runMaster;
@@ -40,7 +40,7 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
   if (idleMs === 0 || values['fail-fast'] === true || (values.fuzzers ?? 0) > 0) return run;
   return async (options, ports, control) => {
     const idle = new AbortController();
-    const why = `nothing to do here for ${timeText(idleMs)}`;
+    const why = `nothing to do here for ${formatCompactDuration(idleMs)}`;
     let isRoot = false;
     let sinceMs: number | null = null;
     const onEvent = (event: MasterEvent): void => {

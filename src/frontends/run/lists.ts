@@ -11,7 +11,7 @@ import {
   type CheckedInput,
 } from '../../jobs/batch/stored-inputs.ts';
 import { checkPaths } from '../../library/api/host.ts';
-import { inputSources } from '../../host/inputs/files/source.ts';
+import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, withFiles } from '../../host/inputs/values/load.ts';
 import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
 import { messageOf, refuseUsage, asStoreError } from '../../base/errors/errors.ts';
@@ -77,7 +77,7 @@ const listFilesOf = (settings: Settings): string[] => {
   checkPaths(settings);
   const files = values === null ? [] : filesOf(values).filter((file) => file !== '-');
   for (const file of files) if (!isRegular(file)) refuseUsage(`${file}: is not a file or a pipe`);
-  const lists = inputSources(input, nullSeparated).filter((source) => source.kind === 'list');
+  const lists = parseInputSources(input, nullSeparated).filter((source) => source.kind === 'list');
   return [...new Set([...files, ...lists.map(({ path }) => path)].map((path) => resolve(path)))];
 };
 

@@ -124,7 +124,7 @@ interface Listeners {
  * Parses a message from a master. Returns null for any other line, which is treated as its final
  * report.
  */
-const messageIn = (line: string): MasterMessage | null => {
+const parseMasterMessage = (line: string): MasterMessage | null => {
   if (!line.startsWith(MESSAGE_PREFIX)) return null;
   const value: unknown = JSON.parse(line);
   return isMasterMessage(value) ? value : null;
@@ -172,7 +172,7 @@ class LocalMaster {
   #relay({ consumers, terminal, onJoined }: Listeners, live: boolean): void {
     const { stdout, stderr } = this.#child.process;
     const lines = new LineSplitter((line) => {
-      const message = line === null ? null : messageIn(line);
+      const message = line === null ? null : parseMasterMessage(line);
       if (message?.kind === 'joined') onJoined(message.epoch);
       else if (message !== null) for (const each of consumers) each.onMessage(message, this.rank);
       else if (this.#stdout.length < STDOUT_BYTES_MAX) this.#stdout += line ?? '';
@@ -287,12 +287,12 @@ export const combinedReport = (run: LocalRun): Report | null => {
 /** One line for each master's loss or error that the run's report does not mention. */
 export const remarks = (run: LocalRun, report: Report | null): string[] => {
   const lines: string[] = [];
-  const said = new Set(report?.error === null ? [] : [report?.error.message]);
+  const printed = new Set(report?.error === null ? [] : [report?.error.message]);
   for (const end of run.ends) {
     const message = end.report?.error?.message;
     if (end.lost !== '') lines.push(`[master ${end.rank}] ${end.lost}`);
-    else if (message !== undefined && !said.has(message)) {
-      said.add(message);
+    else if (message !== undefined && !printed.has(message)) {
+      printed.add(message);
       lines.push(`[master ${end.rank}] ${printable(message)} [${end.report?.error?.code ?? ''}]`);
     }
   }
@@ -300,7 +300,7 @@ export const remarks = (run: LocalRun, report: Report | null): string[] => {
 };
 
 /** The error for a run in which no master printed a report. */
-export const nothingReported = (run: LocalRun): FlockstepError => {
+export const noReportError = (run: LocalRun): FlockstepError => {
   if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === '')) return stoppedEarly();
   const ends = run.ends.map(
     (end) => `master ${end.rank} ${end.lost || `exited with status ${end.exitCode}`}`,

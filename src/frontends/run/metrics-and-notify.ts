@@ -13,7 +13,7 @@ import {
 } from '../../display/monitoring/metrics-file.ts';
 import type { Figures } from '../../display/text/metrics.ts';
 import { endEvent, Notifier, type Event } from '../../display/monitoring/notify.ts';
-import { failureWarning, noteWriteFailure } from '../terminal/output.ts';
+import { failureWarning, recordWriteFailure } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
 /** Whether the masters need to publish their statistics. */
@@ -81,7 +81,7 @@ export class MetricsAndNotify {
    */
   async endMetrics(exitCode: number, counts: FinalCounts | null): Promise<void> {
     const failure = (await this.metrics?.end(exitCode, counts)) ?? null;
-    if (failure !== null) noteWriteFailure(failure);
+    if (failure !== null) recordWriteFailure(failure);
   }
 
   /** `message` is the text of the notification, or null if another master sends it. */

@@ -7,7 +7,7 @@
  */
 import { join } from 'node:path';
 import { AFTER_ONLY } from '../../base/records/items/item.ts';
-import { eventLine } from '../../display/text/progress.ts';
+import { formatEventLine } from '../../display/text/progress.ts';
 import { printable } from '../../base/strings/words.ts';
 import { NOTHING_LEFT } from '../../display/text/why.ts';
 import type { Log, LogSwitches } from '../../base/ports/log.ts';
@@ -76,7 +76,7 @@ export class Notes {
     if (event.kind === 'joined') this.begin(event);
     else if (event.kind === 'outage' || event.kind === 'recovered') this.outages.add(event);
     else if (event.kind in KINDS)
-      this.add(KINDS[event.kind as keyof typeof KINDS], eventLine(event) ?? event.kind);
+      this.add(KINDS[event.kind as keyof typeof KINDS], formatEventLine(event) ?? event.kind);
   }
 
   private begin({ epoch, rank }: Extract<MasterEvent, { kind: 'joined' }>): void {

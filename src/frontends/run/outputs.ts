@@ -22,18 +22,18 @@ import { Joblog } from '../../display/monitoring/joblog.ts';
 import { InOrder } from '../../display/monitoring/order.ts';
 import {
   gapWarning,
-  mastersWithGaps,
+  findMastersWithGaps,
   removeMarker,
   type MasterId,
   type OutputFlag,
 } from '../../display/monitoring/output-gaps.ts';
-import { DATA, failureWarning, noteWriteFailure } from '../terminal/output.ts';
+import { DATA, failureWarning, recordWriteFailure } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import {
-  flagsOf,
-  keepForPrinting,
+  outputFlagsOf,
+  saveForPrinting,
   type EndedCommand,
-  type OutputWishes,
+  type ItemOutputOptions,
 } from '../../display/monitoring/ended-items.ts';
 import type { SharedTerminal } from './terminal.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
@@ -47,7 +47,10 @@ import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Returns null if neither --print nor --joblog is given. Throws E_USAGE for conflicting flags. */
-export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
+export const requestedOutput = (
+  values: FlagValues,
+  isOnePlace: boolean,
+): ItemOutputOptions | null => {
   const { tag = false, 'keep-order': keepOrder = false, joblog = null } = values;
   const print = values.print === true || keepOrder;
   if (print && values.json === true)
@@ -65,7 +68,7 @@ export const hasAllMasters = ({ master, localMasters }: Settings): boolean =>
   master.size === localMasters && !master.join;
 
 /** The shell-quoted `results` command that prints the output of all current items. */
-const printLine = ({ output, outputAsTyped, dir }: Settings, tag: boolean): string =>
+const resultsPrintCommand = ({ output, outputAsTyped, dir }: Settings, tag: boolean): string =>
   shellWords([
     'flockstep',
     'results',
@@ -97,7 +100,7 @@ const unprintedWarning = (
 };
 
 export class Outputs {
-  private readonly requested: OutputWishes;
+  private readonly requested: ItemOutputOptions;
   private readonly context: Context;
   private readonly joblog: Joblog | null;
   private readonly order: InOrder<EndedCommand> | null;
@@ -117,7 +120,7 @@ export class Outputs {
   private epochOfJoblog: string | null = null;
   private isEnding = false;
 
-  constructor(requested: OutputWishes, context: Context) {
+  constructor(requested: ItemOutputOptions, context: Context) {
     this.requested = requested;
     this.context = context;
     this.joblog =
@@ -135,7 +138,7 @@ export class Outputs {
     else if (message.kind === 'began') this.begin(message);
     else if (message.kind === 'complete') this.complete.push(message);
     else if (message.kind === 'ended') this.add(message);
-    this.beginJoblog();
+    this.startJoblog();
   }
 
   private begin({ epoch, incarnation }: MasterId): void {
@@ -147,7 +150,7 @@ export class Outputs {
    * Opens the job log once both the epoch and the lock type are known. A master may report them in
    * either order.
    */
-  private beginJoblog(): void {
+  private startJoblog(): void {
     const { epochOfJoblog: epoch, lock: first } = this;
     if (this.joblog === null || epoch === null || first === null) return;
     this.epochOfJoblog = null;
@@ -185,7 +188,7 @@ export class Outputs {
     for (const stream of Object.values(DATA))
       await stream.sync().catch((failure: FlockstepError) => this.fail('print', failure));
     if (this.own.size === 0) return;
-    for (const flag of flagsOf(this.requested))
+    for (const flag of outputFlagsOf(this.requested))
       if (!this.failed.has(flag))
         await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
           this.fail(flag, storeError('look for gaps of output in', this.context.dir, error)),
@@ -195,11 +198,11 @@ export class Outputs {
   private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
     const { dir, outputAsTyped } = this.context;
     for (const master of this.complete) await removeMarker(dir, master, flag);
-    const gaps = await mastersWithGaps(dir, flag, this.own);
+    const gaps = await findMastersWithGaps(dir, flag, this.own);
     if (gaps.length === 0) return;
     const line =
       flag === 'print'
-        ? printLine(this.context, this.requested.tag)
+        ? resultsPrintCommand(this.context, this.requested.tag)
         : shellWords(['flockstep', 'results', outputAsTyped]);
     this.warn(gapWarning(flag, line));
     if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
@@ -210,7 +213,7 @@ export class Outputs {
     const { context, requested } = this;
     if (!requested.print) return;
     const printed = hasAllMasters(context) ? this.printedCount : null;
-    const warning = unprintedWarning(report, printed, printLine(context, requested.tag));
+    const warning = unprintedWarning(report, printed, resultsPrintCommand(context, requested.tag));
     if (warning !== null) this.warn(warning);
   }
 
@@ -224,7 +227,7 @@ export class Outputs {
   private fail(flag: OutputFlag, failure: FlockstepError): void {
     if (this.failed.has(flag)) return;
     this.failed.add(flag);
-    noteWriteFailure(failure);
+    recordWriteFailure(failure);
     if (!this.context.quiet && !this.isEnding) this.context.terminal.write(failureWarning(failure));
   }
 
@@ -237,7 +240,7 @@ export class Outputs {
       }
       const bytes = Buffer.from(stream.base64, 'base64');
       try {
-        const path = keepForPrinting(this.context.output, (target) => writeFileSync(target, bytes));
+        const path = saveForPrinting(this.context.output, (target) => writeFileSync(target, bytes));
         return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
       } catch (error) {
         this.fail('print', storeError('keep output in', this.context.output, error));

@@ -6,17 +6,17 @@ import type { Environment } from '../../base/records/environment.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { commandsOn, isFraction } from '../../runner/scheduler/rules/device-shares.ts';
-import { timeText } from '../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import { sizeText } from '../../base/strings/words.ts';
 import { devicesHere, type Devices } from '../../host/workers/devices.ts';
-import { allowedProcessors, tasksetHere, type PinOptions } from '../../host/workers/pinning.ts';
+import { allowedCpus, locateTaskset, type PinOptions } from '../../host/workers/pinning.ts';
 import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
 import { isColumn, plainValue } from '../../library/options/values.ts';
 import { itemNeedsOf, type HostCapacity } from '../../library/options/item-needs.ts';
 import { jobEndHere } from '../../jobs/site/job-end.ts';
 import type { Launched } from '../../jobs/site/launcher.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
-import { tasksHere } from '../../jobs/site/processors.ts';
+import { localTaskCount } from '../../jobs/site/cpus.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isResident } from '../../base/template/resident.ts';
 
@@ -36,11 +36,11 @@ export const workersThatFit = (
   const cpus = plainValue(values['cpus-per-item']);
   const memory = plainValue(values['memory-per-item']);
   const gpus = plainValue(values['gpus-per-item']);
-  const byProcessors =
+  const byCpus =
     cpus === undefined
       ? workers
       : Math.min(workers, Math.max(1, Math.floor(capacity.processors / cpus)));
-  let fit = byProcessors;
+  let fit = byCpus;
   let why = '';
   const lower = (count: number, cause: string): void => {
     if (count >= fit) return;
@@ -67,9 +67,7 @@ export const workersThatFit = (
     lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
   const notice =
-    why === ''
-      ? ''
-      : `at most ${fit} instead of ${byProcessors} commands at once on this host: ${why}`;
+    why === '' ? '' : `at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
   return { workers: fit, notice };
 };
 
@@ -94,7 +92,7 @@ const maxTimeOf = (
 ): Pick<MasterOptions, 'maxTime'> => {
   if (given !== undefined) {
     const ms = Math.max(1, given - performance.now());
-    return { maxTime: { ms, why: `--max-time ${timeText(given)}` } };
+    return { maxTime: { ms, why: `--max-time ${formatCompactDuration(given)}` } };
   }
   const end = jobEndHere(environment);
   return end === null ? {} : { maxTime: end };
@@ -118,10 +116,10 @@ const mastersOf = (localMasters: number, launched: Launched): number => {
 
 /** Throws E_RESOURCES if there are too few CPUs to pin even one command. */
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
-  const all = allowedProcessors(cpus === 1);
+  const all = allowedCpus(cpus === 1);
   if (all.length < (cpus ?? 1))
     refuse(`--pin: each command needs ${cpus ?? 1} CPUs, and this master has ${all.length}`);
-  const program = tasksetHere(process.env['PATH']);
+  const program = locateTaskset(process.env['PATH']);
   return { program, all, ...(cpus === undefined ? { pooled } : {}) };
 };
 
@@ -137,7 +135,7 @@ export const withResources = (
     processors: place.processors / mastersOf(localMasters, place.launched),
     memory: values['memory-per-item'] === undefined ? Infinity : memoryHere(process.env),
     devices: all?.ids.length ?? 0,
-    masters: localMasters > 1 ? localMasters : tasksHere(process.env, place.launched),
+    masters: localMasters > 1 ? localMasters : localTaskCount(process.env, place.launched),
     ...(all?.isOfTask === true ? { deviceMasters: localMasters } : {}),
   };
   const perCommand = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);

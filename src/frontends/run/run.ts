@@ -16,26 +16,26 @@ import {
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
-import { withScope } from '../../library/api/scope.ts';
+import { resolveOnlyScope } from '../../library/api/scope.ts';
 import { runMaster } from '../../runner/master/master.ts';
 import { silentLog, type Log, type LogSwitches } from '../../base/ports/log.ts';
-import { Progress } from '../../display/text/progress.ts';
+import { ProgressPrinter } from '../../display/text/progress.ts';
 import { jsonText } from '../../display/text/format.ts';
 import { reportOf, type Report } from '../../jobs/reader/report-record.ts';
 import {
-  textLine,
-  textOfFailure,
+  formatReportLine,
+  formatFailureReport,
   textReport,
   type TextContext,
 } from '../../display/text/report-text.ts';
 import { printable } from '../../base/strings/words.ts';
 import { withRepeatableLists } from './lists.ts';
-import { lineOfTouch, touchJob } from './touch.ts';
+import { prepareTouchCommandLine, touchJob } from './touch.ts';
 import { dryRun } from './dry-run.ts';
 import { withResources } from './resource-flags.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
-import { withExploration, processorsBesideFuzzers } from './explore.ts';
-import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
+import { withExploration, cpusAfterFuzzers } from './explore.ts';
+import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { removeEmptyStages } from './empty-stages.ts';
 import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
 import { FiguresPublisher } from './figures.ts';
@@ -45,14 +45,14 @@ import { leavingWhenIdle } from './idle.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { failureMessages } from '../../jobs/reader/logs/last-lines.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
-import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
+import { combinedReport, noReportError, remarks, runLocalMasters } from './local-masters.ts';
 import { entryText, Notes } from './notes.ts';
 import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
 import { countLimitEnds } from './limit-ends.ts';
 import { hasAllMasters, Outputs, requestedOutput } from './outputs.ts';
 import {
   errorText,
-  printJsonOrNoteFailure,
+  printJsonDeferringFailure,
   printMessage,
   printNotice,
   printWarning,
@@ -61,16 +61,16 @@ import {
 } from '../terminal/output.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { undoDefaultBinding } from '../../jobs/site/binding.ts';
-import { processorsHere, withTasksOfBlaunch } from '../../jobs/site/processors.ts';
+import { availableCpus, withTasksOfBlaunch } from '../../jobs/site/cpus.ts';
 import { checkResources } from '../../jobs/site/process-limits.ts';
 import { settingsOf, type Settings } from '../../library/options/settings.ts';
 import { guardEventLoop, guardStop } from './guard.ts';
-import { stopRequests, type StopRequests } from '../terminal/stop-requests.ts';
-import { EndedItems, type OutputWishes } from '../../display/monitoring/ended-items.ts';
+import { listenForStopRequests, type StopRequests } from '../terminal/stop-requests.ts';
+import { EndedItems, type ItemOutputOptions } from '../../display/monitoring/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
-import { SharedTerminal, hasColour, progressOn } from './terminal.ts';
+import { SharedTerminal, hasColour, createProgressPrinter } from './terminal.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
+import { handOverToDownstreamSteps, checkUpstreamOutcome } from './step.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { MasterHooks } from './hooks.ts';
@@ -82,7 +82,7 @@ const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boo
 
 /** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
 const logTo = (
-  progress: Progress,
+  progress: ProgressPrinter,
   { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
 ): Log => ({
   ...silentLog,
@@ -99,7 +99,7 @@ const logTo = (
 });
 
 /** Converts an error that a master or lock proof threw into an outcome. */
-export const failedOutcome = (error: unknown): MasterOutcome & { readonly summary: null } => {
+export const outcomeFromError = (error: unknown): MasterOutcome & { readonly summary: null } => {
   const code: ErrorCode = isFlockstepError(error) ? error.code : 'E_INVARIANT';
   const { exitCode } = ERRORS[code];
   return { exitCode, error: { code, message: messageOf(error) }, rank: null, summary: null };
@@ -153,7 +153,8 @@ const finalText = (
       settings.commandName,
     );
   if (part === 'failure' || (settings.quiet && exitCode === 0)) return '';
-  const render = part === 'line' ? textLine : settings.quiet ? textOfFailure : textReport;
+  const render =
+    part === 'line' ? formatReportLine : settings.quiet ? formatFailureReport : textReport;
   // A failure to write output is reflected in the exit status shown here. Its message is printed
   // separately afterwards.
   const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
@@ -177,14 +178,15 @@ const conclude = async (
   { part, monitoring }: { readonly part: Part; readonly monitoring: MetricsAndNotify | null },
 ): Promise<number> => {
   if (settings.parent !== null) {
-    await printJsonOrNoteFailure(report);
+    await printJsonDeferringFailure(report);
     return report.exitCode;
   }
   const isFine = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
   const final = isFine ? { ...report, exitCode: 0 } : report;
   const { items, published: done, failed } = report;
   await monitoring?.endMetrics(withWriteFailures(final).exitCode, { items, done, failed });
-  if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
+  if (settings.json && part !== 'failure')
+    await printJsonDeferringFailure(withWriteFailures(final));
   const limitEnds = part === 'whole' ? await countLimitEnds(settings, report) : null;
   if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part, limitEnds));
   const last = withWriteFailures(final);
@@ -204,14 +206,14 @@ const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
  * (--metrics, --notify).
  */
 interface RequestedOutput {
-  readonly outputs: OutputWishes | null;
+  readonly outputs: ItemOutputOptions | null;
   readonly flags: FlagValues;
   /** Called when root has joined the job. */
   readonly onJoined: (epoch: string) => void;
 }
 
 /** Returns null if neither --metrics nor --notify is given, or if the parent `run` handles them. */
-const monitoringOf = (
+const createMonitoring = (
   flags: FlagValues,
   settings: Settings,
   terminal: SharedTerminal,
@@ -247,15 +249,15 @@ const handOver = async (
   flags: FlagValues,
   { error }: MasterOutcome,
 ): Promise<string[]> => {
-  if (error === null) return handOverToLaterSteps(dir, master.memberTtlMs);
-  return flags.allocation === undefined ? handOverToLaterSteps(dir) : [];
+  if (error === null) return handOverToDownstreamSteps(dir, master.memberTtlMs);
+  return flags.allocation === undefined ? handOverToDownstreamSteps(dir) : [];
 };
 
 /**
  * Creates the objects that implement --print, --joblog, --metrics and --notify for this process's
  * master.
  */
-const reportersOf = (
+const createReporters = (
   settings: Settings,
   { outputs: requested, flags }: RequestedOutput,
   hooks: MasterHooks,
@@ -263,11 +265,11 @@ const reportersOf = (
   const terminal = new SharedTerminal();
   const printsHere = requested !== null && settings.parent === null;
   const outputs = printsHere ? new Outputs(requested, { ...settings, terminal }) : null;
-  const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
+  const monitoring = createMonitoring(flags, settings, terminal, hooks.mayNotify);
   // A child master of `run` has no `outputs` or `monitoring`, and sends its messages to the parent
   // on standard output.
   const onMessage = (message: MasterMessage): void => {
-    if (settings.parent !== null) void printJsonOrNoteFailure(message);
+    if (settings.parent !== null) void printJsonDeferringFailure(message);
     outputs?.onMessage(message);
     monitoring?.onMessage(message);
   };
@@ -287,13 +289,16 @@ const runOne = async (
   const startedMs = performance.now();
   const { master } = settings;
   const { flags, onJoined } = wanted;
-  const { terminal, outputs, monitoring, endedItems, figures } = reportersOf(
+  const { terminal, outputs, monitoring, endedItems, figures } = createReporters(
     settings,
     wanted,
     hooks,
   );
-  const stop = stopRequests(settings.parent, master.killGraceMs !== undefined);
-  const progress = progressOn(terminal, { ...settings, mayLead: (master.rank ?? 0) === 0 });
+  const stop = listenForStopRequests(settings.parent, master.killGraceMs !== undefined);
+  const progress = createProgressPrinter(terminal, {
+    ...settings,
+    mayLead: (master.rank ?? 0) === 0,
+  });
   guardStop(stop, master.killGraceMs);
   const releaseEventLoop = guardEventLoop();
   const endSuspensions = suspendWithCommands(settings.parent);
@@ -322,9 +327,9 @@ const runOne = async (
       },
     });
     if (master.scope?.awaitsEarlierStep !== false)
-      outcome = await withEarlierSteps(outcome, settings.dir, master.memberTtlMs);
+      outcome = await checkUpstreamOutcome(outcome, settings.dir, master.memberTtlMs);
   } catch (error) {
-    outcome = failedOutcome(error);
+    outcome = outcomeFromError(error);
   }
   hooks.onOutcome?.(outcome);
   stop.dispose();
@@ -357,9 +362,9 @@ const runMany = async (
 ): Promise<number> => {
   const startedMs = performance.now();
   let report: Report | null;
-  const stop = stopRequests(null);
+  const stop = listenForStopRequests(null);
   const terminal = new SharedTerminal();
-  const monitoring = monitoringOf(flags, settings, terminal);
+  const monitoring = createMonitoring(flags, settings, terminal);
   try {
     // Validate the setup once here, so that a bad directory or command produces one error instead
     // of one per master.
@@ -376,10 +381,10 @@ const runMany = async (
     await outputs?.end(run.exitCode);
     report = combinedReport(run);
     for (const line of remarks(run, report)) await printMessage(`${line}\n`);
-    if (report === null) throw nothingReported(run);
+    if (report === null) throw noReportError(run);
     outputs?.reportUnprinted(report);
   } catch (error) {
-    const outcome = failedOutcome(error);
+    const outcome = outcomeFromError(error);
     const elapsedMs = performance.now() - startedMs;
     report = reportOf(outcome, { run: settings.master.run, elapsedMs });
   } finally {
@@ -393,24 +398,20 @@ const runMany = async (
  * Stores the command line for `status`. If `run` or `submit` started this master, they store it
  * instead, because only they have the line that the user typed.
  */
-const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
+const recordCommandLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
   const joined: MasterMessage = { schema: 'flockstep-told-v1', kind: 'joined', epoch };
-  if (settings.parent !== null) void printJsonOrNoteFailure(joined);
+  if (settings.parent !== null) void printJsonDeferringFailure(joined);
   else if (parsed.values.allocation === undefined)
     storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });
 };
 
 export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promise<number> => {
   const touches = line.values.touch === true;
-  const parsed = touches ? lineOfTouch(line) : line;
+  const parsed = touches ? prepareTouchCommandLine(line) : line;
   const launched = withTasksOfBlaunch(process.env, placementOf(process.env), parsed.values);
   const binding = undoDefaultBinding(process.env, launched);
   const { fuzzers = 0 } = parsed.values;
-  const processors = processorsBesideFuzzers(
-    processorsHere(process.env, launched),
-    fuzzers,
-    launched,
-  );
+  const processors = cpusAfterFuzzers(availableCpus(process.env, launched), fuzzers, launched);
   const host = {
     directory: workingDirectory(),
     processors,
@@ -424,13 +425,13 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
     parsed.values,
     place,
   );
-  const settings = await withScope(
+  const settings = await resolveOnlyScope(
     await withRepeatableLists(given, [parsed.values.input ?? []].flat()),
   );
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
   if (binding !== '' && isFirst) printWarning(binding);
-  for (const text of isFirst ? await warningsOfHiddenBuilds(settings.master.explore?.coverage) : [])
+  for (const text of isFirst ? await checkForScriptBuilds(settings.master.explore?.coverage) : [])
     printWarning(text);
   if (bareMemory !== null) await printNotice(bareMemory);
   // Skip this check in a batch job. `submit` has already done it, and a batch job that starts late
@@ -449,7 +450,7 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   const requested = {
     outputs: requestedOutput(parsed.values, isOnePlace),
     flags: parsed.values,
-    onJoined: (epoch: string) => keepLine(parsed, settings, epoch),
+    onJoined: (epoch: string) => recordCommandLine(parsed, settings, epoch),
   };
   if (touches) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));
   if (settings.localMasters > 1) return runMany(settings, requested);

@@ -9,7 +9,7 @@ import { RealClock } from '../../host/process/clock.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { RetryPolicy } from '../../base/async/retry-policy.ts';
-import { errorOf, problemsBefore } from '../../jobs/pipelines/problems.ts';
+import { upstreamErrorOf, readUpstreamProblems } from '../../jobs/pipelines/problems.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /**
@@ -27,13 +27,13 @@ const withDirectory = <T>(
 };
 
 /** Turns a successful outcome into an error if an upstream step is incomplete. */
-export const withEarlierSteps = async (
+export const checkUpstreamOutcome = async (
   outcome: MasterOutcome,
   dir: string,
   memberTtlMs: number,
 ): Promise<MasterOutcome> => {
   if (outcome.error !== null) return outcome;
-  const error = errorOf(await withDirectory(dir, memberTtlMs, problemsBefore));
+  const error = upstreamErrorOf(await withDirectory(dir, memberTtlMs, readUpstreamProblems));
   if (error === null) return outcome;
   return {
     ...outcome,
@@ -46,7 +46,7 @@ export const withEarlierSteps = async (
  * Starts the downstream steps, and resolves to messages for the user. Without `memberTtlMs`, which
  * callers omit after a failure, file errors are not retried.
  */
-export const handOverToLaterSteps = async (
+export const handOverToDownstreamSteps = async (
   dir: string,
   memberTtlMs?: number,
 ): Promise<string[]> => {

@@ -6,7 +6,7 @@
 import { wantsColour } from '../../display/text/format.ts';
 import {
   CLEAR_LINE,
-  Progress,
+  ProgressPrinter,
   progressMode,
   type ProgressMode,
 } from '../../display/text/progress.ts';
@@ -66,11 +66,11 @@ type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose'>;
 export const modeOf = ({ progress, quiet }: Pick<Settings, 'progress' | 'quiet'>): ProgressMode =>
   progressMode(progress, { isTTY: streams.stderr.isTTY, term: process.env['TERM'], quiet });
 
-export const progressOn = (
+export const createProgressPrinter = (
   terminal: SharedTerminal,
   flags: ProgressFlags & { readonly mayLead: boolean },
-): Progress =>
-  new Progress({
+): ProgressPrinter =>
+  new ProgressPrinter({
     mode: modeOf(flags),
     colour: hasColour(),
     isVerbose: flags.isVerbose,

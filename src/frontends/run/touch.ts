@@ -12,7 +12,7 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { locateProgram } from '../../host/process/locate-program.ts';
 import { programsOf } from '../../host/workers/command/programs.ts';
-import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
+import { isJobActive, readActivity } from '../../jobs/pipelines/activity.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import type { JobReader } from '../../jobs/reader/open.ts';
 import { Touch } from '../../library/api/touch/touch.ts';
@@ -20,7 +20,7 @@ import type { FlagName } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
-import { fetchEnded } from '../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../runner/ledger/finished-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
@@ -49,7 +49,7 @@ const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
  * Adapts the command line for `--touch`. The master's values omit the IGNORED flags, and the line
  * stored in the job omits --touch itself.
  */
-export const lineOfTouch = (parsed: Parsed): Parsed => {
+export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
   const other = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
   if (other !== undefined)
@@ -86,7 +86,7 @@ const checkJob = async (settings: Settings): Promise<void> => {
   if (master.continuesSelection === true)
     refuseUsage('--touch needs the inputs of the job on its command line');
   const activity = isCoordination(dir) ? await readActivity(openCoordinationForReading(dir)) : null;
-  if (activity !== null && goesOn(activity))
+  if (activity !== null && isJobActive(activity))
     throw new FlockstepError(
       'E_IN_USE',
       `--touch cannot change the job in ${outputAsTyped} while it is ${activity.kind}`,

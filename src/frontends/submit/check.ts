@@ -10,7 +10,7 @@ import { readClusterKey } from '../../host/fs/cluster-key.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { loadFlock } from '../../host/fs/locks/flock.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { inputSources } from '../../host/inputs/files/source.ts';
+import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { publicCounts } from '../../runner/ledger/rules/counts.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { commandExpander } from '../../base/template/expansion.ts';
@@ -19,7 +19,7 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { warningsOfRun } from '../../runner/plan/advice.ts';
-import type { Order } from './order.ts';
+import type { SubmitOrder } from './order.ts';
 import { awaitedJobs } from './step.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
@@ -58,7 +58,7 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
     counts: job === undefined ? none : publicCounts(job.counts),
     view: job?.view ?? 0,
     request: job?.request ?? 0,
-    directories: inputSources(input, nullSeparated, copies)
+    directories: parseInputSources(input, nullSeparated, copies)
       .flatMap((source) => (source.kind === 'directory' ? [source.path] : []))
       .slice(0, DIRECTORIES_MAX),
   };
@@ -68,7 +68,7 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
  * Throws the same errors that a master would. Rejected inputs and changed files are reported as
  * warnings, and other remarks as notices.
  */
-export const checkOrder = async (order: Order, isDry = false): Promise<Checked> => {
+export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Checked> => {
   const { settings, step, directory, say, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
@@ -129,7 +129,7 @@ export const checkOrder = async (order: Order, isDry = false): Promise<Checked> 
 export const storeChecked = async (
   directory: RealDirectory,
   submission: number,
-  { inputs, settings, step }: Order,
+  { inputs, settings, step }: SubmitOrder,
   { file, facts }: Checked,
 ): Promise<Pick<Submission, 'inputs' | 'checked'>> => {
   const stored = { inputs: await storeInputs(directory, submission, inputs) };

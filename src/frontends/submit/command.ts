@@ -2,7 +2,7 @@
 import { printable } from '../../base/strings/words.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { printData, printJson, printMessage } from '../terminal/output.ts';
-import { orderOf } from './order.ts';
+import { prepareOrder } from './order.ts';
 import { previewOrder, submitOrder } from './submit.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -13,8 +13,11 @@ const SCHEMA = 'flockstep-submit-v1';
 
 const warn = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
 
-export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Promise<number> => {
-  const order = await orderOf(parsed, { warn });
+export const performSubmit = async (
+  parsed: Parsed,
+  { expectsItems = false } = {},
+): Promise<number> => {
+  const order = await prepareOrder(parsed, { warn });
   const { json } = order.settings;
   if (parsed.values['dry-run'] === true) {
     const { script, summary, refused } = await previewOrder(order);

@@ -3,12 +3,12 @@ import { resolve } from 'node:path';
 import {
   checkOptionNames,
   INPUT_OPTIONS,
-  sourcesOf,
+  parseJobInputs,
   type GivenSources,
 } from '../../library/api/job/inputs.ts';
 import { OPEN_OPTIONS, openJob } from '../../library/api/job/open.ts';
 import type { Job, SubmitOptions } from '../../library/api/job/types.ts';
-import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
+import { resolveValueGroups } from '../../library/api/passed-groups.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import {
   FlockstepError,
@@ -18,8 +18,8 @@ import {
 } from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
 import { readSpec } from '../../library/options/parse.ts';
-import { unusedOptions } from '../../library/options/unused.ts';
-import { orderOf } from './order.ts';
+import { findUnusedOptions } from '../../library/options/unused.ts';
+import { prepareOrder } from './order.ts';
 import { submitOrder } from './submit.ts';
 import { fromArguments } from '../../library/options/arguments.ts';
 import {
@@ -34,15 +34,15 @@ const OPTIONS = ['command', 'output', 'nodes', 'time', 'flags', ...INPUT_OPTIONS
  * Flags that would prevent the submission, or direct it to a different job than the one that is
  * returned.
  */
-const UNFIT_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
+const FORBIDDEN_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
 
 const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpec => {
   const { command, output, dir, nodes, time, include, exclude, flags = [] } = options;
   if (typeof output !== 'string') refuseUsage('submit needs the path of an output directory');
   if (![command, flags].every(Array.isArray))
     refuseUsage('command and flags must be string arrays');
-  const unfit = flags.find((word) => UNFIT_FLAG.test(word));
-  if (unfit !== undefined) refuseUsage(`flags must not include ${unfit}`);
+  const forbidden = flags.find((word) => FORBIDDEN_FLAG.test(word));
+  if (forbidden !== undefined) refuseUsage(`flags must not include ${forbidden}`);
   const named: JobFlags = {
     output,
     dir,
@@ -82,19 +82,19 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
  */
 export const submit = async (options: SubmitOptions): Promise<Job> => {
   checkOptionNames(options, OPTIONS);
-  const sources = sourcesOf(options);
+  const sources = parseJobInputs(options);
   const [directory, variables] = [workingDirectory(), exactEnvironment()];
   const output = resolve(options.output);
-  const { parsed, warnings } = await withMeaningOfGroups(
+  const { parsed, warnings } = await resolveValueGroups(
     readSpec('submit', specOf(options, sources), variables),
   );
   if (parsed.values['dry-run'] === true)
     refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
-  const lines = [...warnings, ...unusedOptions(parsed)].map((text) => `warning: ${text}`);
+  const lines = [...warnings, ...findUnusedOptions(parsed)].map((text) => `warning: ${text}`);
   const warn = (text: string): void => void lines.push(text);
   try {
     const submitter = { warn, standardInput: sources.list, directory, variables };
-    await submitOrder(await orderOf(parsed, submitter));
+    await submitOrder(await prepareOrder(parsed, submitter));
   } catch (cause) {
     if (isFlockstepError(cause)) throw cause;
     throw new FlockstepError('E_INVARIANT', `unexpected: ${messageOf(cause)}`, { cause });

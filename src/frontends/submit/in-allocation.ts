@@ -10,7 +10,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomUUID } from 'node:crypto';
-import { endingOf, historyOf, whyNoStart, type Start } from '../../jobs/batch/rules/replacement.ts';
+import {
+  classifyAllocationEnd,
+  historyOf,
+  whyNoStart,
+  type Start,
+} from '../../jobs/batch/rules/replacement.ts';
 import { detachLaterSteps } from '../../jobs/batch/later-steps.ts';
 import { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
@@ -33,14 +38,14 @@ import type { FlagValues } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { holdStopSignals, receivedSignals } from '../terminal/stop-signals.ts';
 import { printMessage, reportFailure } from '../terminal/output.ts';
-import { failedOutcome, runOrMaster } from '../run/run.ts';
+import { outcomeFromError, runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
 import { onFirstProgress } from './first-progress.ts';
-import { refusalToFound } from './local-locks.ts';
+import { validateFirstNode } from './local-locks.ts';
 import { Release } from './release.ts';
 import { asOneRun } from './one-run.ts';
 import { Recall } from './recall.ts';
-import { handOverToLaterSteps } from '../run/step.ts';
+import { handOverToDownstreamSteps } from '../run/step.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
@@ -57,7 +62,7 @@ const ROOT_POLL_MS = 200;
 const SLOW_ANSWER_MS = 2_000;
 const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
 
-const say = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
+const notify = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
 
 interface OwnBatchJob {
   readonly submission: StoredSubmission;
@@ -68,18 +73,18 @@ interface OwnBatchJob {
 
 const WITH_TICKET = /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<ticket>\d{1,15})$/;
 const OF_VERSION_1 = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
-const LOOK_AGAIN_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Waits for the submission's files, which may not yet be visible on this host when the batch job
  * starts.
  */
 const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmission | null> => {
-  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
+  for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
     const directory = isCoordination(dir) ? openCoordinationForReading(dir) : null;
     const submission = directory && (await StoredSubmission.open(directory, number));
     if (submission !== null || waitedMs >= VISIBILITY_TIMEOUT_MS) return submission;
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 };
 
@@ -115,11 +120,11 @@ class Allocation {
    * Whether the master was asked to leave. Initially true, because only a signal can interrupt it
    * before it runs.
    */
-  private wasToLeave = true;
+  private wasAskedToLeave = true;
   private hasLeftForPause = false;
 
   constructor({ submission, slot, ticket }: OwnBatchJob, values: FlagValues) {
-    this.ticket = new OwnTicket(submission, { ticket, slot, say: (text) => void say(text) });
+    this.ticket = new OwnTicket(submission, { ticket, slot, say: (text) => void notify(text) });
     this.submission = submission;
     this.values = values;
     this.id = submission.system.ownId(submission.record) ?? slot;
@@ -144,11 +149,11 @@ class Allocation {
     if (!(await ticket.begin(id))) return 0;
     const text = this.whyNoStart;
     await submission.mark(start, 'began');
-    if (text === '') return (await this.leavesForEarlierStep()) ? 0 : null;
+    if (text === '') return (await this.yieldToUpstreamStep()) ? 0 : null;
     const { exitCode } = ERRORS.E_INTERRUPTED;
     await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
     await this.ticket.giveUp(null);
-    await say(text);
+    await notify(text);
     return exitCode;
   }
 
@@ -156,11 +161,11 @@ class Allocation {
    * Releases this node if an upstream step is still running. The upstream batch jobs that this one
    * waited for may have been replaced, and their replacements may need the node.
    */
-  private async leavesForEarlierStep(): Promise<boolean> {
+  private async yieldToUpstreamStep(): Promise<boolean> {
     const { submission, ticket } = this;
     // If the check fails, run the master anyway. It can wait for the upstream step itself.
     if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
-    await say('an earlier step is still running: this node is released until it finishes');
+    await notify('an earlier step is still running: this node is released until it finishes');
     await submission.mark(this.start, 'idle');
     await ticket.giveUp('due');
     await ticket.arrangeReplacement();
@@ -171,7 +176,7 @@ class Allocation {
     const { submission, values, start } = this;
     return async (given, ports, control) => {
       const node = { identity: ports.identity.observe(), lock: given.lock ?? 'auto' };
-      const refusal = await refusalToFound(submission, { ...node, start, batchJob: this.id });
+      const refusal = await validateFirstNode(submission, { ...node, start, batchJob: this.id });
       const mayFound = (): boolean => {
         if (refusal !== null) throw refusal;
         return !submission.isClosed;
@@ -180,7 +185,7 @@ class Allocation {
       const recall = new Recall(submission, {
         backlogMs: idleMs,
         workers: given.workers,
-        say: (text) => void say(text),
+        say: (text) => void notify(text),
       });
       let isRoot = false;
       let isLeaving = false;
@@ -216,7 +221,7 @@ class Allocation {
       const outcome = await run(options, ports, { ...control, ...own });
       release.dispose();
       this.hasLeftForPause = release.isForPause;
-      this.wasToLeave = leave.aborted || control.now.aborted || isAllocationOver;
+      this.wasAskedToLeave = leave.aborted || control.now.aborted || isAllocationOver;
       await Promise.all([recall.settled(), ...this.marking]);
       return outcome;
     };
@@ -234,14 +239,14 @@ class Allocation {
    */
   async mayNotify(outcome: MasterOutcome, event: string): Promise<boolean> {
     const { submission } = this;
-    const ending = endingOf(outcome, this.wasToLeave);
+    const exitKind = classifyAllocationEnd(outcome, this.wasAskedToLeave);
     const isClosed = unlessFailing(() => submission.isClosed) === true;
     if (isClosed && (outcome.rank === null || submission.isGone)) return false;
     const isGivenUp =
-      ending === 'interrupted' &&
+      exitKind === 'interrupted' &&
       !this.hasLeftForPause &&
       Boolean(unlessFailing(() => this.whyNoStart));
-    if (ending !== 'job-ended' && ending !== 'unfit' && !isClosed && !isGivenUp) return false;
+    if (exitKind !== 'job-ended' && exitKind !== 'unfit' && !isClosed && !isGivenUp) return false;
     const path = `${layout.submission(submission.record.number)}/notified.${event}`;
     // If the marker cannot be created, notify anyway. A full disk is worth reporting, even if every
     // node does so.
@@ -260,7 +265,7 @@ class Allocation {
       code: error?.code ?? '',
       text: error?.message ?? 'nothing is left',
     };
-    const ending = endingOf(outcome, this.wasToLeave);
+    const exitKind = classifyAllocationEnd(outcome, this.wasAskedToLeave);
     const isClosed = unlessFailing(() => submission.isClosed) === true;
     const hasComeTooLate = isClosed && outcome.rank === null;
     if (hasComeTooLate) return 0;
@@ -268,8 +273,8 @@ class Allocation {
       await reconcile(submission);
       return null;
     }
-    if (ending === 'job-ended') await this.endSubmission(end, outcome.rank === 0);
-    else if (ending === 'unfit') {
+    if (exitKind === 'job-ended') await this.endSubmission(end, outcome.rank === 0);
+    else if (exitKind === 'unfit') {
       await submission.endStart(start, end);
       await this.ticket.giveUp(null);
     } else if (isClosed) return null;
@@ -277,7 +282,7 @@ class Allocation {
       await submission.mark(start, 'idle');
       await this.ticket.leaveForPause();
       return 0;
-    } else if (ending === 'idle' || unlessFailing(() => this.ticket.isVoid) === true) {
+    } else if (exitKind === 'idle' || unlessFailing(() => this.ticket.isVoid) === true) {
       await submission.mark(start, 'idle');
       await this.ticket.giveUp('idle');
     } else return this.replace(end);
@@ -304,7 +309,8 @@ class Allocation {
     const isWorkDone = ['', 'E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(
       end.code,
     );
-    if (trouble !== null) return say(`warning: waiting batch jobs may be left: ${trouble.message}`);
+    if (trouble !== null)
+      return notify(`warning: waiting batch jobs may be left: ${trouble.message}`);
     if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLost();
     await detachLaterSteps(submission);
   }
@@ -333,22 +339,22 @@ class Allocation {
       : (unlessFailing(() => this.whyNoStart) ?? '');
     const text = why === '' ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
-    await say(why === '' ? 'work remains, so this allocation is replaced' : why);
+    await notify(why === '' ? 'work remains, so this allocation is replaced' : why);
     if (why === '') return this.ticket.arrangeReplacement();
     await this.ticket.giveUp(null);
     return null;
   }
 }
 
-export const inAllocation = async (parsed: Parsed): Promise<number> => {
+export const runInAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const own = await openOwn(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
-    await say('the submission of this batch job is missing from the output directory; exiting');
+    await notify('the submission of this batch job is missing from the output directory; exiting');
     return 0;
   }
   const exitCode = await runIn(new Allocation(own, values), parsed);
-  for (const message of await handOverToLaterSteps(own.submission.directory.root))
+  for (const message of await handOverToDownstreamSteps(own.submission.directory.root))
     await printMessage(message);
   return exitCode;
 };
@@ -358,7 +364,7 @@ const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> =>
   const refusal = await allocation.begin();
   if (refusal !== null) return refusal;
   // A placeholder, replaced by the master's outcome or by the error that prevented it from running.
-  let outcome: MasterOutcome = failedOutcome('the master has no outcome');
+  let outcome: MasterOutcome = outcomeFromError('the master has no outcome');
   const onOutcome = (known: MasterOutcome): void => {
     outcome = known;
     // Defer stop signals during cleanup. The batch system may send TERM at any time, including in
@@ -370,14 +376,14 @@ const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> =>
     onOutcome,
     mayNotify: (event) => allocation.mayNotify(outcome, event),
   }).catch((error: unknown) => {
-    onOutcome(failedOutcome(error));
+    onOutcome(outcomeFromError(error));
     return reportFailure(error, 'submit');
   });
   try {
     return (await allocation.end(outcome)) ?? exitCode;
   } catch (error) {
     if (isProgrammingError(error)) return reportFailure(error, 'submit');
-    await say(`warning: ${messageOf(error)}`);
+    await notify(`warning: ${messageOf(error)}`);
     return exitCode;
   }
 };

@@ -29,7 +29,7 @@ const hasOtherNodes = async (submission: StoredSubmission, node: Node): Promise<
  * Returns an error if this node must not be the first in a run, and null otherwise. A submission's
  * only node is always allowed, because it needs no cross-host locks.
  */
-export const refusalToFound = async (
+export const validateFirstNode = async (
   submission: StoredSubmission,
   node: Node,
 ): Promise<FlockstepError | null> => {

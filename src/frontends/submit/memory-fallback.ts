@@ -4,20 +4,20 @@
  */
 import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
 import { isBatchError } from '../../jobs/batch/reconcile.ts';
-import type { Order } from './order.ts';
+import type { SubmitOrder } from './order.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Options = BatchJobs['options'];
 
 /** The sets of batch options to try, in order: the original request, then its fallbacks. */
-export const choicesOf = ({ jobs, plan }: Order): Options[] => [
+export const choicesOf = ({ jobs, plan }: SubmitOrder): Options[] => [
   jobs.options,
   ...(plan.fallbacks ?? []).map((options) => [...options]),
 ];
 
 /** Whether the batch job was queued, but will never start because it exceeds a memory limit. */
 export const isAboveMemoryLimit = async (
-  order: Order,
+  order: SubmitOrder,
   jobs: BatchJobs,
   id: string | undefined,
 ): Promise<boolean> => {
@@ -25,7 +25,7 @@ export const isAboveMemoryLimit = async (
   return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(onFailure(false))) === true;
 };
 
-const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): void => {
+const warnOfLess = ({ jobs, warn }: SubmitOrder, options: Options, cause: string): void => {
   const instead = options.filter((word) => !jobs.options.includes(word) && /mem|h_/.test(word));
   const given =
     instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
@@ -40,7 +40,7 @@ const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): voi
  * error.
  */
 export const withAcceptedMemory = async (
-  order: Order,
+  order: SubmitOrder,
   submit: (options: Options) => Promise<{ isAboveLimit: boolean }>,
 ): Promise<Options> => {
   let choices = choicesOf(order);

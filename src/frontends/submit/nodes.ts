@@ -5,15 +5,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchJob } from '../../jobs/batch/batch-system.ts';
 import { storeEnvironment } from '../../jobs/batch/environment.ts';
-import { redrawName } from '../../jobs/batch/names.ts';
-import { allocationsOf, forgetQueue, queueOf } from '../../jobs/batch/queue.ts';
+import { regenerateBatchJobName } from '../../jobs/batch/names.ts';
+import { allocationsOf, invalidateQueueCache, queryBatchQueue } from '../../jobs/batch/queue.ts';
 import {
-  optionsDigest,
+  batchOptionsDigest,
   reconcile,
   type Nodes,
   type ReconcileOptions,
 } from '../../jobs/batch/reconcile.ts';
-import { ENDING_MS, MISSING_MS, validOf } from '../../jobs/batch/rules/queue-plan.ts';
+import {
+  TERMINATING_WAIT_MS,
+  MISSING_MS,
+  validTicketsOf,
+} from '../../jobs/batch/rules/queue-plan.ts';
 import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { addMissing } from '../../jobs/batch/version-1.ts';
@@ -21,38 +25,47 @@ import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { choicesOf, isAboveMemoryLimit, withAcceptedMemory } from './memory-fallback.ts';
-import type { Order } from './order.ts';
-import { announceToEarlier } from './step.ts';
+import type { SubmitOrder } from './order.ts';
+import { registerWithUpstreamJobs } from './step.ts';
 
-const ASK_AGAIN_MS = 2_000;
+const QUERY_INTERVAL_MS = 2_000;
 
 /**
  * Lists the batch jobs that are not exiting, after waiting for those that are. If the queue is
  * empty although valid tickets exist, the query is repeated for a while before it is trusted.
  */
-const settledQueue = async (submission: StoredSubmission, order: Order): Promise<BatchJob[]> => {
-  for (let waitedMs = 0; ; waitedMs += ASK_AGAIN_MS) {
-    const jobs = await queueOf(submission, 0);
+const awaitSettledQueue = async (
+  submission: StoredSubmission,
+  order: SubmitOrder,
+): Promise<BatchJob[]> => {
+  for (let waitedMs = 0; ; waitedMs += QUERY_INTERVAL_MS) {
+    const jobs = await queryBatchQueue(submission, 0);
     const staying = jobs.filter(({ state }) => state !== 'ending');
     const isEnding = staying.length < jobs.length;
-    const isMissing = jobs.length === 0 && validOf(await submission.tickets.read()).length > 0;
-    if (waitedMs >= (isEnding ? ENDING_MS : isMissing ? MISSING_MS : 0)) return staying;
+    const isMissing =
+      jobs.length === 0 && validTicketsOf(await submission.tickets.read()).length > 0;
+    if (waitedMs >= (isEnding ? TERMINATING_WAIT_MS : isMissing ? MISSING_MS : 0)) return staying;
     if (waitedMs === 0 && isEnding) order.say('waiting for the batch jobs that are ending');
-    await sleep(ASK_AGAIN_MS);
+    await sleep(QUERY_INTERVAL_MS);
   }
 };
 
-export const isOnSameCluster = ({ record }: StoredSubmission, { system, jobs }: Order): boolean =>
-  record.system === system.name && record.cluster === jobs.cluster;
+export const isOnSameCluster = (
+  { record }: StoredSubmission,
+  { system, jobs }: SubmitOrder,
+): boolean => record.system === system.name && record.cluster === jobs.cluster;
 
 /**
  * Whether this command line continues the last submission, changing at most its nodes. Throws
  * E_IN_USE if that submission is active and has different work or another owner.
  */
-export const goesOn = async (last: StoredSubmission, order: Order): Promise<boolean> => {
+export const continuesSubmission = async (
+  last: StoredSubmission,
+  order: SubmitOrder,
+): Promise<boolean> => {
   if (!last.isClosed && (await isStopped(last))) await stopAllocations(last);
   if (last.isClosed) return false;
-  const present = (await settledQueue(last, order)).filter(({ isStuck }) => !isStuck).length;
+  const present = (await awaitSettledQueue(last, order)).filter(({ isStuck }) => !isStuck).length;
   const isPaused = present === 0 && (await last.isPaused());
   if ((present === 0 && !isPaused) || last.isClosed) return false;
   const { work, nodes, user } = last.record;
@@ -70,15 +83,15 @@ export const goesOn = async (last: StoredSubmission, order: Order): Promise<bool
 /**
  * Resolves to the IDs of the new batch jobs. Rejects only if the job is left without any batch job.
  */
-const askForNodes = async (
+const requestNodes = async (
   submission: StoredSubmission,
-  order: Order,
+  order: SubmitOrder,
   options: ReconcileOptions,
 ): Promise<readonly string[]> => {
   const { nodes } = order;
   const demand = { atLeast: nodes, isTyped: true, replacesStuck: true, ...options };
   const { submitted, cancelled, count, trouble } = await reconcile(submission, demand);
-  await forgetQueue(submission);
+  await invalidateQueueCache(submission);
   if (submission.isClosed) return submitted;
   if (cancelled > 0) order.say(`${plural(cancelled, 'waiting batch job')} cancelled`);
   if (trouble === null) return submitted;
@@ -90,22 +103,25 @@ const askForNodes = async (
 };
 
 /** Stores the requested number of nodes and the batch options, if they have changed. */
-export const wantNodes = async (submission: StoredSubmission, wanted: Nodes): Promise<void> => {
+export const storeWantedNodes = async (
+  submission: StoredSubmission,
+  wanted: Nodes,
+): Promise<void> => {
   const { nodes, options = [] } = (await submission.wanted()) ?? {};
-  if (nodes !== wanted.nodes || optionsDigest(options) !== optionsDigest(wanted.options))
+  if (nodes !== wanted.nodes || batchOptionsDigest(options) !== batchOptionsDigest(wanted.options))
     await submission.want(wanted);
 };
 
 /** Like `requestNodes`, but for a new submission, whose memory request the site may reject. */
-export const askForFirstNodes = async (
+export const requestFirstNodes = async (
   submission: StoredSubmission,
-  order: Order,
+  order: SubmitOrder,
   demand: ReconcileOptions,
 ): Promise<readonly string[]> => {
   let ids: readonly string[] = [];
   await withAcceptedMemory(order, async (options) => {
     if (options !== order.jobs.options) await submission.want({ nodes: order.nodes, options });
-    ids = await askForNodes(submission, order, demand);
+    ids = await requestNodes(submission, order, demand);
     return { isAboveLimit: await isAboveMemoryLimit(order, submission.record, ids[0]) };
   });
   return ids;
@@ -118,13 +134,13 @@ export const askForFirstNodes = async (
  */
 export const tryOptions = async (
   submission: StoredSubmission,
-  order: Order,
+  order: SubmitOrder,
   consequence: string,
 ): Promise<Nodes['options']> => {
   const { system, record, script } = submission;
-  const after = (await queueOf(submission)).slice(0, 1).map(({ id }) => id);
+  const after = (await queryBatchQueue(submission)).slice(0, 1).map(({ id }) => id);
   return withAcceptedMemory(order, async (options) => {
-    const trial = { ...record, options, name: redrawName(record.name) };
+    const trial = { ...record, options, name: regenerateBatchJobName(record.name) };
     const id = await system.submit(trial, script, { ticket: `${record.number}-0`, after });
     const isAboveLimit = await isAboveMemoryLimit(order, trial, id);
     await system.cancel(trial, [id]);
@@ -141,22 +157,23 @@ export const tryOptions = async (
  */
 export const changeNodes = async (
   submission: StoredSubmission,
-  order: Order,
+  order: SubmitOrder,
 ): Promise<readonly string[]> => {
   const { nodes, jobs, settings, say } = order;
   const before = await submission.wanted();
   if (before === null)
     return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
-  if (order.step !== null) await announceToEarlier(order.step, submission.directory, order.warn);
+  if (order.step !== null)
+    await registerWithUpstreamJobs(order.step, submission.directory, order.warn);
   const hasOtherOptions = !choicesOf(order)
-    .map(optionsDigest)
-    .includes(optionsDigest(before.options));
+    .map(batchOptionsDigest)
+    .includes(batchOptionsDigest(before.options));
   const options = hasOtherOptions
     ? await tryOptions(submission, order, 'the batch jobs keep their options')
     : before.options;
   storeEnvironment(submission.hostPath('environment'), order.environment);
-  await wantNodes(submission, { nodes, options });
-  const ids = await askForNodes(submission, order, {});
+  await storeWantedNodes(submission, { nodes, options });
+  const ids = await requestNodes(submission, order, {});
   const { running } = await allocationsOf(submission, 0);
   if (running > nodes)
     say(`${plural(running - nodes, 'node')} will leave after the running commands`);

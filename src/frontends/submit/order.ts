@@ -3,7 +3,7 @@
  * start a master in each.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { drawName } from '../../jobs/batch/names.ts';
+import { generateBatchJobName } from '../../jobs/batch/names.ts';
 import { basename, join } from 'node:path';
 import type { AllocationPlan, BatchJobs, BatchSystem } from '../../jobs/batch/batch-system.ts';
 import { batchScript } from '../../jobs/batch/script.ts';
@@ -14,19 +14,19 @@ import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
-import { withScope } from '../../library/api/scope.ts';
+import { resolveOnlyScope } from '../../library/api/scope.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
-import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
+import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { isStream, readLists } from '../run/lists.ts';
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../../library/options/settings.ts';
 import { selfWords } from '../../host/process/spawn-self.ts';
-import { planOf } from './plan.ts';
-import { stepOf } from '../../library/api/master.ts';
-import type { Step } from '../../jobs/pipelines/step.ts';
+import { planAllocation } from './plan.ts';
+import { resolvePipelineStep } from '../../library/api/master.ts';
+import type { ResolvedStep } from '../../jobs/pipelines/step.ts';
 import {
   flagArguments,
   type JobSpec,
@@ -39,7 +39,7 @@ import {
   LEAVE_IDLE_SECONDS_DEFAULT,
   type FlagName,
 } from '../../library/options/flags.ts';
-import { beginOfSources } from '../../base/records/items/combinations.ts';
+import { indexOfSourceMarker } from '../../base/records/items/combinations.ts';
 
 /**
  * An unlimited host. The login node can validate the items' resource columns, but cannot check them
@@ -61,7 +61,7 @@ export interface Submitter {
   readonly standardInput?: Buffer;
 }
 
-export interface Order extends Pick<Submitter, 'warn'> {
+export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   /** Like `warn`, but silent with `--quiet`. */
   readonly say: Submitter['warn'];
   /** The working directory and environment, captured at the time of the call. */
@@ -70,7 +70,7 @@ export interface Order extends Pick<Submitter, 'warn'> {
   /** The settings that each master will have, apart from host-specific ones. */
   readonly settings: Settings;
   /** Null unless the job is a pipeline step. */
-  readonly step: Step | null;
+  readonly step: ResolvedStep | null;
   readonly identity: string;
   readonly nodes: number;
   readonly replacementsMax: number;
@@ -134,7 +134,7 @@ const commandOf = (parsed: Parsed): string[] => {
   const { command, combinations } = sourcesOfItems(parsed);
   let areFiles = false;
   const sources = combinations.map((word) => {
-    if (beginOfSources([word]) === 0) areFiles = word.startsWith('::::');
+    if (indexOfSourceMarker([word]) === 0) areFiles = word.startsWith('::::');
     return areFiles && isStream(word) ? '-' : word;
   });
   return [...command, ...sources];
@@ -145,7 +145,7 @@ export const masterSpecOf = (parsed: Parsed): JobSpec => ({
   operands: commandOf(parsed),
 });
 
-type Work = Pick<Order, 'directory' | 'spec' | 'replacementsMax'>;
+type Work = Pick<SubmitOrder, 'directory' | 'spec' | 'replacementsMax'>;
 
 /** The digest used to check whether a later `submit` describes the same work. */
 export const digestOfWork = (
@@ -158,10 +158,10 @@ export const digestOfWork = (
     .digest('hex');
 
 /** Throws E_USAGE if the options are invalid. */
-export const orderOf = async (
+export const prepareOrder = async (
   parsed: Parsed,
   { warn, standardInput, directory = workingDirectory(), variables }: Submitter,
-): Promise<Order> => {
+): Promise<SubmitOrder> => {
   const { values } = parsed;
   if (values['fail-fast'] === true)
     refuseUsage('--fail-fast cannot be used with submit, whose nodes come and go');
@@ -169,7 +169,7 @@ export const orderOf = async (
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);
   if (explored.exportTo !== null) checkExport(explored.exportTo, explored);
-  for (const text of await warningsOfHiddenBuilds(explored.master.explore?.coverage)) warn(text);
+  for (const text of await checkForScriptBuilds(explored.master.explore?.coverage)) warn(text);
   const say = explored.quiet ? () => undefined : warn;
   const bareMemory = noticeOfMemoryFlag(parsed);
   if (bareMemory !== null) say(bareMemory);
@@ -179,14 +179,14 @@ export const orderOf = async (
     sourcesOfItems(parsed).inputs,
     standardInput,
   );
-  const settings = await withScope(listed);
+  const settings = await resolveOnlyScope(listed);
   const { nodes = 1, 'max-replacements': replacementsMax = 0 } = values;
   const logs = join(settings.output, ALLOCATION_LOGS);
   const system = chosenSystem(values['batch-system']);
-  const plan = await planOf(system, { settings, values, logs });
+  const plan = await planAllocation(system, { settings, values, logs });
   if (plan.notice !== undefined) say(plan.notice);
   const jobs = {
-    name: drawName(plan.name ?? basename(settings.output), settings.dir),
+    name: generateBatchJobName(plan.name ?? basename(settings.output), settings.dir),
     user: process.getuid?.() ?? 0,
     options: [...plan.options],
     ...(plan.cluster === undefined ? {} : { cluster: plan.cluster }),
@@ -198,7 +198,7 @@ export const orderOf = async (
     ...work,
     environment,
     settings,
-    step: await stepOf(settings, settings.master),
+    step: await resolvePipelineStep(settings, settings.master),
     identity: randomBytes(16).toString('hex'),
     nodes,
     system,
@@ -211,13 +211,17 @@ export const orderOf = async (
   };
 };
 
-export const scriptOf = (order: Order, submission: number): string => {
-  const folder = join(order.settings.dir, layout.submission(submission));
+export const renderBatchScript = (order: SubmitOrder, submission: number): string => {
+  const submissionDirectory = join(order.settings.dir, layout.submission(submission));
   return batchScript({
     ...order,
-    submitCommand: order.system.submitCommand(order.jobs, join(folder, SUBMISSION_FILES.script), {
-      ticket: 'TICKET',
-    }),
+    submitCommand: order.system.submitCommand(
+      order.jobs,
+      join(submissionDirectory, SUBMISSION_FILES.script),
+      {
+        ticket: 'TICKET',
+      },
+    ),
     program: selfWords(),
     options: flagArguments({
       ...order.spec.flags,

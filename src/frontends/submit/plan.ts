@@ -7,7 +7,7 @@ import type {
   AllocationRequest,
   BatchSystem,
 } from '../../jobs/batch/batch-system.ts';
-import { shortageIn } from '../../jobs/batch/native-options.ts';
+import { describeResourceShortage } from '../../jobs/batch/native-options.ts';
 import { previewHost } from '../../library/api/preview.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { isFlockstepError, refuseUsage } from '../../base/errors/errors.ts';
@@ -71,7 +71,7 @@ const needsOfItems = async (
   const [most, usual] = [withFixed(largest, -1), withFixed(mean, 0)];
   const least = { ...most, gpus: Math.ceil(most.gpus) };
   for (const flag of ['cpus', 'gpus'] as const) {
-    const shortage = shortageIn({ [flag]: values[flag] }, least);
+    const shortage = describeResourceShortage({ [flag]: values[flag] }, least);
     if (shortage !== null) refuseUsage(`--${flag}: ${shortage}`);
   }
   const { gpus = Infinity, workers = Infinity } = values;
@@ -83,14 +83,14 @@ const needsOfItems = async (
   const { cpus = isShared && gpus < Infinity ? Math.max(least.cpus, ofSharers) : undefined } =
     values;
   if (least.memoryBytes === 0) return { cpus, least };
-  const byProcessors = (cpus ?? values.gpus ?? values.workers ?? 1) / Math.max(1, usual.cpus);
-  const atOnce = Math.floor(Math.min(byProcessors, byDevices, workers, items));
+  const byCpus = (cpus ?? values.gpus ?? values.workers ?? 1) / Math.max(1, usual.cpus);
+  const atOnce = Math.floor(Math.min(byCpus, byDevices, workers, items));
   const bytes = Math.max(least.memoryBytes, Math.ceil(atOnce * usual.memoryBytes));
   return { cpus, least, wantedMemoryBytes: bytes + MASTER_BYTES };
 };
 
 /** Throws E_USAGE if the resource flags or batch options are invalid. */
-export const planOf = async (
+export const planAllocation = async (
   system: BatchSystem,
   { settings, values, logs }: { settings: Settings; values: FlagValues; logs: string },
 ): Promise<AllocationPlan> => {
@@ -103,9 +103,9 @@ export const planOf = async (
   try {
     return await system.plan({ timeMs, partition, account, gpus, ...needs, more, logs });
   } catch (error) {
-    const fault = isFlockstepError(error) ? error.details.batchOptionFault : undefined;
-    if (fault === undefined || sbatch.length === 0) throw error;
+    const problem = isFlockstepError(error) ? error.details.batchOptionFault : undefined;
+    if (problem === undefined || sbatch.length === 0) throw error;
     const typed = native.length === 0 ? '--sbatch' : '--sbatch or --batch-option';
-    return refuseUsage(`${typed}: ${fault}`);
+    return refuseUsage(`${typed}: ${problem}`);
   }
 };

@@ -6,7 +6,7 @@
  */
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { recallGivenBack } from '../../jobs/batch/version-1.ts';
+import { recallReleasedNodes } from '../../jobs/batch/version-1.ts';
 import { messageOf } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
@@ -63,7 +63,7 @@ export class Recall {
     const recalls = Math.ceil(pending / options.workers);
     const say = (id: string): void => options.say(`there is new work: submitted batch job ${id}`);
     const wanted = await submission.wanted();
-    if (wanted === null) return (await recallGivenBack(submission, recalls)).forEach(say);
+    if (wanted === null) return (await recallReleasedNodes(submission, recalls)).forEach(say);
     const { open, slots } = await submission.tickets.read();
     if (slots >= wanted.nodes && open.every(({ returns }) => returns === null)) return;
     const { submitted, trouble } = await reconcile(submission, { recalls });

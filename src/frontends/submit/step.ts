@@ -1,6 +1,6 @@
 /** The extra work that `submit` does when the job is a pipeline step. */
-import { followUp, mayBeContinued } from '../../jobs/batch/follow-up.ts';
-import { announceStep } from '../../jobs/batch/later-steps.ts';
+import { createFollowUp, mayBeContinued } from '../../jobs/batch/follow-up.ts';
+import { registerDownstreamStep } from '../../jobs/batch/later-steps.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import { StoredSubmission, SUBMISSION_FILES } from '../../jobs/batch/submission.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -8,33 +8,36 @@ import { readStep, storeStep } from '../../jobs/reader/step-record.ts';
 import { messageOf } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
-import { problemsBefore } from '../../jobs/pipelines/problems.ts';
-import { jobsOf, recordOf, type Step } from '../../jobs/pipelines/step.ts';
-import type { Order } from './order.ts';
+import { isJobActive, readActivity } from '../../jobs/pipelines/activity.ts';
+import { readUpstreamProblems } from '../../jobs/pipelines/problems.ts';
+import { jobsOf, recordOf, type ResolvedStep } from '../../jobs/pipelines/step.ts';
+import type { SubmitOrder } from './order.ts';
 
 /**
  * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs. This
  * happens because a `submit` with nothing to run starts no master, so a removed input still counts
  * as current.
  */
-export const listEarlierInputs = async (step: Step, say: (text: string) => void): Promise<void> => {
+export const refreshUpstreamInputs = async (
+  step: ResolvedStep,
+  notify: (text: string) => void,
+): Promise<void> => {
   for (const { name, directory } of jobsOf(step)) {
     const last = await StoredSubmission.open(directory);
     if (last?.isUnlisted !== true || last.record.user !== process.getuid?.()) continue;
-    const next = (await mayBeContinued(last)) ? await followUp(last) : null;
+    const next = (await mayBeContinued(last)) ? await createFollowUp(last) : null;
     if (next === null) continue;
     const { trouble } = await reconcile(next, { atLeast: 1 });
     if (trouble !== null) throw trouble;
-    say(`${name} gets one batch job to record its changed inputs`);
+    notify(`${name} gets one batch job to record its changed inputs`);
   }
 };
 
 /** The names of the upstream jobs that are still in progress. */
-export const awaitedJobs = async (step: Step): Promise<string[]> => {
+export const awaitedJobs = async (step: ResolvedStep): Promise<string[]> => {
   const names = new Set<string>();
   for (const { name, directory } of jobsOf(step))
-    if (goesOn(await readActivity(directory))) names.add(name);
+    if (isJobActive(await readActivity(directory))) names.add(name);
   return [...names];
 };
 
@@ -43,38 +46,41 @@ export const awaitedJobs = async (step: Step): Promise<string[]> => {
  * process sees the submission without them.
  */
 export const storeSubmittedStep = async (
-  { step, warn }: Order,
+  { step, warn }: SubmitOrder,
   directory: RealDirectory,
   number: number,
 ): Promise<void> => {
   if (step === null) return;
   const path = `${layout.submission(number)}/${SUBMISSION_FILES.step}`;
   await storeStep(directory, path, recordOf(step, directory));
-  await announceToEarlier(step, directory, warn);
+  await registerWithUpstreamJobs(step, directory, warn);
 };
 
 /**
  * Registers this step with its upstream jobs, so that they can start it. Every repeated `submit`
  * does this again, because an upstream job may have been recreated.
  */
-export const announceToEarlier = async (
-  step: Step,
+export const registerWithUpstreamJobs = async (
+  step: ResolvedStep,
   directory: RealDirectory,
   warn: (text: string) => void,
 ): Promise<void> => {
-  for (const earlier of jobsOf(step))
-    await announceStep(earlier.directory, directory).catch((error: unknown) => {
+  for (const upstream of jobsOf(step))
+    await registerDownstreamStep(upstream.directory, directory).catch((error: unknown) => {
       ignoreFailure(error);
       warn(
-        `warning: ${earlier.name} cannot start this step, so it may need \`flockstep resume\`: ${messageOf(error)}`,
+        `warning: ${upstream.name} cannot start this step, so it may need \`flockstep resume\`: ${messageOf(error)}`,
       );
     });
 };
 
 /** Whether the last run read the upstream jobs in their current state, and found them complete. */
-export const isUpToDate = async (step: Step, directory: RealDirectory): Promise<boolean> => {
+export const isUpToDate = async (
+  step: ResolvedStep,
+  directory: RealDirectory,
+): Promise<boolean> => {
   const { from, tables, end } = (await readStep(directory)) ?? {};
   const now = recordOf(step, directory);
   const isSame = JSON.stringify([from, tables]) === JSON.stringify([now.from, now.tables]);
-  return isSame && end !== undefined && (await problemsBefore(directory)).length === 0;
+  return isSame && end !== undefined && (await readUpstreamProblems(directory)).length === 0;
 };

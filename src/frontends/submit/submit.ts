@@ -6,7 +6,7 @@
  * Both the CLI and the library call `submitOrder`, so nothing here prints or changes process state.
  */
 import { storeEnvironment } from '../../jobs/batch/environment.ts';
-import { areOfOneDirectory } from '../../jobs/batch/names.ts';
+import { haveSameDirectoryHash } from '../../jobs/batch/names.ts';
 import { allocationsOf } from '../../jobs/batch/queue.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import { stoppedEnd } from '../../jobs/batch/stop.ts';
@@ -29,15 +29,15 @@ import { readLogEnd } from '../../runner/steering/log.ts';
 import { stuckText } from '../../display/text/allocations.ts';
 import { checkOrder, storeChecked, type Checked } from './check.ts';
 import {
-  askForFirstNodes,
+  requestFirstNodes,
   changeNodes,
-  goesOn,
+  continuesSubmission,
   isOnSameCluster,
   tryOptions,
-  wantNodes,
+  storeWantedNodes,
 } from './nodes.ts';
-import { scriptOf, type Order } from './order.ts';
-import { isUpToDate, listEarlierInputs, storeSubmittedStep } from './step.ts';
+import { renderBatchScript, type SubmitOrder } from './order.ts';
+import { isUpToDate, refreshUpstreamInputs, storeSubmittedStep } from './step.ts';
 import { startLaterSteps } from '../../jobs/batch/later-steps.ts';
 import { storeArguments } from '../../jobs/batch/arguments.ts';
 import { toArguments } from '../../library/options/job-spec.ts';
@@ -48,7 +48,7 @@ const IDS_SHOWN = 8;
  * Warns that earlier `add` and `cancel` requests will be lost. Until a master starts the job, they
  * are tied to its submission.
  */
-const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void> => {
+const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
   if ((await latestView(last)) !== null) return;
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
     order.warn(
@@ -56,7 +56,7 @@ const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void
     );
 };
 
-const crossed = ({ settings }: Order): FlockstepError =>
+const concurrentSubmitError = ({ settings }: SubmitOrder): FlockstepError =>
   new FlockstepError('E_IN_USE', `another submit is running in ${settings.outputAsTyped}`);
 
 /**
@@ -64,7 +64,7 @@ const crossed = ({ settings }: Order): FlockstepError =>
  * concurrent `submit`.
  */
 const createSubmission = async (
-  order: Order,
+  order: SubmitOrder,
   checked: Checked,
   seen: StoredSubmission | null,
 ): Promise<StoredSubmission> => {
@@ -75,21 +75,22 @@ const createSubmission = async (
   await makeDirectoriesDurable(order.logs);
   const number = nextSubmissionNumber(directory);
   const last = await StoredSubmission.open(directory, number - 1);
-  if (last?.isClosed === false && last.record.digest !== seen?.record.digest) throw crossed(order);
+  if (last?.isClosed === false && last.record.digest !== seen?.record.digest)
+    throw concurrentSubmitError(order);
   await last?.end(stoppedEnd('submitted again'));
   // If the same work is resubmitted before any master has started, reuse the job's epoch, so that
   // its stored requests still apply.
-  const isUnbegun =
+  const isUnstarted =
     last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
-  if (last !== null && !isUnbegun) await warnOfDropped(last, order);
-  const job = isUnbegun ? { epoch: last.firstEpoch } : {};
+  if (last !== null && !isUnstarted) await warnOfDropped(last, order);
+  const job = isUnstarted ? { epoch: last.firstEpoch } : {};
   const fields = { number, system: system.name, ...jobs, identity, nodes, work, replacementsMax };
   await storeSubmittedStep(order, directory, number);
   const stored = await storeChecked(directory, number, order, checked);
   const submission = await StoredSubmission.create(directory, { ...fields, ...job, ...stored });
-  if (submission === null) throw crossed(order);
+  if (submission === null) throw concurrentSubmitError(order);
   await storeArguments(submission, toArguments(order.spec));
-  const script = Buffer.from(scriptOf(order, number));
+  const script = Buffer.from(renderBatchScript(order, number));
   const options = { maxBytes: STORED_INPUT_BYTES_MAX };
   await directory.createOnce(submission.path('script'), script, options);
   storeEnvironment(submission.hostPath('environment'), order.environment);
@@ -114,11 +115,13 @@ interface Submitted {
  * occupy the queue.
  */
 const warnOfOlder = async (
-  { system, jobs, settings, warn }: Order,
+  { system, jobs, settings, warn }: SubmitOrder,
   own: readonly string[],
 ): Promise<void> => {
   const all = await system.queueOfUser(jobs).catch(onFailure([]));
-  const older = all.filter(({ name }) => areOfOneDirectory(name, jobs.name) && !own.includes(name));
+  const older = all.filter(
+    ({ name }) => haveSameDirectoryHash(name, jobs.name) && !own.includes(name),
+  );
   if (older.length === 0) return;
   const ids = older.slice(0, IDS_SHOWN).map(({ id }) => id);
   warn(
@@ -132,7 +135,10 @@ const warnOfOlder = async (
  * Rejects empty standard input while a submission is active. If the user repeated the command
  * without its pipe, the waiting items would be dropped.
  */
-const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission | null): void => {
+const refuseEmptyRepeat = (
+  { inputs, settings }: SubmitOrder,
+  last: StoredSubmission | null,
+): void => {
   const isEmpty = inputs.some(({ name, content }) => name === '-' && content.length === 0);
   if (!isEmpty || last?.isClosed !== false) return;
   throw new FlockstepError(
@@ -147,13 +153,13 @@ const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission |
  * changes in the upstream steps.
  */
 const isStepUnrecorded = async (
-  { step }: Order,
+  { step }: SubmitOrder,
   { isSameSelection }: Checked,
   { directory }: StoredSubmission,
 ): Promise<boolean> => step !== null && !(isSameSelection && (await isUpToDate(step, directory)));
 
-const submitAnew = async (
-  order: Order,
+const submitNew = async (
+  order: SubmitOrder,
   last: StoredSubmission | null,
   expectsItems: boolean,
 ): Promise<Submitted> => {
@@ -168,18 +174,18 @@ const submitAnew = async (
     const running = last === null ? [] : (await reconcile(last)).running;
     const after = last !== null && isOnSameCluster(last, order) ? running : [];
     if (checked.awaited.length > 0) {
-      const ids = await askForFirstNodes(submission, order, { after });
+      const ids = await requestFirstNodes(submission, order, { after });
       // Test the options now, so that they do not fail later, when the upstream step requests the
       // nodes.
       if (ids.length === 0) {
         const options = await tryOptions(submission, order, 'nothing is submitted');
-        await wantNodes(submission, { nodes: order.nodes, options });
+        await storeWantedNodes(submission, { nodes: order.nodes, options });
       }
       return { submission, ids };
     }
     const { watch, master, equipment, exportTo } = order.settings;
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
-      return { submission, ids: await askForFirstNodes(submission, order, { after }) };
+      return { submission, ids: await requestFirstNodes(submission, order, { after }) };
     const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
     const task =
       (needsSetup && 'compare the programs of --setup') ||
@@ -187,7 +193,7 @@ const submitAnew = async (
       (checked.restoresResults && 'end the interrupted rerun');
     if (task !== false) order.say(`one node is requested to ${task}`);
     if (task !== false || (await isStepUnrecorded(order, checked, submission)))
-      return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
+      return { submission, ids: await requestFirstNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {
     const { exitCode } = ERRORS.E_BATCH;
     await submission.end({ batchJob: '', exitCode, code: 'E_BATCH', text: messageOf(error) });
@@ -200,7 +206,7 @@ const submitAnew = async (
   return { submission, ids: [] };
 };
 
-const report = async (order: Order, { submission, ids }: Submitted): Promise<void> => {
+const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promise<void> => {
   const { outputAsTyped } = order.settings;
   const { name } = submission.record;
   const { say } = order;
@@ -216,16 +222,16 @@ const report = async (order: Order, { submission, ids }: Submitted): Promise<voi
   }
 };
 
-const existingDirectory = ({ settings: { dir } }: Order): RealDirectory | null =>
+const existingDirectory = ({ settings: { dir } }: SubmitOrder): RealDirectory | null =>
   isCoordination(dir) ? openCoordinationForReading(dir) : null;
 
 /** What `--dry-run` shows. */
 export const previewOrder = async (
-  order: Order,
+  order: SubmitOrder,
 ): Promise<{ script: string; summary: string; refused: number }> => {
   const directory = existingDirectory(order);
   const checked = await checkOrder(order, true);
-  const script = scriptOf(order, directory === null ? 1 : nextSubmissionNumber(directory));
+  const script = renderBatchScript(order, directory === null ? 1 : nextSubmissionNumber(directory));
   return { script, summary: itemsText(checked), refused: checked.refused };
 };
 
@@ -234,16 +240,16 @@ export const previewOrder = async (
  * there are no items yet.
  */
 export const submitOrder = async (
-  order: Order,
+  order: SubmitOrder,
   { expectsItems = false } = {},
 ): Promise<Submitted> => {
   const directory = existingDirectory(order);
-  if (order.step !== null) await listEarlierInputs(order.step, order.say);
+  if (order.step !== null) await refreshUpstreamInputs(order.step, order.say);
   const last = directory === null ? null : await StoredSubmission.open(directory);
   const submitted =
-    last !== null && (await goesOn(last, order))
+    last !== null && (await continuesSubmission(last, order))
       ? { submission: last, ids: await changeNodes(last, order) }
-      : await submitAnew(order, last, expectsItems);
+      : await submitNew(order, last, expectsItems);
   for (const line of await startLaterSteps(submitted.submission.directory)) order.say(line);
   await report(order, submitted);
   return submitted;

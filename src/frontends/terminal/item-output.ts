@@ -9,20 +9,20 @@ export const NEWLINE = 0x0a;
 
 type Stream = 'stdout' | 'stderr';
 
-interface KeptStream {
+interface StoredStream {
   /** The original size of the stream. Less may have been stored. */
   readonly bytes: number;
   readonly base64: string;
   readonly file: { readonly path: string } | null;
 }
 
-export interface ItemOutput extends Readonly<Record<Stream, KeptStream>> {
+export interface ItemOutput extends Readonly<Record<Stream, StoredStream>> {
   readonly item: string;
   readonly name: string | null;
 }
 
 /** Inserts `tag` before each line. */
-const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
+const tagLines = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
   const parts: Buffer[] = isLineStart ? [tag] : [];
   for (let start = 0; start < bytes.length;) {
     const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
@@ -45,7 +45,7 @@ const writeStream = async (
   let written = 0;
   const pass = async (chunk: Buffer): Promise<void> => {
     const isLineStart = last === null || last === NEWLINE;
-    await DATA[stream].writeInBackground(tag === null ? chunk : tagged(chunk, tag, isLineStart));
+    await DATA[stream].writeInBackground(tag === null ? chunk : tagLines(chunk, tag, isLineStart));
     last = chunk.at(-1) ?? last;
     written += chunk.length;
   };

@@ -31,7 +31,8 @@ let hasStoredRequest = false;
 /**
  * Records a failure to report when the command exits, so that the caller can finish its work first.
  */
-export const noteWriteFailure = (failure: FlockstepError): void => void writeFailures.add(failure);
+export const recordWriteFailure = (failure: FlockstepError): void =>
+  void writeFailures.add(failure);
 
 /**
  * Records that a request such as `stop` was stored. A later output error must then not produce exit
@@ -111,7 +112,7 @@ export class DataStream {
       this.isClosed ||= isClosedPipe(error);
       if (isClosedPipe(error)) return;
       this.failure ??= storeError('write to', this.name, error);
-      noteWriteFailure(this.failure);
+      recordWriteFailure(this.failure);
       throw this.failure;
     }
   }
@@ -133,8 +134,8 @@ export const printRecord = async <T extends { readonly exitCode: number }>(
   return record.exitCode;
 };
 /** Like `printJson`, but a write failure is deferred until the command exits. */
-export const printJsonOrNoteFailure = (value: object): Promise<void> =>
-  printJson(value).catch(noteWriteFailure);
+export const printJsonDeferringFailure = (value: object): Promise<void> =>
+  printJson(value).catch(recordWriteFailure);
 
 export const printMessage = (text: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => {
@@ -207,7 +208,7 @@ export const reportFailure = async (error: unknown, command?: string): Promise<n
   return exitCode;
 };
 
-interface Ending {
+interface ExitOutcome {
   readonly exitCode: number;
   readonly error: { readonly code: string; readonly message: string } | null;
 }
@@ -216,7 +217,7 @@ interface Ending {
  * Applies the write failures recorded so far to a report, if they are more severe than its own exit
  * status.
  */
-export const withWriteFailures = <T extends Ending>(report: T): T => {
+export const withWriteFailures = <T extends ExitOutcome>(report: T): T => {
   let worst = report;
   for (const { exitCode, code, message } of writeFailures)
     if (mostSevere([worst.exitCode, exitCode]) !== worst.exitCode)
@@ -230,7 +231,7 @@ export const withWriteFailures = <T extends Ending>(report: T): T => {
  */
 export const finishOutput = async (exitCode: number): Promise<number> => {
   endReadingLine();
-  await DATA.stdout.close().catch(noteWriteFailure);
+  await DATA.stdout.close().catch(recordWriteFailure);
   for (const failure of writeFailures) await printMessage(errorText(failure));
   const status = withWriteFailures({ exitCode, error: null }).exitCode;
   return hasStoredRequest && status === ERRORS.E_NO_SPACE.exitCode ? 1 : status;

@@ -83,7 +83,7 @@ export class ReadingLine implements ReadingListener {
 
 let shown: ReadingLine | null = null;
 
-export const beginReadingLine = (): void => {
+export const startReadingLine = (): void => {
   if (!streams.stderr.isTTY || process.env['TERM'] === 'dumb') return;
   shown = new ReadingLine(streams.stderr);
   readingProgress.listener = shown;

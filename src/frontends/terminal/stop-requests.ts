@@ -20,7 +20,7 @@
  *
  * USR1 is ignored, unless the batch system uses it as a warning.
  */
-import type { EnclosingJob, Term } from '../../jobs/batch/batch-system.ts';
+import type { EnclosingJob, TermContext } from '../../jobs/batch/batch-system.ts';
 import { ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
 import { TimeUp } from '../../coordinator/lifecycle/outcome.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './stop-signals.ts';
@@ -54,7 +54,7 @@ export const onStopSignals = (
   const endCommands = (): void => {
     if (!removed.signal.aborted) onSignal('SIGTERM');
   };
-  const term: Term = {
+  const term: TermContext = {
     hasContinued: () => sinceContinuedMs() < CONT_TO_TERM_MS,
     signal: removed.signal,
   };
@@ -99,7 +99,7 @@ const systemAtTimeLimit = (why: string): string | undefined =>
     ? 'Flux'
     : ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
 
-export const stopRequests = (parent: number | null, hasGrace = false): StopRequests => {
+export const listenForStopRequests = (parent: number | null, hasGrace = false): StopRequests => {
   const drain = new AbortController();
   const now = new AbortController();
   const request = (why: string): void => {

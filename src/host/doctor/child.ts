@@ -23,11 +23,17 @@ import { isFuse, mountDiagnoses } from '../../base/mounts/mount-diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { spaceOf } from '../fs/mount/facts.ts';
 import { loadFlock } from '../fs/locks/flock.ts';
-import { witnessBy } from '../fs/locks/lock-witness.ts';
+import { createLockWitness } from '../fs/locks/lock-witness.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
-import { problemOf } from '../fs/open.ts';
+import { findDirectoryProblem } from '../fs/open.ts';
 import { mountWithFuseOptions } from '../fs/mount/mount-options.ts';
-import { found, ProbeFailure, type Line, type Measured, type Reading } from './examination.ts';
+import {
+  createDiagnosis,
+  ProbeFailure,
+  type DoctorMessage,
+  type ProbeMeasurement,
+  type ProbeReport,
+} from './examination.ts';
 import {
   AFTER_LOCK_PROBES,
   FILE_PROBES,
@@ -36,9 +42,9 @@ import {
   type LocalContext,
   type Probe,
 } from './local.ts';
-import { LOCK_PROBES, lockProcessIn } from './locks.ts';
+import { LOCK_PROBES, createLockProcess } from './locks.ts';
 import { PEER_PROBES } from './peer.ts';
-import { FCNTL_PROBE } from './other-kinds.ts';
+import { FCNTL_PROBE } from './other-lock-types.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -53,14 +59,14 @@ export interface DoctorTask {
 
 const LOCK_FILE = 'probe.lock';
 
-const send = (line: Line): void => {
+const send = (line: DoctorMessage): void => {
   // Ignore write errors: even if the parent has exited, the probes' files must still be removed.
   unlessFailing(() => writeSync(1, `${JSON.stringify(line)}\n`));
 };
 
 const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
 
-const measure = async (name: string, run: Probe<void>['run']): Promise<Measured> => {
+const measure = async (name: string, run: Probe<void>['run']): Promise<ProbeMeasurement> => {
   try {
     return await run();
   } catch (error) {
@@ -75,7 +81,7 @@ const passed = new Set<string>();
 /** Set when the parent has asked to stop or is gone. */
 let isStopped = false;
 
-const report = (reading: Reading, diagnoses: readonly Diagnosis[] = []): void => {
+const report = (reading: ProbeReport, diagnoses: readonly Diagnosis[] = []): void => {
   if (reading.outcome === 'passed') passed.add(reading.probe);
   send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
 };
@@ -102,7 +108,7 @@ const probeAll = async <T>(probes: readonly Probe<T>[], context: T): Promise<voi
 };
 
 /** Reports the owner and mode of `directory`. Throws a ProbeFailure if it cannot be used. */
-const checkDirectory = (directory: string): Measured => {
+const checkDirectory = (directory: string): ProbeMeasurement => {
   let status;
   try {
     status = statSync(directory);
@@ -123,15 +129,15 @@ const checkDirectory = (directory: string): Measured => {
     const code = errnoOf(error) === 'EROFS' ? 'mount-read-only' : 'directory-closed';
     throw new ProbeFailure(code, messageOf(error));
   }
-  const problem = problemOf(directory, lstatSync(directory));
+  const problem = findDirectoryProblem(directory, lstatSync(directory));
   const owner = `uid ${status.uid}, mode ${(status.mode & 0o7777).toString(8)}`;
   return {
     figure: owner,
-    diagnoses: problem === null ? [] : [found('directory-refused', `it ${problem}`)],
+    diagnoses: problem === null ? [] : [createDiagnosis('directory-refused', `it ${problem}`)],
   };
 };
 
-const makeProbeDirectories = (own: string, mount: MountFacts): Measured => {
+const makeProbeDirectories = (own: string, mount: MountFacts): ProbeMeasurement => {
   try {
     for (const path of [own, `${own}/left`, `${own}/right`, `${own}/publication`])
       mkdirSync(path, { mode: 0o700 });
@@ -145,7 +151,7 @@ const makeProbeDirectories = (own: string, mount: MountFacts): Measured => {
   return { figure: 'made' };
 };
 
-const removeProbeDirectories = async (own: string): Promise<Measured> => {
+const removeProbeDirectories = async (own: string): Promise<ProbeMeasurement> => {
   await removeGradually(own).catch((error: unknown) => {
     ignoreFailure(error);
     throw new ProbeFailure('left-behind', own, messageOf(error));
@@ -179,7 +185,7 @@ const examine = async (task: DoctorTask): Promise<void> => {
   const name = `.flockstep-doctor-${randomBytes(16).toString('hex')}`;
   const own = `${directory}/${name}`;
   send({ kind: 'creating', path: own });
-  const locks = lockProcessIn(directory, task.timeoutMs);
+  const locks = createLockProcess(directory, task.timeoutMs);
   const context: LocalContext = {
     isFuse: isFuse(mount.type),
     own,
@@ -187,7 +193,7 @@ const examine = async (task: DoctorTask): Promise<void> => {
     right: `${own}/right`,
     publication: `${own}/publication`,
     lockFile: `${own}/${LOCK_FILE}`,
-    witness: witnessBy(locks, `${name}/${LOCK_FILE}`),
+    witness: createLockWitness(locks, `${name}/${LOCK_FILE}`),
     timeoutMs: task.timeoutMs,
   };
   try {

@@ -8,23 +8,23 @@ import type { MountFacts } from '../fs/mount/mount.ts';
 import type { Doctor } from '../../base/records/generated/doctor.ts';
 
 /** The outcome of one probe. Probe names are stable, so that programs can match on them. */
-export type Reading = Readonly<Doctor['probes'][number]>;
+export type ProbeReport = Readonly<Doctor['probes'][number]>;
 
 /** A message from the child. `creating` names the directory that it is about to create. */
-export type Line =
+export type DoctorMessage =
   | { readonly kind: 'creating'; readonly path: string }
   | { readonly kind: 'mount'; readonly which: 'mount' | 'peerMount'; readonly mount: MountFacts }
   | { readonly kind: 'begin'; readonly probe: string }
   | {
       readonly kind: 'reading';
-      readonly reading: Reading;
+      readonly reading: ProbeReport;
       readonly diagnoses: readonly Diagnosis[];
     }
   | { readonly kind: 'error'; readonly code: string; readonly message: string }
   | { readonly kind: 'end' };
 
 /** The return value of a probe. */
-export interface Measured {
+export interface ProbeMeasurement {
   readonly figure: string;
   readonly diagnoses?: readonly Diagnosis[];
   /** True if the probe failed without throwing. */
@@ -40,7 +40,10 @@ export class ProbeFailure extends Error {
   }
 }
 
-export const found = (code: DiagnosisCode, detail: string): Diagnosis => ({ code, detail });
+export const createDiagnosis = (code: DiagnosisCode, detail: string): Diagnosis => ({
+  code,
+  detail,
+});
 
 const POLL_MS = 1;
 
@@ -61,7 +64,7 @@ export const until = async (
   }
 };
 
-export const milliseconds = (ms: number): string => `${ms.toFixed(ms < 10 ? 2 : 0)} ms`;
+export const formatMilliseconds = (ms: number): string => `${ms.toFixed(ms < 10 ? 2 : 0)} ms`;
 
 export const medianOf = (values: readonly number[]): number => {
   const sorted = values.toSorted((a, b) => a - b);

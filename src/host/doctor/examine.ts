@@ -13,14 +13,14 @@ import { removeGradually } from '../fs/remove-gradually.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 import { Child, type ChildEnd } from '../process/child.ts';
 import type { DoctorTask } from './child.ts';
-import { found, type Line, type Reading } from './examination.ts';
+import { createDiagnosis, type DoctorMessage, type ProbeReport } from './examination.ts';
 import { packageFile } from '../process/package-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-export interface Examination {
+export interface DirectoryExamination {
   readonly mount: MountFacts | null;
   readonly peerMount: MountFacts | null;
-  readonly readings: readonly Reading[];
+  readonly readings: readonly ProbeReport[];
   readonly diagnoses: readonly Diagnosis[];
 }
 
@@ -42,16 +42,16 @@ const STARTS_MAX = 4;
 
 /** What the child has reported so far. */
 class Session {
-  readonly readings: Reading[] = [];
+  readonly readings: ProbeReport[] = [];
   readonly diagnoses: Diagnosis[] = [];
   mount: MountFacts | null = null;
   peerMount: MountFacts | null = null;
   createdPath: string | null = null;
   /** The probe in progress. */
   current: { readonly probe: string; readonly beganMs: number } | null = null;
-  last: Extract<Line, { kind: 'end' | 'error' }> | null = null;
+  last: Extract<DoctorMessage, { kind: 'end' | 'error' }> | null = null;
 
-  take(line: Line): void {
+  take(line: DoctorMessage): void {
     switch (line.kind) {
       case 'creating':
         this.createdPath = line.path;
@@ -78,8 +78,11 @@ class Session {
     const limit = `${silenceMs / 1000} s`;
     const elapsedMs = Math.round(performance.now() - beganMs);
     this.readings.push({ probe, outcome: 'failed', figure: `nothing for ${limit}`, elapsedMs });
-    this.diagnoses.push(found('does-not-answer', `${probe} did not return within ${limit}`));
-    if (this.createdPath !== null) this.diagnoses.push(found('left-behind', this.createdPath));
+    this.diagnoses.push(
+      createDiagnosis('does-not-answer', `${probe} did not return within ${limit}`),
+    );
+    if (this.createdPath !== null)
+      this.diagnoses.push(createDiagnosis('left-behind', this.createdPath));
   }
 }
 
@@ -103,7 +106,7 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
   renewDeadline();
   child.readLines((line) => {
     startMs ??= performance.now() - spawnedMs;
-    session.take(JSON.parse(line) as Line);
+    session.take(JSON.parse(line) as DoctorMessage);
     renewDeadline();
   });
   stop.addEventListener('abort', requestStop, { once: true });
@@ -117,7 +120,7 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
  * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are diagnoses, not
  * errors.
  */
-export const examineDirectory = async (options: ExamineOptions): Promise<Examination> => {
+export const examineDirectory = async (options: ExamineOptions): Promise<DirectoryExamination> => {
   const session = new Session();
   const { status, signal, startError, timedOut } = await runChild(session, options);
   if (timedOut) session.noteTimeout(options.silenceMs);

@@ -22,17 +22,17 @@ import {
 import { inodeOf } from '../fs/file-stamp.ts';
 import { errnoOf, messageOf, isFlockstepError } from '../../base/errors/errors.ts';
 import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
-import { linkCountOf, mtimeStepOf, type SpaceFacts } from '../fs/mount/facts.ts';
-import { STEPS, type ProbeContext } from '../fs/mount/probes.ts';
+import { measureLinkCount, measureMtimeResolution, type SpaceFacts } from '../fs/mount/facts.ts';
+import { PROBE_STEPS, type ProbeContext } from '../fs/mount/probes.ts';
 import {
-  found,
+  createDiagnosis,
   until,
   medianOf,
-  milliseconds,
+  formatMilliseconds,
   ProbeFailure,
-  type Measured,
+  type ProbeMeasurement,
 } from './examination.ts';
-import { ROUND_DEADLINE_MS, toText, measureCarriers } from './carriers.ts';
+import { ROUND_DEADLINE_MS, formatRoundTrips, measureWriteModes } from './write-modes.ts';
 import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
@@ -47,7 +47,7 @@ export interface LocalContext extends ProbeContext {
 
 export interface Probe<Context = LocalContext> {
   readonly name: string;
-  readonly run: (context: Context) => Measured | Promise<Measured>;
+  readonly run: (context: Context) => ProbeMeasurement | Promise<ProbeMeasurement>;
   /** This probe is skipped unless these have passed. */
   readonly needs?: readonly string[];
 }
@@ -74,7 +74,7 @@ export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
   const message = messageOf(error);
   // Node's message gives only a number for some errors (EDQUOT, ESTALE).
   const named = errno === '' || message.includes(errno) ? message : `${errno}, ${message}`;
-  return found(CODE_BY_ERRNO[errno] ?? 'operation-refused', `${operation}: ${named}`);
+  return createDiagnosis(CODE_BY_ERRNO[errno] ?? 'operation-refused', `${operation}: ${named}`);
 };
 
 const operation = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
@@ -82,8 +82,8 @@ const operation = (name: LocalOperation, needs: readonly string[] = []): Probe =
   needs,
   run: async (context) => {
     const startedMs = performance.now();
-    await STEPS[name](context);
-    return { figure: milliseconds(performance.now() - startedMs) };
+    await PROBE_STEPS[name](context);
+    return { figure: formatMilliseconds(performance.now() - startedMs) };
   },
 });
 
@@ -96,15 +96,19 @@ const size = (bytes: number): string =>
     ? `${Math.round(bytes / BYTES_PER_MEBIBYTE)} MiB`
     : sizeText(bytes);
 
-export const spaceReading = (facts: SpaceFacts): Measured => {
+export const spaceReading = (facts: SpaceFacts): ProbeMeasurement => {
   const { bytesFree, bytesTotal, inodesFree, inodesTotal } = facts;
   const space = `${size(bytesFree)} of ${size(bytesTotal)}`;
   const inodes = inodesFree === null ? 'not counted' : `${inodesFree} of ${inodesTotal}`;
   return {
     figure: `${space} free, files: ${inodes}`,
     diagnoses: [
-      ...(bytesTotal > 0 && bytesFree < SPACE_LOW_BYTES ? [found('space-low', space)] : []),
-      ...(inodesFree !== null && inodesFree < INODES_LOW ? [found('inodes-low', inodes)] : []),
+      ...(bytesTotal > 0 && bytesFree < SPACE_LOW_BYTES
+        ? [createDiagnosis('space-low', space)]
+        : []),
+      ...(inodesFree !== null && inodesFree < INODES_LOW
+        ? [createDiagnosis('inodes-low', inodes)]
+        : []),
     ],
   };
 };
@@ -112,18 +116,20 @@ export const spaceReading = (facts: SpaceFacts): Measured => {
 const KIBIBYTES_64 = Buffer.alloc(64 * 1024, 0x2e);
 
 /** Writes, syncs and closes a mebibyte, to provoke the errors that a file system reports late. */
-const writeBack = ({ left }: LocalContext): Measured => {
+const writeBack = ({ left }: LocalContext): ProbeMeasurement => {
   const startedMs = performance.now();
   withFileSync(`${left}/bulk`, 'wx', (descriptor) => {
     for (let written = 0; written < BYTES_PER_MEBIBYTE; written += KIBIBYTES_64.length)
       writeSync(descriptor, KIBIBYTES_64);
     fsyncSync(descriptor);
   });
-  return { figure: `1 MiB written and synced in ${milliseconds(performance.now() - startedMs)}` };
+  return {
+    figure: `1 MiB written and synced in ${formatMilliseconds(performance.now() - startedMs)}`,
+  };
 };
 
 /** Returns the errno with which `act` fails, or '' if it succeeds. */
-const refusalOf = (act: () => void): string => {
+const errnoOfAttempt = (act: () => void): string => {
   try {
     act();
     return '';
@@ -134,12 +140,12 @@ const refusalOf = (act: () => void): string => {
 };
 
 /** Checks that link and O_EXCL refuse an existing name. Exclusive creation relies on both. */
-const createOnce = ({ left }: LocalContext): Measured => {
+const createOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const [first, second] = [`${left}/once-first`, `${left}/once-second`];
   writeFileSync(first, 'first', { flag: 'wx' });
   writeFileSync(second, 'second', { flag: 'wx' });
-  const linked = refusalOf(() => linkSync(second, first));
-  const opened = refusalOf(() => writeFileSync(first, 'third', { flag: 'wx' }));
+  const linked = errnoOfAttempt(() => linkSync(second, first));
+  const opened = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
   const figure = `link: ${linked || 'replaced it'}, O_EXCL: ${opened || 'opened it'}`;
   if (linked !== 'EEXIST' || opened !== 'EEXIST' || content !== 'first')
@@ -147,14 +153,14 @@ const createOnce = ({ left }: LocalContext): Measured => {
   return { figure };
 };
 
-const renameOverOpen = ({ left }: LocalContext): Measured => {
+const renameOverOpen = ({ left }: LocalContext): ProbeMeasurement => {
   const [source, target] = [`${left}/over-new`, `${left}/over-old`];
   writeFileSync(source, 'new');
   writeFileSync(target, 'old');
   return withFileSync(target, 'r', () => {
-    const refused = refusalOf(() => renameSync(source, target));
+    const refused = errnoOfAttempt(() => renameSync(source, target));
     if (refused === '') return { figure: 'replaced' };
-    return { figure: refused, diagnoses: [found('rename-over-open', refused)] };
+    return { figure: refused, diagnoses: [createDiagnosis('rename-over-open', refused)] };
   });
 };
 
@@ -163,7 +169,7 @@ const NUMBERS_TRIED = 48;
 /**
  * Checks that a file keeps its inode number across a rename and the creation of many other files.
  */
-const inodes = ({ left, right }: LocalContext): Measured => {
+const inodes = ({ left, right }: LocalContext): ProbeMeasurement => {
   const path = `${left}/numbered`;
   writeFileSync(path, 'x');
   const numberOf = (at: string): bigint => inodeOf(lstatSync(at, { bigint: true }));
@@ -181,7 +187,7 @@ const inodes = ({ left, right }: LocalContext): Measured => {
 
 const MODE = 0o640;
 
-const ownership = ({ left }: LocalContext): Measured => {
+const ownership = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/owned`;
   writeFileSync(path, '', { mode: MODE });
   const { uid, mode } = statSync(path);
@@ -195,9 +201,11 @@ const ownership = ({ left }: LocalContext): Measured => {
   return {
     figure,
     diagnoses: [
-      ...(isMapped ? [found('owner-mapped', `created by uid ${user}, belongs to uid ${uid}`)] : []),
+      ...(isMapped
+        ? [createDiagnosis('owner-mapped', `created by uid ${user}, belongs to uid ${uid}`)]
+        : []),
       ...(kept !== umasked
-        ? [found('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
+        ? [createDiagnosis('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
         : []),
     ],
     failed: isMapped,
@@ -207,7 +215,7 @@ const ownership = ({ left }: LocalContext): Measured => {
 const SKEW_REPORTED_MS = 2_000;
 
 /** For information only: no decision depends on file times. */
-const clock = ({ left }: LocalContext): Measured => {
+const clock = ({ left }: LocalContext): ProbeMeasurement => {
   const before = Date.now();
   writeFileSync(`${left}/clock`, `${before}`);
   const after = Date.now();
@@ -215,14 +223,14 @@ const clock = ({ left }: LocalContext): Measured => {
   const figure = `files are ${Math.abs(skewMs / 1000).toFixed(2)} s ${skewMs < 0 ? 'behind' : 'ahead'}`;
   return {
     figure,
-    diagnoses: Math.abs(skewMs) > SKEW_REPORTED_MS ? [found('clock-skew', figure)] : [],
+    diagnoses: Math.abs(skewMs) > SKEW_REPORTED_MS ? [createDiagnosis('clock-skew', figure)] : [],
   };
 };
 
 const NAMES_LISTED = 32;
 const LISTING_DEADLINE_MS = 2_000;
 
-const listing = async ({ right }: LocalContext): Promise<Measured> => {
+const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
   const names = Array.from({ length: NAMES_LISTED }, (_, index) => `listed-${index}`);
   readdirSync(right);
   for (const name of names) writeFileSync(`${right}/${name}`, '');
@@ -235,13 +243,13 @@ const listing = async ({ right }: LocalContext): Promise<Measured> => {
     const figure = `${listed()} of ${NAMES_LISTED} names ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
     throw new ProbeFailure('listing-late', figure);
   }
-  const figure = `${NAMES_LISTED} names, created and removed: within ${milliseconds(Math.max(madeMs, goneMs))}`;
+  const figure = `${NAMES_LISTED} names, created and removed: within ${formatMilliseconds(Math.max(madeMs, goneMs))}`;
   return { figure };
 };
 
-const registers = async ({ left }: LocalContext): Promise<Measured> => {
-  const { kept, fresh } = await measureCarriers(left, left);
-  const figure = `rewritten in place ${toText(kept)}, fresh name ${toText(fresh)}`;
+const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
+  const { kept, fresh } = await measureWriteModes(left, left);
+  const figure = `rewritten in place ${formatRoundTrips(kept)}, fresh name ${formatRoundTrips(fresh)}`;
   if (!kept.isBlind) return { figure };
   const detail = `not read back within ${ROUND_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure('register-late', detail, figure);
@@ -249,7 +257,7 @@ const registers = async ({ left }: LocalContext): Promise<Measured> => {
 
 const WATCH_DEADLINE_MS = 250;
 
-const watching = async ({ left }: LocalContext): Promise<Measured> => {
+const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const path = `${left}/watched`;
   writeFileSync(path, '0');
   let seen = false;
@@ -260,44 +268,47 @@ const watching = async ({ left }: LocalContext): Promise<Measured> => {
   } catch (error) {
     ignoreFailure(error);
     const figure = errnoOf(error) ?? messageOf(error);
-    return { figure, diagnoses: [found('watch-unavailable', figure)] };
+    return { figure, diagnoses: [createDiagnosis('watch-unavailable', figure)] };
   }
   try {
     const startedMs = performance.now();
     writeFileSync(path, '1', { flag: 'r+' });
     await until(() => seen, WATCH_DEADLINE_MS);
-    if (seen) return { figure: `notified after ${milliseconds(performance.now() - startedMs)}` };
+    if (seen)
+      return { figure: `notified after ${formatMilliseconds(performance.now() - startedMs)}` };
     const figure = `nothing within ${WATCH_DEADLINE_MS} ms`;
-    return { figure, diagnoses: [found('watch-unavailable', figure)] };
+    return { figure, diagnoses: [createDiagnosis('watch-unavailable', figure)] };
   } finally {
     watcher.close();
   }
 };
 
-const times = ({ lockFile }: LocalContext): Measured => {
-  const linkCount = linkCountOf(lockFile);
-  const stepNs = mtimeStepOf(lockFile);
+const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
+  const linkCount = measureLinkCount(lockFile);
+  const stepNs = measureMtimeResolution(lockFile);
   const step =
     stepNs === null ? 'cannot be set' : stepNs >= 1e6 ? `${stepNs / 1e6} ms` : '1 µs or finer';
   return {
     figure: `step of times ${step}, links counted: ${linkCount ?? 'none made'}`,
     diagnoses: [
-      ...(stepNs !== null && stepNs >= 1e9 ? [found('times-coarse', step)] : []),
-      ...(linkCount === 2 ? [] : [found('link-count', `${linkCount ?? 'no link'} instead of 2`)]),
+      ...(stepNs !== null && stepNs >= 1e9 ? [createDiagnosis('times-coarse', step)] : []),
+      ...(linkCount === 2
+        ? []
+        : [createDiagnosis('link-count', `${linkCount ?? 'no link'} instead of 2`)]),
     ],
   };
 };
 
 const REREADS = 21;
 
-const rereading = ({ left }: LocalContext): Measured => {
+const rereading = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/current`;
   const samples = Array.from({ length: REREADS }, () => {
     const startedMs = performance.now();
     readFileSync(path);
     return performance.now() - startedMs;
   });
-  return { figure: `${milliseconds(medianOf(samples))}, median of ${REREADS}` };
+  return { figure: `${formatMilliseconds(medianOf(samples))}, median of ${REREADS}` };
 };
 
 /** These run before the lock probes, and do not use the lock file. */

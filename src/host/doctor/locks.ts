@@ -21,21 +21,26 @@ import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
 import { answerText, askUntilFree, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
 import { closeQuietly } from '../fs/read.ts';
-import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
+import {
+  createDiagnosis,
+  ProbeFailure,
+  formatMilliseconds,
+  type ProbeMeasurement,
+} from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../fs/descriptors.ts';
-import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { DIAGNOSIS_OF_FAILURE } from '../../base/mounts/mount-diagnoses.ts';
 
 export const lockFailureCode = (text: string): DiagnosisCode =>
-  DIAGNOSIS_OF_FAILURE[decodeFailure(text).kind] ?? 'lock-failed';
+  DIAGNOSIS_OF_FAILURE[decodeProofFailure(text).kind] ?? 'lock-failed';
 
 /**
  * Creates a helper process that locks files under `root`. Its own timeout is doubled, so that the
  * deadline passed to `witness.ask` expires first and reports the hang.
  */
-export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
+export const createLockProcess = (root: string, timeoutMs: number): LockProcess =>
   new LockProcess({ root, callTimeoutMs: 2 * timeoutMs });
 
 const withLockFile = async <T>(
@@ -56,7 +61,7 @@ const withLockFile = async <T>(
  * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
  * taken.
  */
-export const whileHeld = <T>(path: string, act: () => Promise<T>): Promise<T> =>
+export const withFlockHeld = <T>(path: string, act: () => Promise<T>): Promise<T> =>
   withLockFile(path, constants.O_RDWR, (descriptor) => {
     const own = tryFlock(descriptor);
     if (own.kind === 'contended')
@@ -77,22 +82,24 @@ const expectAnswer = (
   throw new ProbeFailure(otherwise, `another process: ${text}`);
 };
 
-const exclusion = async (context: LocalContext): Promise<Measured> => {
+const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const { lockFile, witness, timeoutMs } = context;
   writeFileSync(lockFile, '', { flag: 'wx' });
   expectAnswer(await witness.ask(timeoutMs), 'acquired', 'lock-refused-free');
   const startedMs = performance.now();
-  const answer = await whileHeld(lockFile, () => witness.ask(timeoutMs));
+  const answer = await withFlockHeld(lockFile, () => witness.ask(timeoutMs));
   expectAnswer(answer, 'contended', 'lock-granted-twice');
-  return { figure: `kept out another process, ${milliseconds(performance.now() - startedMs)}` };
+  return {
+    figure: `kept out another process, ${formatMilliseconds(performance.now() - startedMs)}`,
+  };
 };
 
-const release = async ({ witness, timeoutMs }: LocalContext): Promise<Measured> => {
+const release = async ({ witness, timeoutMs }: LocalContext): Promise<ProbeMeasurement> => {
   const startedMs = performance.now();
   const answer = await askUntilFree(witness, timeoutMs);
   expectAnswer(answer, 'acquired', 'lock-not-released');
   return {
-    figure: `taken by another process after ${milliseconds(performance.now() - startedMs)}`,
+    figure: `taken by another process after ${formatMilliseconds(performance.now() - startedMs)}`,
   };
 };
 
@@ -113,7 +120,7 @@ const lockOutcomeText = (descriptor: number): string => {
  * Locks a read-write descriptor twice. Returns both outcomes, and whether the lock is still held
  * afterwards.
  */
-const holderAnswers = ({
+const lockTwice = ({
   lockFile,
   witness,
   timeoutMs,
@@ -130,8 +137,8 @@ const holderAnswers = ({
     return { first, again, isKept };
   });
 
-const descriptors = async (context: LocalContext): Promise<Measured> => {
-  const write = await holderAnswers(context);
+const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
+  const write = await lockTwice(context);
   const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
   const figure = `read-write: ${write.first}, again: ${write.again}, read-only: ${read}`;
   if (write.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
@@ -141,8 +148,10 @@ const descriptors = async (context: LocalContext): Promise<Measured> => {
   return {
     figure,
     diagnoses: [
-      ...(read === 'acquired' ? [] : [found('lock-read-only', read)]),
-      ...(write.again === 'acquired' ? [] : [found('lock-asked-once', `again: ${write.again}`)]),
+      ...(read === 'acquired' ? [] : [createDiagnosis('lock-read-only', read)]),
+      ...(write.again === 'acquired'
+        ? []
+        : [createDiagnosis('lock-asked-once', `again: ${write.again}`)]),
     ],
   };
 };
@@ -150,7 +159,7 @@ const descriptors = async (context: LocalContext): Promise<Measured> => {
 const hex = (number: bigint): string => number.toString(16).padStart(2, '0');
 
 /** True if `listing`, the text of /proc/locks, has a lock of this type on the file. */
-export const isListed = (
+export const isInProcLocks = (
   listing: string,
   file: { device: bigint; inode: bigint },
   type: 'FLOCK' | 'POSIX' = 'FLOCK',
@@ -168,11 +177,11 @@ export const isListed = (
  * /proc/locks lists a flock only if the file system does not handle it. For other file systems the
  * list proves nothing, because the kernel keeps a copy of their locks.
  */
-const keeper = async ({ lockFile, isFuse }: LocalContext): Promise<Measured> => {
+const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<ProbeMeasurement> => {
   if (!isFuse) return { figure: 'known for FUSE file systems only' };
-  const listing = await whileHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
+  const listing = await withFlockHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
   const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
-  if (!isListed(listing, fileStatusOf(status))) return { figure: 'the file system' };
+  if (!isInProcLocks(listing, fileStatusOf(status))) return { figure: 'the file system' };
   const detail = 'flock is listed in /proc/locks of this host';
   throw new ProbeFailure('lock-kept-here', detail, 'this kernel alone');
 };
@@ -181,5 +190,5 @@ export const LOCK_PROBES: readonly Probe[] = [
   { name: 'lock_exclusion', run: exclusion },
   { name: 'lock_release', run: release, needs: ['lock_exclusion'] },
   { name: 'lock_descriptors', run: descriptors, needs: ['lock_release'] },
-  { name: 'lock_keeper', run: keeper, needs: ['lock_descriptors'] },
+  { name: 'lock_keeper', run: probeLockScope, needs: ['lock_descriptors'] },
 ];

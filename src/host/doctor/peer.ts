@@ -15,17 +15,23 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { deviceText } from '../fs/mount/identity.ts';
-import { askUntilFree, witnessBy, type LockWitness } from '../fs/locks/lock-witness.ts';
-import { ROUND_DEADLINE_MS, toText, touch, measureCarriers } from './carriers.ts';
-import { found, until, milliseconds, ProbeFailure, type Measured } from './examination.ts';
+import { askUntilFree, createLockWitness, type LockWitness } from '../fs/locks/lock-witness.ts';
+import { ROUND_DEADLINE_MS, formatRoundTrips, touch, measureWriteModes } from './write-modes.ts';
+import {
+  createDiagnosis,
+  until,
+  formatMilliseconds,
+  ProbeFailure,
+  type ProbeMeasurement,
+} from './examination.ts';
 import type { Probe } from './local.ts';
-import { lockFailureCode, lockProcessIn, whileHeld } from './locks.ts';
-import { peerCreateOnce, peerFcntl, VISIBLE_MS_MAX, type PeerContext } from './other-kinds.ts';
+import { lockFailureCode, createLockProcess, withFlockHeld } from './locks.ts';
+import { peerCreateOnce, peerFcntl, VISIBLE_MS_MAX, type PeerContext } from './other-lock-types.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
 
 /** Checks that the other mount lists the probes' directory, and a new file in it. */
-const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
+const sameDirectory = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   const mark = `same-${process.pid}`;
   touch(`${own}/${mark}`);
   const isVisible = (): boolean =>
@@ -35,16 +41,16 @@ const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
         readdirSync(parentOf(peer)).includes(baseName(peer)) && readdirSync(peer).includes(mark),
     ) ?? false;
   const seenMs = await until(isVisible, VISIBLE_MS_MAX);
-  if (seenMs !== null) return { figure: `seen after ${milliseconds(seenMs)}` };
+  if (seenMs !== null) return { figure: `seen after ${formatMilliseconds(seenMs)}` };
   const detail = `${baseName(peer)} is not listed there within ${VISIBLE_MS_MAX / 1000} s`;
   throw new ProbeFailure('peer-other-directory', detail);
 };
 
-const clients = ({ own, peer }: PeerContext): Measured => {
+const clients = ({ own, peer }: PeerContext): ProbeMeasurement => {
   const [here, there] = [own, peer].map((path) => deviceText(statSync(path, { bigint: true }).dev));
   const isOne = here === there;
   const figure = isOne ? `one, superblock ${here}` : `two, superblocks ${here} and ${there}`;
-  return { figure, diagnoses: isOne ? [found('peer-same-client', figure)] : [] };
+  return { figure, diagnoses: isOne ? [createDiagnosis('peer-same-client', figure)] : [] };
 };
 
 /** Holds the lock through one mount while a process tries it through the other. */
@@ -54,7 +60,7 @@ const crossLock = async (
   other: LockWitness,
   timeoutMs: number,
 ): Promise<string> => {
-  const held = await whileHeld(holder, () => other.ask(timeoutMs));
+  const held = await withFlockHeld(holder, () => other.ask(timeoutMs));
   if (held === 'acquired') {
     const detail = `${label}: acquired a lock that is held`;
     throw new ProbeFailure('peer-lock-not-exclusive', detail, `${label}: not exclusive`);
@@ -62,20 +68,30 @@ const crossLock = async (
   if (held !== 'contended') throw new ProbeFailure(lockFailureCode(held.failed), held.failed);
   const startedMs = performance.now();
   const free = await askUntilFree(other, timeoutMs);
-  if (free === 'acquired') return milliseconds(performance.now() - startedMs);
+  if (free === 'acquired') return formatMilliseconds(performance.now() - startedMs);
   const text = free === 'contended' ? `still refused after ${timeoutMs} ms` : free.failed;
   throw new ProbeFailure('peer-lock-not-released', text, `${label}: ${text}`);
 };
 
-const locking = async ({ own, peer, timeoutMs }: PeerContext): Promise<Measured> => {
+const locking = async ({ own, peer, timeoutMs }: PeerContext): Promise<ProbeMeasurement> => {
   const name = 'peer.lock';
   touch(`${own}/${name}`);
   await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
-  const here = lockProcessIn(own, timeoutMs);
-  const there = lockProcessIn(peer, timeoutMs);
+  const here = createLockProcess(own, timeoutMs);
+  const there = createLockProcess(peer, timeoutMs);
   try {
-    const out = await crossLock('held here', `${own}/${name}`, witnessBy(there, name), timeoutMs);
-    const back = await crossLock('held there', `${peer}/${name}`, witnessBy(here, name), timeoutMs);
+    const out = await crossLock(
+      'held here',
+      `${own}/${name}`,
+      createLockWitness(there, name),
+      timeoutMs,
+    );
+    const back = await crossLock(
+      'held there',
+      `${peer}/${name}`,
+      createLockWitness(here, name),
+      timeoutMs,
+    );
     return { figure: `excludes both ways; free again after ${out} and ${back}` };
   } finally {
     there.close();
@@ -84,18 +100,18 @@ const locking = async ({ own, peer, timeoutMs }: PeerContext): Promise<Measured>
 };
 
 /** Checks that the next holder of the lock reads what the previous one wrote under it. */
-const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
+const dataUnderLock = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   const [lock, data] = ['data.lock', 'data'];
   touch(`${own}/${lock}`);
   writeFileSync(`${own}/${data}`, 'old', { flush: true });
   await until(() => readdirSync(peer).includes(data), VISIBLE_MS_MAX);
   // Prime the second mount's cache, without which a stale read could not occur.
   readFileSync(`${peer}/${data}`, 'latin1');
-  await whileHeld(`${own}/${lock}`, async () => {
+  await withFlockHeld(`${own}/${lock}`, async () => {
     writeFileSync(`${own}/${data}`, 'new!', { flush: true });
     writeFileSync(`${own}/${data}-fresh`, 'new!', { flag: 'wx', flush: true });
   });
-  const [reopened, listed] = await whileHeld(`${peer}/${lock}`, async () => [
+  const [reopened, listed] = await withFlockHeld(`${peer}/${lock}`, async () => [
     readFileSync(`${peer}/${data}`, 'latin1') === 'new!',
     readdirSync(peer).includes(`${data}-fresh`) &&
       readFileSync(`${peer}/${data}-fresh`, 'latin1') === 'new!',
@@ -109,29 +125,30 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
 /** A longer delay is reported as a diagnosis. */
 const LATE_MS = 250;
 
-const carriers = async ({ own, peer }: PeerContext): Promise<Measured> => {
-  const { kept, fresh } = await measureCarriers(own, peer);
-  const figure = `rewritten in place ${toText(kept)}; fresh name ${toText(fresh)}`;
+const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
+  const { kept, fresh } = await measureWriteModes(own, peer);
+  const figure = `rewritten in place ${formatRoundTrips(kept)}; fresh name ${formatRoundTrips(fresh)}`;
   if (kept.isBlind && fresh.isBlind) throw new ProbeFailure('peer-blind', figure);
-  const isLate = (carrier: typeof kept): boolean => carrier.isBlind || carrier.medianMs > LATE_MS;
+  const isLate = (writeMode: typeof kept): boolean =>
+    writeMode.isBlind || writeMode.medianMs > LATE_MS;
   const better = !fresh.isBlind && (kept.isBlind || fresh.medianMs < kept.medianMs);
   return {
     figure: `${figure}: ${better ? 'a fresh name' : 'in place'} is quicker`,
     diagnoses: [
-      ...(isLate(kept) ? [found('peer-in-place-late', toText(kept))] : []),
-      ...(isLate(fresh) ? [found('peer-listing-late', toText(fresh))] : []),
+      ...(isLate(kept) ? [createDiagnosis('peer-in-place-late', formatRoundTrips(kept))] : []),
+      ...(isLate(fresh) ? [createDiagnosis('peer-listing-late', formatRoundTrips(fresh))] : []),
     ],
   };
 };
 
 const delayText = (ms: number | null): string =>
-  ms === null ? `> ${ROUND_DEADLINE_MS / 1000} s` : milliseconds(ms);
+  ms === null ? `> ${ROUND_DEADLINE_MS / 1000} s` : formatMilliseconds(ms);
 
 /**
  * Measures how long the other mount caches a failed lookup, and the content of a file replaced by a
  * rename.
  */
-const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
+const names = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   const early = existsSync(`${peer}/early`);
   touch(`${own}/early`);
   const byNameMs = await until(() => early || existsSync(`${peer}/early`), ROUND_DEADLINE_MS);
@@ -148,7 +165,7 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const missing = `a name that was missing, by name: ${delayText(byNameMs)}`;
   return {
     figure: `${missing}; replaced by a rename: ${delayText(replacedMs)}`,
-    diagnoses: isLate ? [found('peer-names-cached', missing)] : [],
+    diagnoses: isLate ? [createDiagnosis('peer-names-cached', missing)] : [],
   };
 };
 
@@ -159,6 +176,6 @@ export const PEER_PROBES: readonly Probe<PeerContext>[] = [
   { name: 'peer_data', run: dataUnderLock, needs: ['peer_lock'] },
   { name: 'peer_fcntl', run: peerFcntl, needs: ['peer_directory', 'fcntl_lock'] },
   { name: 'peer_create_once', run: peerCreateOnce, needs: ['peer_directory', 'create_once'] },
-  { name: 'peer_carriers', run: carriers, needs: ['peer_directory'] },
+  { name: 'peer_carriers', run: probeWriteModes, needs: ['peer_directory'] },
   { name: 'peer_names', run: names, needs: ['peer_directory'] },
 ];

@@ -53,5 +53,5 @@ export class CollectionBudget implements RemovalObserver {
 }
 
 /** Removes a file, a link or a directory tree of any depth. */
-export const collect = (root: FilePath, budget: CollectionBudget): Promise<void> =>
+export const removeWithinBudget = (root: FilePath, budget: CollectionBudget): Promise<void> =>
   new TreeRemoval(root, budget).removeAll();

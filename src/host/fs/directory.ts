@@ -31,7 +31,7 @@ import { appendChunks } from './append.ts';
 import {
   fsyncDirectory,
   isDirectoryAt,
-  makeDirectoriesTogether,
+  createDirectoryBatch,
   makeDirectoryDurable,
   removeEmptyDirectory,
   renameIfPresent,
@@ -42,14 +42,20 @@ import {
 } from './durable.ts';
 import { callsFor, noteJobDirectory } from './file-calls.ts';
 import { existsNow } from './file-stamp.ts';
-import { HeldFolder } from './registers/held-folder.ts';
-import { isOnNfs, keepsOwnTime, mountOf } from './mount/mount.ts';
+import { HeldDirectory } from './registers/held-directory.ts';
+import { isOnNfs, isLocalFileSystem, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
 import { supportsDirectReads, writeRequestBytesOf } from './mount/nfs.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt, type CreateOnceRequest } from './publish.ts';
-import { examineFile, readFilePart, readRegularFile, listNames, readWholeFile } from './read.ts';
+import {
+  examineFile,
+  readFilePart,
+  readRegularFile,
+  listNamesSync,
+  readWholeFile,
+} from './read.ts';
 import { syncFile } from './user-files.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
@@ -97,7 +103,7 @@ export class RealDirectory implements SharedDirectory {
    * An open handle on the directory of registers. It is held only while this process has a
    * register, so that a read-only observer does not keep the mount busy.
    */
-  readonly #registers = new HeldFolder();
+  readonly #registers = new HeldDirectory();
   /** Known once this process has a register. */
   private hasDirectReads = false;
   /** The number of creations and removals in progress. */
@@ -173,7 +179,7 @@ export class RealDirectory implements SharedDirectory {
     const hostPath = this.hostPath(path);
     // Reopen the directory each time: on NFS, rewinding an open handle returns a stale listing for
     // 29 s.
-    return timeBlocking('readdir', hostPath, () => listNames(hostPath))?.sort() ?? null;
+    return timeBlocking('readdir', hostPath, () => listNamesSync(hostPath))?.sort() ?? null;
   }
 
   prefetcher(): Prefetcher | null {
@@ -328,7 +334,7 @@ export class RealDirectory implements SharedDirectory {
     const pending = [...new Set(paths.flatMap((path) => withParents(this.hostPath(path))))].filter(
       (hostPath) => !this.#durableDirectories.has(hostPath) || !isDirectoryAt(hostPath),
     );
-    await makeDirectoriesTogether(pending, options);
+    await createDirectoryBatch(pending, options);
     for (const hostPath of pending) this.#durableDirectories.set(hostPath, true);
   }
 
@@ -337,7 +343,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   keepsOwnTime(): boolean {
-    this.#ownTime ??= keepsOwnTime(this.root);
+    this.#ownTime ??= isLocalFileSystem(this.root);
     return this.#ownTime;
   }
 

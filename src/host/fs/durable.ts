@@ -226,7 +226,7 @@ const statusOrNull = (path: string | Buffer): BigIntStats | null =>
     () => lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null,
   );
 
-const lookAt = (path: string | Buffer): Promise<BigIntStats | null> =>
+const lstatOrNull = (path: string | Buffer): Promise<BigIntStats | null> =>
   callsFor(path)
     .lstat(path)
     .catch(asStoreError('look at', String(path)));
@@ -263,12 +263,12 @@ const isMkdirRace = (error: unknown, path: string): boolean => {
  */
 export const makeDirectoryOnce = async (path: string): Promise<void> => {
   const untilMs = performance.now() + MKDIR_RACE_MS;
-  while (!isDirectory(path, await lookAt(path)))
+  while (!isDirectory(path, await lstatOrNull(path)))
     try {
       await callsFor(path).mkdir(path, DIRECTORY_MODE);
       return;
     } catch (error) {
-      if (isDirectory(path, await lookAt(path))) return;
+      if (isDirectory(path, await lstatOrNull(path))) return;
       if (performance.now() >= untilMs || !isMkdirRace(error, path))
         throw storeError('create directory', path, error);
       await sleep(MKDIR_RETRY_MS);
@@ -290,7 +290,7 @@ const confirmDirectory = async (path: string): Promise<void> => {
  * creating a file in it syncs it, so `keepsEmpty`, which also syncs the new directories, is needed
  * only if they must survive a crash while empty.
  */
-export const makeDirectoriesTogether = async (
+export const createDirectoryBatch = async (
   paths: readonly string[],
   { keepsEmpty }: { readonly keepsEmpty: boolean },
 ): Promise<void> => {
@@ -318,7 +318,7 @@ export const makeDirectoriesTogether = async (
  * Creates one directory under an existing parent. Syncs the directory first, and then the parent.
  */
 export const makeDirectoryDurable = (path: string): Promise<void> =>
-  makeDirectoriesTogether([path], { keepsEmpty: true });
+  createDirectoryBatch([path], { keepsEmpty: true });
 
 const leadsToDirectory = (path: string): boolean =>
   unlessFailing(() => statSync(path).isDirectory()) ?? false;
@@ -345,12 +345,12 @@ export const renameWithRetry = async (
   source: string | Buffer,
   target: string | Buffer,
 ): Promise<void> => {
-  const ours = await lookAt(source);
+  const ours = await lstatOrNull(source);
   for (const delayMs of [...BUSY_DELAYS_MS, null]) {
     try {
       return await rename(source, target);
     } catch (error) {
-      if (ours !== null && isSameFile(ours, await lookAt(target))) return;
+      if (ours !== null && isSameFile(ours, await lstatOrNull(target))) return;
       if (delayMs === null || !BUSY_ERRNOS.has(errnoOf(error) ?? '')) throw error;
       await sleep(delayMs);
     }

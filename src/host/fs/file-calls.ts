@@ -11,7 +11,7 @@
  */
 import * as fs from 'node:fs';
 import { errnoOf } from '../../base/errors/errors.ts';
-import { keepsOwnTime } from './mount/mount.ts';
+import { isLocalFileSystem } from './mount/mount.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 
@@ -133,7 +133,8 @@ export const callsFor = (path: Path): FileCalls => {
   for (const directory of directories.keys())
     if (directory.length > deepest.length && isAtOrBelow(text, directory)) deepest = directory;
   if (deepest === '') return pooledCalls;
-  const calls = directories.get(deepest) ?? (keepsOwnTime(deepest) ? blockingCalls : pooledCalls);
+  const calls =
+    directories.get(deepest) ?? (isLocalFileSystem(deepest) ? blockingCalls : pooledCalls);
   directories.set(deepest, calls);
   return calls;
 };

@@ -20,11 +20,11 @@ import type { Stamp } from '../../base/records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
 import { callsForInput, lstatAsync, statAsync } from './input-calls.ts';
 import {
-  targetOfAsync,
+  linkTargetOfAsync,
   renewDirectoryAsync,
   renewLinkAsync,
   renewName,
-  targetOf,
+  linkTargetOf,
 } from './name-cache.ts';
 import { FOLLOWING_FLAGS, isGone, withOpened, withOpenedSync } from './read.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -51,7 +51,7 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
   }
   const parent = directoryOf(path);
   if (String(parent) === String(path) || freshStatus(parent) === null) return null;
-  const target = targetOf(path);
+  const target = linkTargetOf(path);
   return target === null ? cachedStatus(path) : foundStatus(target);
 };
 
@@ -107,7 +107,7 @@ const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | nu
   }
   const above = directoryOf(path);
   if (String(above) === String(path) || (await freshStatusAsync(above)) === null) return null;
-  const target = await targetOfAsync(path);
+  const target = await linkTargetOfAsync(path);
   return target === null ? cachedStatusAsync(path) : foundStatusAsync(target);
 };
 
@@ -123,7 +123,7 @@ export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntSta
 /** Node reports an inode number of 2^63 or more, as on GlusterFS and BeeGFS, as a negative one. */
 export const inodeOf = ({ ino }: BigIntStats): bigint => BigInt.asUintN(64, ino);
 
-export const identityOf = (status: BigIntStats): FileIdentity => ({
+export const fileIdentityOf = (status: BigIntStats): FileIdentity => ({
   device: String(status.dev),
   inode: String(inodeOf(status)),
 });
@@ -216,7 +216,7 @@ export interface FileTimes {
   readonly changedMs: number;
 }
 
-export const timesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
+export const fileTimesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
   modifiedMs: Number(mtimeNs) / 1e6,
   changedMs: Number(ctimeNs) / 1e6,
 });

@@ -79,7 +79,7 @@ const localDirectories = new BoundedMap<Promise<boolean>>(DIRECTORIES_REMEMBERED
 const isLocalDirectory = (directory: Path): Promise<boolean> => {
   const text = String(directory);
   const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
-  return localDirectories.remembered(key, () =>
+  return localDirectories.getOrCompute(key, () =>
     withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)),
   );
 };

@@ -30,10 +30,10 @@ import {
 } from './durable.ts';
 import { isSameFile } from './file-stamp.ts';
 import { createOnceAt } from './publish.ts';
-import { readRegularFile, listNames } from './read.ts';
+import { readRegularFile, listNamesSync } from './read.ts';
 import { closeAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
+import { parseJournalGenerations, segmentsIn } from '../../base/records/journal-names.ts';
 import { pooledCalls } from './file-calls.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
@@ -45,7 +45,7 @@ const CREATE_ATTEMPTS_MAX = 4;
 
 const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
 
-const listOf = (path: string): string[] => listNames(path) ?? [];
+const listOf = (path: string): string[] => listNamesSync(path) ?? [];
 
 const isOpenAt = (descriptor: number, path: string): boolean =>
   unlessFailing(() =>
@@ -213,7 +213,7 @@ export class DirectoryJournalFiles implements JournalFiles {
   }
 
   lives(): number[] {
-    return livesIn(listOf(this.#livesPath));
+    return parseJournalGenerations(listOf(this.#livesPath));
   }
 
   segments(): SegmentName[] {

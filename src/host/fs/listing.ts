@@ -14,7 +14,7 @@ import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { fileLanes } from './lanes.ts';
 
-export interface Listed {
+export interface ListedEntry {
   readonly bytes: Buffer;
   readonly entry: Dirent;
 }
@@ -55,8 +55,11 @@ const isVanishedEntry = (error: unknown): boolean =>
  * the master's other calls. Such entries are common on NFS, which returns types for a large
  * directory only while its names are being looked up.
  */
-const readEntries = async (path: string | Buffer, batchSize: number): Promise<Listed[] | null> => {
-  const listed = new Map<string, Listed>();
+const readEntries = async (
+  path: string | Buffer,
+  batchSize: number,
+): Promise<ListedEntry[] | null> => {
+  const listed = new Map<string, ListedEntry>();
   // Names are read as bytes, because they need not be UTF-8. Node's types lack this option.
   const options = { encoding: 'buffer' as BufferEncoding, bufferSize: batchSize };
   const { isQuick } = callsFor(path);
@@ -82,7 +85,7 @@ const readEntries = async (path: string | Buffer, batchSize: number): Promise<Li
   }
 };
 
-export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
+export const listEntries = (path: string | Buffer): Promise<ListedEntry[]> =>
   retryInputRead(
     async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
   );

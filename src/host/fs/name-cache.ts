@@ -52,18 +52,18 @@ const markRenewed = (key: string): void => void renewed.set(key, true);
 
 const isTop = (path: Path): boolean => String(directoryOf(path)) === String(path);
 
-export const besideLink = (path: Path, target: Buffer): Path =>
+export const resolveLinkTarget = (path: Path, target: Buffer): Path =>
   target.indexOf('/') === 0 ? target : pathBelow(directoryOf(path), target);
 
 /** Returns the target of a symbolic link, or null if `path` is not a link. */
-export const targetOf = (path: Path): Path | null =>
-  unlessFailing(() => besideLink(path, readlinkSync(path, 'buffer')));
+export const linkTargetOf = (path: Path): Path | null =>
+  unlessFailing(() => resolveLinkTarget(path, readlinkSync(path, 'buffer')));
 
 /** The asynchronous form of `linkTargetOf`. It blocks only on a local disk. */
-export const targetOfAsync = async (path: Path): Promise<Path | null> =>
+export const linkTargetOfAsync = async (path: Path): Promise<Path | null> =>
   (await callsInDirectory(directoryOf(path)))
     .readlink(path)
-    .then((target) => besideLink(path, target), onFailure(null));
+    .then((target) => resolveLinkTarget(path, target), onFailure(null));
 
 const renewDirectory = (directory: Path, links: number): void => {
   const key = keyOf(directory);
@@ -73,7 +73,7 @@ const renewDirectory = (directory: Path, links: number): void => {
     closeQuietly(openFresh(directory, FLAGS));
   } catch (error) {
     ignoreFailure(error);
-    const target = links < LINKS_MAX ? targetOf(directory) : null;
+    const target = links < LINKS_MAX ? linkTargetOf(directory) : null;
     if (target !== null) renewDirectory(target, links + 1);
   }
   markRenewed(key);
@@ -85,7 +85,7 @@ const renewDirectory = (directory: Path, links: number): void => {
  */
 export const renewName = (path: Path, links = 0): void => {
   renewDirectory(directoryOf(path), links);
-  const target = links < LINKS_MAX ? targetOf(path) : null;
+  const target = links < LINKS_MAX ? linkTargetOf(path) : null;
   if (target !== null) renewName(target, links + 1);
 };
 
@@ -107,7 +107,7 @@ const openDirectoryAsync = async (directory: Path, links: number): Promise<void>
     await closeWith(calls, await openWith(calls, directory, FLAGS));
   } catch (error) {
     ignoreFailure(error);
-    const target = links < LINKS_MAX ? await targetOfAsync(directory) : null;
+    const target = links < LINKS_MAX ? await linkTargetOfAsync(directory) : null;
     if (target !== null) await renewDirectoryAsync(target, links + 1);
   }
   markRenewed(keyOf(directory));
@@ -128,7 +128,7 @@ export const renewDirectoryAsync = async (directory: Path, links = 0): Promise<v
 
 /** Refreshes the directories leading to the target of an item's file that is a symbolic link. */
 export const renewLinkAsync = async (path: Path, links = 0): Promise<void> => {
-  const target = links < LINKS_MAX ? await targetOfAsync(path) : null;
+  const target = links < LINKS_MAX ? await linkTargetOfAsync(path) : null;
   if (target === null) return;
   await renewDirectoryAsync(directoryOf(target));
   await renewLinkAsync(target, links + 1);

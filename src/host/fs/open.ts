@@ -82,11 +82,11 @@ const statusOf = (path: string): Stats | null => {
   }
 };
 
-const makeMissing = async (path: string, parents: boolean): Promise<void> => {
+const createMissing = async (path: string, parents: boolean): Promise<void> => {
   const parent = dirname(path);
   if (statusOf(parent) === null) {
     if (!parents) throw refuse(path, `does not exist, nor does ${parent}; create ${parent} first`);
-    await makeMissing(parent, parents);
+    await createMissing(parent, parents);
   }
   try {
     await makeDirectoryDurable(path);
@@ -131,7 +131,7 @@ const MODES_IGNORED =
   'of WSL do; choose a directory on a Linux file system, such as one in your home';
 
 /** The most relevant reason why a directory is unusable, or null. */
-export const problemOf = (path: string, status: Stats): string | null => {
+export const findDirectoryProblem = (path: string, status: Stats): string | null => {
   if (status.isSymbolicLink()) return 'is a symbolic link; specify the directory itself';
   if (!status.isDirectory()) return 'is not a directory; choose another path';
   const user = process.geteuid?.() ?? 0;
@@ -155,7 +155,7 @@ const canonicalParent = (path: string): string => {
 };
 
 /** Returns the absolute path of a directory that this process may work in. Throws E_DIRECTORY. */
-const checkedDirectory = async (given: string, options: OpenOptions): Promise<string> => {
+const validateDirectory = async (given: string, options: OpenOptions): Promise<string> => {
   // Refresh the name cache, because another host may have renamed the directory and created a new
   // one.
   await renewDirectoryAsync(dirname(resolve(given)));
@@ -167,11 +167,11 @@ const checkedDirectory = async (given: string, options: OpenOptions): Promise<st
       const remedy = options.create === false ? 'create it, pass `create`,' : 'create it,';
       throw refuse(path, `does not exist; ${remedy} or check the path`);
     }
-    await makeMissing(path, options.parents ?? false);
+    await createMissing(path, options.parents ?? false);
     status = statusOf(path);
     if (status === null) throw refuse(path, 'was created but is not visible; is the mount stable?');
   }
-  const problem = problemOf(path, status);
+  const problem = findDirectoryProblem(path, status);
   if (problem !== null) throw refuse(path, problem);
   return path;
 };
@@ -241,7 +241,7 @@ export const openCoordinationDirectory = async (
   path: string,
   options: OpenOptions & RealDirectoryOptions = {},
 ): Promise<RealDirectory> => {
-  const root = await checkedDirectory(path, options);
+  const root = await validateDirectory(path, options);
   await markDirectory(root);
   checkCapabilities(root);
   const directory = new RealDirectory(root, options);
@@ -273,4 +273,4 @@ export const openCoordinationForReading = (path: string): RealDirectory => {
  * files.
  */
 export const openOutputDirectory = (path: string, options: OpenOptions = {}): Promise<string> =>
-  checkedDirectory(path, { parents: true, ...options });
+  validateDirectory(path, { parents: true, ...options });

@@ -38,7 +38,7 @@ import {
 import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';
-import { secondsOf } from './user-files.ts';
+import { toUtimesSeconds } from './user-files.ts';
 import { examineEach, yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
 import {
@@ -54,7 +54,7 @@ import { renewNamesNow } from './name-cache.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { byName, childOf, kindOf, type Folder } from './walk.ts';
+import { byName, childOf, kindOf, type WalkDirectory } from './walk.ts';
 import { isOnNfs } from './mount/mount.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { closeAfter } from './descriptors.ts';
@@ -175,7 +175,7 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
  * Calls mkdir without checking for the directory first, which saves a request. Returns false on any
  * failure, and the caller then checks.
  */
-const makesNewDirectory = (path: string): Promise<boolean> =>
+const tryMkdir = (path: string): Promise<boolean> =>
   callsFor(path)
     .mkdir(path, DIRECTORY_MODE)
     .then(() => true, onFailure(false));
@@ -248,38 +248,41 @@ export class RealOutputFiles implements OutputFiles {
   ): Promise<TreeEntry[] | null> {
     const root = this.hostPath(path);
     const start = Buffer.byteLength(`${root}/`);
-    const placeOf = ({ name, path: exact }: Folder): Pick<TreeEntry, 'name' | 'nameBytes'> =>
+    const placeOf = ({
+      name,
+      path: exact,
+    }: WalkDirectory): Pick<TreeEntry, 'name' | 'nameBytes'> =>
       typeof exact === 'string' ? { name } : { name, nameBytes: exact.subarray(start) };
     const entries: TreeEntry[] = [];
-    const top: Folder & { readonly status?: BigIntStats } = { name: '', path: root };
+    const top: WalkDirectory & { readonly status?: BigIntStats } = { name: '', path: root };
     let visited = 0;
     const isWhole = await traverse(top, {
-      read: (folder) => namesIn(folder.path),
-      visit: async (folder, names) => {
+      read: (current) => namesIn(current.path),
+      visit: async (current, names) => {
         if ('errno' in names) {
-          entries.push({ ...placeOf(folder), kind: 'closed', errno: names.errno });
+          entries.push({ ...placeOf(current), kind: 'closed', errno: names.errno });
           return [];
         }
         visited += names.size;
         if (visited > entriesMax) return null;
-        if (folder.status !== undefined)
-          onDirectory?.(placeOf(folder), attributesOf(folder.status));
+        if (current.status !== undefined)
+          onDirectory?.(placeOf(current), attributesOf(current.status));
         // Stat results are retained only for subdirectories, because a directory may contain a
         // million files.
         const examined = await examineEach(names, async (name) => {
-          const child = childOf(folder, Buffer.from(name, 'latin1'));
+          const child = childOf(current, Buffer.from(name, 'latin1'));
           const status = await statusOf(child.path);
           if (status?.isDirectory() === true) return { ...child, status };
           // An entry that cannot be examined is listed as a file, so that opening it later reports
           // the cause.
           return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
         });
-        const folders: (typeof top)[] = [];
+        const pendingDirectories: (typeof top)[] = [];
         for (const [, found] of examined) {
           if ('kind' in found) entries.push(found);
-          else folders.push(found);
+          else pendingDirectories.push(found);
         }
-        return folders;
+        return pendingDirectories;
       },
     });
     return isWhole ? entries.sort(byName) : null;
@@ -315,13 +318,12 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    if (!(await makesNewDirectory(this.hostPath(path))))
-      await makeDirectoryOnce(this.hostPath(path));
+    if (!(await tryMkdir(this.hostPath(path)))) await makeDirectoryOnce(this.hostPath(path));
   }
 
   async makeEmptyDirectory(path: string): Promise<void> {
     await yieldIfDue();
-    if (await makesNewDirectory(this.hostPath(path))) return;
+    if (await tryMkdir(this.hostPath(path))) return;
     await this.removeTree(path);
     await makeDirectoryOnce(this.hostPath(path));
   }
@@ -342,7 +344,7 @@ export class RealOutputFiles implements OutputFiles {
     const status = await statusOf(this.#exactPath(source));
     if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
     const target = this.hostPath(path);
-    const modified = secondsOf(modifiedUsOf(status));
+    const modified = toUtimesSeconds(modifiedUsOf(status));
     // Only a file's owner may set its times. A failure is harmless, because the content is stored
     // either way.
     await this.#calls.utimes(target, new Date(), modified).catch(nullUnlessOutage('write', target));

@@ -373,7 +373,7 @@ export const examineFile = (path: string, maxBytes: number): FileReading => {
 };
 
 /** The names in a directory, or null if it is absent. */
-export const listNames = (path: string): string[] | null => {
+export const listNamesSync = (path: string): string[] | null => {
   try {
     return readdirSync(path);
   } catch (error) {
@@ -386,7 +386,7 @@ export const listNames = (path: string): string[] | null => {
  * Lists a directory in sorted order. Returns [] if it does not exist. Unlike `listNamesSync`, it
  * throws for ENOTDIR and ESTALE.
  */
-export const sortedNames = (path: string): string[] => {
+export const listSortedNames = (path: string): string[] => {
   try {
     return readdirSync(path).sort();
   } catch (error) {

@@ -5,7 +5,7 @@
  */
 import { readSync } from 'node:fs';
 import { errnoOf } from '../../base/errors/errors.ts';
-import { endWithPeer } from './locks/flock.ts';
+import { exitWhenPipeCloses } from './locks/flock.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { writeAllAt } from './durable.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -36,7 +36,7 @@ const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
  */
 export const exitWithMaster = (): void => {
   for (const signal of SIGNALS_LEFT_TO_MASTER) process.on(signal, () => {});
-  endWithPeer(LIFELINE);
+  exitWhenPipeCloses(LIFELINE);
 };
 
 /** Yields request lines until the input ends, blocking while it waits for each. */

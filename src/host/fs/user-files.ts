@@ -67,7 +67,7 @@ export const syncFile = (path: string | Buffer): Promise<void> => withFile(path,
  * rounding errors. The result is a string because Node interprets a negative number, but not a
  * negative numeric string, as the current time.
  */
-export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
+export const toUtimesSeconds = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
 
 export const temporaryName = (): string => `.${randomBytes(8).toString('hex')}.part`;
 export const isTemporaryName = (name: string): boolean => /^\.[0-9a-f]{16}\.part$/.test(name);

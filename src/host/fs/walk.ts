@@ -7,7 +7,7 @@
  */
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { fileName, pathBelow } from './file-names.ts';
-import { listEntries, type Listed } from './listing.ts';
+import { listEntries, type ListedEntry } from './listing.ts';
 import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -26,26 +26,29 @@ export interface WalkOptions {
   /**
    * Called with the entries of every directory below the root. Returning false omits the directory.
    */
-  readonly enter?: (path: string | Buffer, listed: readonly Listed[], name: string) => boolean;
+  readonly enter?: (path: string | Buffer, listed: readonly ListedEntry[], name: string) => boolean;
 }
 
-export interface Folder {
+export interface WalkDirectory {
   readonly name: string;
   readonly path: string | Buffer;
 }
 
 /** Returns the name and path of the entry in `directory` whose raw name is `bytes`. */
-export const childOf = (folder: Folder, bytes: Buffer): Folder & { readonly leaf: string } => {
+export const childOf = (
+  directory: WalkDirectory,
+  bytes: Buffer,
+): WalkDirectory & { readonly leaf: string } => {
   const { text: leaf, isExact } = fileName(bytes);
-  const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;
-  return { name, leaf, path: pathBelow(folder.path, isExact ? leaf : bytes) };
+  const name = directory.name === '' ? leaf : `${directory.name}/${leaf}`;
+  return { name, leaf, path: pathBelow(directory.path, isExact ? leaf : bytes) };
 };
 
 export const kindOf = (
-  type: Pick<Listed['entry'], 'isFile' | 'isSymbolicLink'>,
+  type: Pick<ListedEntry['entry'], 'isFile' | 'isSymbolicLink'>,
 ): TreeEntry['kind'] => (type.isFile() ? 'file' : type.isSymbolicLink() ? 'link' : 'other');
 
-export const walkEntry = ({ name, path }: Folder, kind: TreeEntry['kind']): WalkEntry =>
+export const walkEntry = ({ name, path }: WalkDirectory, kind: TreeEntry['kind']): WalkEntry =>
   typeof path === 'string' ? { name, kind } : { name, kind, path };
 
 export const byName = (a: TreeEntry, b: TreeEntry): number =>
@@ -58,29 +61,32 @@ export const walkTree = async (
   const entries: WalkEntry[] = [];
   const { entriesMax = Infinity } = options;
   let visited = 0;
-  const visit = (folder: Folder, listed: Listed[] | WalkEntry): Folder[] | null => {
+  const visit = (
+    directory: WalkDirectory,
+    listed: ListedEntry[] | WalkEntry,
+  ): WalkDirectory[] | null => {
     if (!Array.isArray(listed)) {
       entries.push(listed);
       return [];
     }
-    if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false)
+    if (directory.name !== '' && options.enter?.(directory.path, listed, directory.name) === false)
       return [];
-    const folders: Folder[] = [];
+    const pendingDirectories: WalkDirectory[] = [];
     for (const { bytes, entry } of listed) {
-      const { name, leaf, path } = childOf(folder, bytes);
+      const { name, leaf, path } = childOf(directory, bytes);
       const isDirectory = entry.isDirectory();
       if (options.admit?.(name, leaf, isDirectory) === false) continue;
       if (++visited > entriesMax) return null;
-      if (isDirectory) folders.push({ name, path });
+      if (isDirectory) pendingDirectories.push({ name, path });
       else entries.push(walkEntry({ name, path }, kindOf(entry)));
     }
-    return folders;
+    return pendingDirectories;
   };
-  const isWhole = await traverse({ name: '', path: root }, { read: listFolder, visit });
+  const isWhole = await traverse({ name: '', path: root }, { read: listDirectory, visit });
   return isWhole ? entries.sort(byName) : null;
 };
 
-const listFolder = async ({ name, path }: Folder): Promise<Listed[] | WalkEntry> => {
+const listDirectory = async ({ name, path }: WalkDirectory): Promise<ListedEntry[] | WalkEntry> => {
   try {
     return await listEntries(path);
   } catch (error) {

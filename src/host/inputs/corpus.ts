@@ -38,25 +38,29 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
 import { storeLists, type Lists } from './stored-lists.ts';
 import { scanList } from './last-list.ts';
-import { storingOrder } from './stored-order.ts';
+import { withStoredOrder } from './stored-order.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
 import { MultipliedFiles, openFile } from './files/multiplied.ts';
-import { DurableContents, type Kept } from './durable-contents.ts';
+import { DurableContents, type StoreInputOutcome } from './durable-contents.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { moveBesideLog } from '../fs/unpublished-output.ts';
 import { layout } from '../../base/records/layout.ts';
-import { whyNoRoom } from '../fs/mount/free-space.ts';
+import { findSpaceShortage } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { sourceOf } from '../../base/template/declared-paths.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
-import { inputsOf, type DeclaredOutputs, type Plan } from './paths/declared-outputs.ts';
+import {
+  possibleInputPathsOf,
+  type DeclaredOutputs,
+  type OutputPlan,
+} from './paths/declared-outputs.ts';
 import { OutputRecords } from './paths/output-records.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
 import { PathOwners } from './paths/path-owners.ts';
-import { parseMakes, slotsIn } from '../../base/template/template.ts';
+import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
 
 /** By default no file is filtered out, and the catalog of input sources exists only in memory. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
@@ -156,10 +160,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     );
     this.product =
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
-    const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
+    const mayCollide =
+      declared !== undefined && placeholdersIn(parseMakes(sourceOf(declared))).length > 0;
     const read =
       options.outputs?.cleans === true
-        ? (found: ListedItem) => inputsOf(this.valuesOf(found))
+        ? (found: ListedItem) => possibleInputPathsOf(this.valuesOf(found))
         : undefined;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
     this.outputRecords = new OutputRecords(directory, epoch);
@@ -206,7 +211,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     // has `step` set, and needs the full scan to detect corrected values.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
-      return storingOrder(scan(share), share, job);
+      return withStoredOrder(scan(share), share, job);
     const checks = this.owners && [declared, outputs?.cleans, process.cwd()];
     return scanList({ values, checks, scan }, share, job);
   }
@@ -278,7 +283,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   /** Returns what `prepareDeclared` would do, without doing it. */
-  async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<Plan> {
+  async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<OutputPlan> {
     return this.settings.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
   }
 
@@ -295,11 +300,13 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.inputs.opened.hasChanged(opened);
   }
 
-  keep(content: { readonly path: string } | { readonly bytes: Uint8Array }): Promise<Kept> {
+  keep(
+    content: { readonly path: string } | { readonly bytes: Uint8Array },
+  ): Promise<StoreInputOutcome> {
     return this.kept.keep(content, this.settings.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT);
   }
 
   async lacksRoom(wantedBytes?: number): Promise<string> {
-    return whyNoRoom(this.settings.output, wantedBytes);
+    return findSpaceShortage(this.settings.output, wantedBytes);
   }
 }

@@ -17,7 +17,8 @@ import { RealOutputFiles } from '../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 import type { InputPort } from '../../base/ports/inputs.ts';
 
-export type Kept = { readonly id: string; readonly bytes: number } | { readonly refused: string };
+export type StoreInputOutcome =
+  { readonly id: string; readonly bytes: number } | { readonly refused: string };
 
 type Written = ContentFacts | ContentRefusal;
 
@@ -59,7 +60,10 @@ export class DurableContents {
    * Stores a submitted input alongside the commands' output files. `root` must be the output
    * directory.
    */
-  async keep(content: Parameters<InputPort['keep']>[0], maxBytes: number): Promise<Kept> {
+  async keep(
+    content: Parameters<InputPort['keep']>[0],
+    maxBytes: number,
+  ): Promise<StoreInputOutcome> {
     const write = async (temporary: string): Promise<Written> => {
       if (!('bytes' in content))
         return copyFileDurable(content.path, temporary, { maxBytes, follow: true });

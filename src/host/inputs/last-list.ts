@@ -10,7 +10,7 @@ import { openRecord, sealRecord } from '../../base/records/envelope.ts';
 import { LAST_LIST, type LastList } from '../../base/records/generated/last-list.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
-import { reuseOrder, storingOrder, type SelectionOfJob } from './stored-order.ts';
+import { reuseOrder, withStoredOrder, type SelectionOfJob } from './stored-order.ts';
 import type { Values } from './values/value-inputs.ts';
 
 interface List {
@@ -61,7 +61,7 @@ export async function* scanList(
     return yield* source.scan({ ...share, known, isSample: true });
   }
   const orders: string[] = [];
-  yield* storingOrder(source.scan(share), share, job, orders);
+  yield* withStoredOrder(source.scan(share), share, job, orders);
   const selected = await share.finishList?.();
   if (selected?.selection === job.selection)
     await storeLastList(job, { list, orders, ...selected });

@@ -36,11 +36,11 @@ const FILE_BYTES_MAX = 4 * FILE_CHARACTERS;
 const FILE_NAME = /^([1-9][0-9]{0,9})\.([0-9a-f]{64})$/;
 
 const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
-  const folder = layout.orders(epoch);
-  return ((await listInJob(directory, epoch, folder)) ?? []).flatMap((name) => {
+  const ordersPath = layout.orders(epoch);
+  return ((await listInJob(directory, epoch, ordersPath)) ?? []).flatMap((name) => {
     const [, selection, digest] = FILE_NAME.exec(name) ?? [];
     if (digest === undefined) return [];
-    return [{ path: `${folder}/${name}`, selection: Number(selection), digest }];
+    return [{ path: `${ordersPath}/${name}`, selection: Number(selection), digest }];
   });
 };
 
@@ -97,7 +97,7 @@ export const reuseOrder = async (
  * Passes a scan's entries through while storing the positions of its inputs. Appends the digest of
  * each stored file to `digests`.
  */
-export const storingOrder: typeof storingPositions = (entries, share, job, digests) =>
+export const withStoredOrder: typeof storingPositions = (entries, share, job, digests) =>
   job.selection <= 1 ? entries : storingPositions(entries, share, job, digests);
 
 async function* storingPositions(

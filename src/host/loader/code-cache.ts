@@ -13,12 +13,12 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { staysOnLocalMounts } from '../fs/mount/mount.ts';
 import {
   countRun,
-  hasRoom,
-  openFolder,
+  hasSpaceForCache,
+  openCacheDirectory,
   readCode,
   removeOldFiles,
   writeCode,
-} from './code-folder.ts';
+} from './cache-directory.ts';
 
 /** Smaller bundles are not cached, because compiling them is faster than loading the cache. */
 const CACHED_LENGTH_MIN = 100_000;
@@ -70,10 +70,10 @@ const keyOf = (path: string, source: string): string => {
 const findEntry = (path: string, source: string): Entry | null => {
   if (source.length < CACHED_LENGTH_MIN) return null;
   for (const parent of parentDirectories()) {
-    const folder = unlessFailing(() => openFolder(parent));
-    if (folder === null) continue;
+    const cacheDirectory = unlessFailing(() => openCacheDirectory(parent));
+    if (cacheDirectory === null) continue;
     const key = keyOf(path, source);
-    return { parent, key, code: readCode(folder, key) };
+    return { parent, key, code: readCode(cacheDirectory, key) };
   }
   return null;
 };
@@ -88,19 +88,19 @@ const addsFunctions = (run: number | null): boolean =>
 
 const save = (parent: string, key: string, script: Script): void => {
   // Check the directory again, because it may have been removed or replaced since startup.
-  const folder = openFolder(parent);
-  if (folder === null) return;
-  const isAdding = addsFunctions(countRun(folder, key));
+  const cacheDirectory = openCacheDirectory(parent);
+  if (cacheDirectory === null) return;
+  const isAdding = addsFunctions(countRun(cacheDirectory, key));
   if (script.cachedDataRejected === false && !isAdding) return;
   // Another process may have written the code meanwhile.
-  const stored = script.cachedDataRejected === true ? null : readCode(folder, key);
+  const stored = script.cachedDataRejected === true ? null : readCode(cacheDirectory, key);
   if (stored !== null && !isAdding) return;
-  removeOldFiles(folder);
-  if (!hasRoom(folder)) return;
+  removeOldFiles(cacheDirectory);
+  if (!hasSpaceForCache(cacheDirectory)) return;
   const code = script.createCachedData();
   // Replace the cache only with a larger one. A long run may end with less code, because V8
   // discards functions that are no longer called.
-  if (code.length > (stored?.length ?? 0)) writeCode(folder, key, code);
+  if (code.length > (stored?.length ?? 0)) writeCode(cacheDirectory, key, code);
 };
 
 export const compileCached = (path: string, source: string): Script => {

@@ -29,16 +29,16 @@ const directoriesOf = (controller: string, read: ReadFile): string[] =>
  * Converts a quota and period such as "150000 100000" to whole CPUs, at least one. Returns null for
  * "max" and -1, which mean no quota.
  */
-export const quotaIn = (text: string): number | null => {
+export const parseCpuQuota = (text: string): number | null => {
   const [, quota, period] = /^([0-9]+)\s+([0-9]+)/.exec(text) ?? [];
   if (quota === undefined || period === undefined) return null;
   return Math.max(1, Math.floor(Number(quota) / Number(period)));
 };
 
 /** The CPU quota in whole CPUs, or Infinity if there is none. */
-export const processorQuota = (read: ReadFile = textOrEmpty): number => {
+export const cgroupCpuQuota = (read: ReadFile = textOrEmpty): number => {
   const quotas = directoriesOf('cpu', read).map((directory) =>
-    quotaIn(
+    parseCpuQuota(
       read(`${directory}/cpu.max`) ||
         `${read(`${directory}/cpu.cfs_quota_us`)} ${read(`${directory}/cpu.cfs_period_us`)}`,
     ),
@@ -50,7 +50,7 @@ export const processorQuota = (read: ReadFile = textOrEmpty): number => {
 const LIMIT_BYTES_MAX = 2 ** 60;
 
 /** The memory limit in bytes, or Infinity if there is none. */
-export const memoryLimit = (read: ReadFile = textOrEmpty): number => {
+export const cgroupMemoryLimit = (read: ReadFile = textOrEmpty): number => {
   const limits = directoriesOf('memory', read).map((directory) =>
     Number.parseInt(read(`${directory}/memory.max`) || read(`${directory}/memory.limit_in_bytes`)),
   );

@@ -39,7 +39,7 @@ const knownMarks = new WeakMap<ProcessState, readonly string[]>();
  * Reads the process table at most once per event loop iteration, because many commands may exit
  * together.
  */
-const presentTable = (): readonly ProcessState[] => {
+const currentTable = (): readonly ProcessState[] => {
   if (tableOfTurn === null) setImmediate(() => (tableOfTurn = null));
   return (tableOfTurn ??= readProcessTable());
 };
@@ -94,7 +94,7 @@ export class Descendants {
   }
 
   private search(): readonly ProcessState[] {
-    this.known = this.among(presentTable());
+    this.known = this.among(currentTable());
     return this.known;
   }
 

@@ -65,7 +65,7 @@ export const isChildless = (leader: number): boolean =>
  * True if the group has a live member. Zombies do not count, because they stay for ever where no
  * init process reaps them, as in many containers.
  */
-export const groupLives = (leader: number): boolean => {
+export const isGroupAlive = (leader: number): boolean => {
   if (!signalGroup(leader, 0)) return false;
   const isLiveMember = (pid: number): boolean => {
     const state = processState(pid);
@@ -88,13 +88,13 @@ export const groupsCatching = (signal: NodeJS.Signals): Set<number> => {
 export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): void => {
   const required = Object.entries(more).map(([name, value]) => `${name}=${value}`);
   for (const pid of listPids().filter((each) => each !== process.pid)) {
-    const variables = variablesOf(pid);
+    const variables = readProcessEnvironment(pid);
     if (marksIn(variables).includes(mark) && required.every((each) => variables.includes(each)))
       signalEach([pid], 'SIGKILL');
   }
 };
 
-export const variablesOf = (pid: number): string[] =>
+export const readProcessEnvironment = (pid: number): string[] =>
   // The process may be gone, or belong to another user.
   unlessFailing(() => textOfBytes(readFileSync(`/proc/${pid}/environ`)).split('\0')) ?? [];
 
@@ -104,7 +104,7 @@ const marksIn = (variables: readonly string[]): string[] =>
     ?.slice(MARK_VARIABLE.length + 1)
     .split(':') ?? [];
 
-export const marksOf = (pid: number): string[] => marksIn(variablesOf(pid));
+export const marksOf = (pid: number): string[] => marksIn(readProcessEnvironment(pid));
 
 /**
  * Closes all inherited descriptors except the first `kept`. Node sets close-on-exec on its own

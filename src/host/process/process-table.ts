@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** The unit of the times in /proc, which is the same on all architectures that Node supports. */
-export const TICK_MS = 10;
+export const PROC_TICK_MS = 10;
 /** How long `recentProcessTable` caches the table. Reading all processes of a host is slow. */
 const SHARED_MS = 1_000;
 

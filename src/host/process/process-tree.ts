@@ -12,7 +12,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 let listsChildren: boolean | undefined;
 
 /** Returns '' if the process or thread is gone. */
-export const readOfProcess = (pid: number, name: string): string =>
+export const readProcFile = (pid: number, name: string): string =>
   textOrEmpty(`/proc/${pid}/${name}`);
 
 export const threadsOf = (pid: number): string[] =>
@@ -26,7 +26,7 @@ export const childrenOf = (pid: number): number[] => {
       .filter((each) => each.parent === pid && stateNow(each)?.parent === pid)
       .map((each) => each.pid);
   return threadsOf(pid)
-    .flatMap((thread) => readOfProcess(pid, `task/${thread}/children`).match(/\d+/g) ?? [])
+    .flatMap((thread) => readProcFile(pid, `task/${thread}/children`).match(/\d+/g) ?? [])
     .map(Number);
 };
 

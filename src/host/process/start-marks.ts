@@ -15,7 +15,7 @@ import {
   processState,
   readProcessTable,
   stateNow,
-  TICK_MS,
+  PROC_TICK_MS,
   type ProcessState,
 } from './process-table.ts';
 import { openRegistry } from './registry.ts';
@@ -31,7 +31,7 @@ const TOGETHER_MS = 3_000;
  * a mark is assumed not to be a flockstep run.
  */
 const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
-const LOOK_AGAIN_MS = 25;
+const POLL_INTERVAL_MS = 25;
 
 export interface MarkedRun extends ProcessState {
   /** The coordination directory of its job. */
@@ -88,8 +88,8 @@ export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Prom
 /**
  * Records that the run in `dir` reads the `upstream` jobs. Has no effect outside `withStartMark`.
  */
-export const markReading = (dir: string, earlier: readonly string[]): void => {
-  if (ownMarks.has(dir)) for (const each of earlier) addMark(dir, digestOf(each));
+export const markReading = (dir: string, upstream: readonly string[]): void => {
+  if (ownMarks.has(dir)) for (const each of upstream) addMark(dir, digestOf(each));
 };
 
 /**
@@ -125,7 +125,7 @@ export const startedTogether = (): ProcessState[] => {
   const ofRuns = new Set(treeOf(...olderRuns().map(({ pid }) => pid)));
   return olderAmong(readProcessTable()).filter(
     ({ pid, parent, startTicks }) =>
-      (ownTicks - startTicks) * TICK_MS < TOGETHER_MS &&
+      (ownTicks - startTicks) * PROC_TICK_MS < TOGETHER_MS &&
       !ofRuns.has(pid) &&
       (parent === process.ppid || sharesDirectory(pid)),
   );
@@ -145,10 +145,10 @@ export const awaitMark = async (other: ProcessState): Promise<void> => {
   while (stateNow(other) !== null && performance.now() < LOADING.totalMs) {
     const tree = treeOf(other.pid);
     const usedTicks = tree.reduce((sum, pid) => sum + (processState(pid)?.usedTicks ?? 0), 0);
-    if (usedTicks * TICK_MS > LOADING.usedMs) return;
+    if (usedTicks * PROC_TICK_MS > LOADING.usedMs) return;
     if (markedRuns().some(({ pid }) => tree.includes(pid))) return;
     if (tree.some(isAwake)) awakeAtMs = performance.now();
     else if (performance.now() - awakeAtMs > LOADING.asleepMs) return;
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 };

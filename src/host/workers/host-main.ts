@@ -21,16 +21,16 @@ import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
-import { shortened } from '../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { createCapturePipes, type CapturePipe } from './command/capture-pipe.ts';
 import { MemoryWarnings } from './command/memory-warnings.ts';
 import { CommandOutput, type StreamName } from './command/output.ts';
 import { usr1LastsMs } from './command/grid-engine-signal.ts';
-import { CommandRun, WARNINGS, type RunEnd } from './command/run.ts';
+import { CommandRun, WARNING_SIGNALS, type CommandOutcome } from './command/run.ts';
 import { withoutLauncher } from './launcher-variables.ts';
 import { LogWriter } from './log-writer.ts';
 import {
-  Outbox,
+  MessageBatcher,
   answerToRefused,
   monotonicMs,
   parseToHost,
@@ -111,9 +111,10 @@ const LOG_LATE_MS = 3_000;
 /** Limits an item's name in a notice. */
 const NAME_BYTES_MAX = 200;
 
-const leftoversWarning = (name: string, { isOutputClosed }: RunEnd): string => {
+const leftoversWarning = (name: string, { isOutputClosed }: CommandOutcome): string => {
   const effect = isOutputClosed ? '' : '; its output may be incomplete';
-  return `${shortened(name, NAME_BYTES_MAX, 'end')}: the command left processes running, which were killed${effect}`;
+  const shortName = truncateToJsonBytes(name, NAME_BYTES_MAX, 'end');
+  return `${shortName}: the command left processes running, which were killed${effect}`;
 };
 
 class Worker {
@@ -139,7 +140,7 @@ class Worker {
 
 class Host {
   private readonly configuration: HostConfiguration;
-  private readonly outbox: Outbox;
+  private readonly outbox: MessageBatcher;
   private readonly log: LogWriter;
   private readonly workers: Worker[] = [];
   private readonly starter: PythonStarter;
@@ -162,7 +163,7 @@ class Host {
     );
     this.starter = new PythonStarter(this.environment, configuration.mark);
     this.starter.onSignal = (signal) => this.noteSignal(signal);
-    this.outbox = new Outbox(socket);
+    this.outbox = new MessageBatcher(socket);
     this.permit = new RunPermit(configuration.guard?.directories[0], () => this.applySuspension());
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
     if (configuration.guard !== undefined) this.watchCalls(configuration.guard);
@@ -213,7 +214,7 @@ class Host {
   private noteSignal(signal: string): void {
     const lastsMs = signal === 'SIGUSR1' ? usr1LastsMs() : Infinity;
     if (lastsMs === null) return;
-    const warning = WARNINGS.find((name) => name === signal);
+    const warning = WARNING_SIGNALS.find((name) => name === signal);
     const catching = warning === undefined ? null : groupsCatching(warning);
     for (const { run } of this.workers) {
       if (catching === null) run?.noteSignal(signal);
@@ -347,7 +348,11 @@ class Host {
     );
   }
 
-  private start(worker: Worker, message: WorkerAssign, finish: (end: RunEnd) => unknown): void {
+  private start(
+    worker: Worker,
+    message: WorkerAssign,
+    finish: (end: CommandOutcome) => unknown,
+  ): void {
     const mark = `${this.configuration.mark}-${++this.runCount}`;
     worker.run = new CommandRun({
       starter: isResident(message.argv) ? worker.resident : this.starter,
@@ -408,7 +413,7 @@ class Host {
     message: WorkerAssign,
     output: CommandOutput,
     startedAt: number,
-    end: RunEnd,
+    end: CommandOutcome,
   ): Promise<void> {
     const { item, token, name } = message;
     this.memoryWarnings.noteEnd(message, end);
@@ -543,7 +548,7 @@ const main = (): void => {
   closeInherited(DESCRIPTOR + 1);
   let host: Host | null = null;
   // A launcher signals every process of a job, but only the master decides when the host ends.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...WARNINGS] as const)
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...WARNING_SIGNALS] as const)
     process.on(signal, () => host?.receiveSignal(signal));
   process.on('SIGTSTP', () => host?.setSuspended(true));
   process.on('SIGCONT', () => host?.setSuspended(false));

@@ -32,7 +32,9 @@ const CAUSE_LINE = /^(<ref \*\d+> )?(\w*Error\b|FATAL ERROR)/;
  * Parses a crashed worker host's stderr into the line that states the cause and the trace that
  * starts at that line.
  */
-export const crashOf = (stderr: string): { readonly cause: string; readonly trace: string[] } => {
+export const parseCrashOutput = (
+  stderr: string,
+): { readonly cause: string; readonly trace: string[] } => {
   const lines = stderr.split('\n').filter((line) => !/^(Node\.js v|\s*$)/.test(line));
   const first = lines.findIndex((line) => CAUSE_LINE.test(line));
   const trace = lines.slice(Math.max(0, first));

@@ -22,7 +22,13 @@ import { checkCommand } from './command/check.ts';
 import { PATH_DEFAULT } from '../process/locate-program.ts';
 import type { Devices } from './devices.ts';
 import { ranksNamedBy } from './launcher-variables.ts';
-import { Neighbours, newScratch, processMark, type Holding, type Setup } from './neighbours.ts';
+import {
+  Neighbours,
+  newScratch,
+  processMark,
+  type HeldResources,
+  type Setup,
+} from './neighbours.ts';
 import { Pinning, type PinOptions } from './pinning.ts';
 import {
   readChanges,
@@ -75,7 +81,7 @@ export const scratchParent = (
 ): string =>
   [TMPDIR, SLURM_TMPDIR].find((path) => path?.startsWith('/') && existsSync(`${path}/`)) ?? '/tmp';
 
-export const makePrivateDirectory = (path: string): void => {
+export const createPrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
@@ -96,7 +102,7 @@ const lastLines = (result: CommandResult): string => {
     .join(' / ');
 };
 
-const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResult): string => {
+const describeExit = ({ startError, signal, exitStatus, interruptedBy }: CommandResult): string => {
   if (startError !== null) return startError;
   if (interruptedBy !== undefined) return `interrupted by signal ${interruptedBy}`;
   return signal === null ? `exit status ${exitStatus}` : `ended by signal ${signal}`;
@@ -228,16 +234,16 @@ export class HostResources {
         ...own,
         numbers: this.numbers,
         ...this.reserveDevices(others, own),
-        ...this.reserveProcessors(others),
+        ...this.reserveCpus(others),
         host: this.hostPid === null ? null : processMark(this.hostPid),
       };
     });
   }
 
   private reserveDevices(
-    others: readonly Holding[],
-    own: Holding,
-  ): Pick<Holding, 'devices' | 'deviceFraction'> {
+    others: readonly HeldResources[],
+    own: HeldResources,
+  ): Pick<HeldResources, 'devices' | 'deviceFraction'> {
     const { devices } = this.options;
     if (devices === undefined) return { devices: [] };
     const { all, perItem, pooled = 0 } = devices;
@@ -264,9 +270,9 @@ export class HostResources {
    * CPUs are reserved only for workers that already have their devices, so that two masters cannot
    * deadlock.
    */
-  private reserveProcessors(
-    others: readonly Holding[],
-  ): Pick<Holding, 'processors' | 'lacksProcessors'> {
+  private reserveCpus(
+    others: readonly HeldResources[],
+  ): Pick<HeldResources, 'processors' | 'lacksProcessors'> {
     const { pinning, idle } = this;
     if (pinning === null) return { processors: [] };
     if (others.some(({ lacksProcessors }) => lacksProcessors === true))
@@ -341,7 +347,7 @@ export class HostResources {
     // Not in TMPDIR, which may be on a shared file system.
     const files = newScratch(neighbours.directory);
     neighbours.addDirectory(files);
-    for (const directory of [setup.directory, files]) makePrivateDirectory(directory);
+    for (const directory of [setup.directory, files]) createPrivateDirectory(directory);
     const result = await this.pool.runSetup({
       item: SETUP_ITEM,
       token: 1,
@@ -357,7 +363,9 @@ export class HostResources {
     if (changes === null) this.pool.onNotice('setup-environment', ENVIRONMENT_LOST);
     const said = isDone
       ? ''
-      : boundedText(`--setup failed on ${hostname()} (${endingOf(result)}): ${lastLines(result)}`);
+      : boundedText(
+          `--setup failed on ${hostname()} (${describeExit(result)}): ${lastLines(result)}`,
+        );
     neighbours.change((_, own) => ({
       ...own,
       setup: { ...setup, state: isDone ? 'done' : 'failed', said, changes: changes ?? {} },
@@ -378,10 +386,10 @@ export class HostResources {
       ...this.pooledDevices(assignment),
       ...(assignment.directory !== undefined && absoluteSearchPath(this.common)),
     };
-    return this.withProcessors(worker, merged(assignment, { environment }));
+    return this.withCpus(worker, merged(assignment, { environment }));
   }
 
-  private withProcessors(worker: number, assignment: Assignment): Assignment {
+  private withCpus(worker: number, assignment: Assignment): Assignment {
     const { pinning, common } = this;
     const needed = assignment.cpus || this.options.cpus;
     if (needed === undefined) return assignment;
@@ -446,12 +454,12 @@ export class HostResources {
     const { TMPDIR } = this.common;
     const parent = scratchParent(this.common);
     if (!TMPDIR || TMPDIR === parent) return;
-    const fault = TMPDIR.startsWith('/')
+    const problem = TMPDIR.startsWith('/')
       ? `not a directory on ${hostname()}`
       : 'not an absolute path';
     this.pool.onNotice(
       'tmpdir-unused',
-      boundedText(`TMPDIR (${TMPDIR}) is ${fault}, so ${what} is in ${parent}`),
+      boundedText(`TMPDIR (${TMPDIR}) is ${problem}, so ${what} is in ${parent}`),
     );
   }
 
@@ -466,7 +474,7 @@ export class HostResources {
     }
     this.scratchCount += 1;
     const path = join(this.scratchRoot, `${this.scratchCount}`);
-    makePrivateDirectory(path);
+    createPrivateDirectory(path);
     return path;
   }
 

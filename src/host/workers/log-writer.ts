@@ -20,7 +20,7 @@ import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { LogIndex } from '../../base/records/generated/log-index.ts';
 import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
-import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
+import { buildLogIndex, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { RealClock } from '../process/clock.ts';
@@ -129,7 +129,7 @@ export class LogWriter {
   /** Call this directly after the lines were written. */
   private appendToIndex(lines: readonly IndexedLine[]): void {
     const from = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
-    const record = indexOf(from, lines);
+    const record = buildLogIndex(from, lines);
     if (record === null) return;
     // Index write failures are not reported, because readers scan any part of the log that is not
     // indexed.

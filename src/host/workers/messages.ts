@@ -45,7 +45,7 @@ export type ToHost = MessageOf<(typeof TO_HOST)[number]>;
 export type FromHost = MessageOf<(typeof FROM_HOST)[number]>;
 export type { WorkerAssign };
 
-export type Parsed<T> =
+export type ParsedWorkerMessage<T> =
   | { readonly ok: true; readonly message: T }
   /** `schema` and `worker` identify the lost message, if they could be read. */
   | {
@@ -55,7 +55,7 @@ export type Parsed<T> =
       readonly worker: number | null;
     };
 
-const parse = <T>(line: string, kinds: readonly RecordKind<T>[]): Parsed<T> => {
+const parse = <T>(line: string, kinds: readonly RecordKind<T>[]): ParsedWorkerMessage<T> => {
   const value = parseJson(line);
   if (value === undefined) return { ok: false, reason: 'not JSON', schema: null, worker: null };
   const fields = (value ?? {}) as { schema?: unknown; worker?: unknown };
@@ -68,8 +68,10 @@ const parse = <T>(line: string, kinds: readonly RecordKind<T>[]): Parsed<T> => {
   return { ok: true, message: value };
 };
 
-export const parseToHost = (line: string): Parsed<ToHost> => parse<ToHost>(line, TO_HOST);
-export const parseFromHost = (line: string): Parsed<FromHost> => parse<FromHost>(line, FROM_HOST);
+export const parseToHost = (line: string): ParsedWorkerMessage<ToHost> =>
+  parse<ToHost>(line, TO_HOST);
+export const parseFromHost = (line: string): ParsedWorkerMessage<FromHost> =>
+  parse<FromHost>(line, FROM_HOST);
 
 /** The clock of `expiresAtMs`. On Linux this is CLOCK_MONOTONIC, which a master and its host share. */
 export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
@@ -107,7 +109,7 @@ export const answerToRefused = (line: string, reason: string): WorkerResult | nu
 };
 
 /** Sends the messages of one event-loop turn in one write. */
-export class Outbox {
+export class MessageBatcher {
   private lines: string[] = [];
   private isDue = false;
   private timer: NodeJS.Timeout | undefined;

@@ -41,7 +41,7 @@ export interface Setup {
   readonly changes?: EnvironmentChanges;
 }
 
-export interface Holding {
+export interface HeldResources {
   readonly numbers: readonly number[];
   /** With `deviceFraction`, a device is listed once for each worker that holds that part of it. */
   readonly devices: readonly string[];
@@ -59,7 +59,7 @@ export interface Holding {
   readonly host: string | null;
 }
 
-const NOTHING: Holding = {
+const NOTHING: HeldResources = {
   numbers: [],
   devices: [],
   processors: [],
@@ -85,13 +85,16 @@ export const newScratch = (parent: string): string =>
   join(parent, `flockstep-scratch-${randomBytes(6).toString('hex')}`);
 
 /** Reads a master's file. A file left incomplete by a crash is treated as empty. */
-const read = (path: string): Holding => {
-  const holding = { ...NOTHING, ...(parseJson(textOrEmpty(path)) as Partial<Holding> | undefined) };
+const read = (path: string): HeldResources => {
+  const holding = {
+    ...NOTHING,
+    ...(parseJson(textOrEmpty(path)) as Partial<HeldResources> | undefined),
+  };
   if (!Array.isArray(holding.directories)) return NOTHING;
   return { ...holding, directories: holding.directories.filter(isScratch) };
 };
 
-const write = (descriptor: number, holding: Holding): void => {
+const write = (descriptor: number, holding: HeldResources): void => {
   const text = JSON.stringify(holding);
   writeSync(descriptor, text, 0);
   ftruncateSync(descriptor, Buffer.byteLength(text));
@@ -142,12 +145,14 @@ export class Neighbours {
     });
   }
 
-  get holding(): Holding {
+  get holding(): HeldResources {
     return this.own;
   }
 
   /** Atomically updates this master's holding, given the holdings of the other live masters. */
-  change(decide: (others: readonly Holding[], own: Holding) => Holding): Holding {
+  change(
+    decide: (others: readonly HeldResources[], own: HeldResources) => HeldResources,
+  ): HeldResources {
     const dead: Dead[] = [];
     withGuard(this.directory, () => {
       const others = this.others(dead);
@@ -185,13 +190,13 @@ export class Neighbours {
     await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
   }
 
-  private others(dead: Dead[]): Holding[] {
-    const living: Holding[] = [];
+  private others(dead: Dead[]): HeldResources[] {
+    const living: HeldResources[] = [];
     for (const name of readdirSync(this.directory)) {
       const path = join(this.directory, name);
       if (!name.endsWith('.json') || path === this.path) continue;
       const holding = read(path);
-      const descriptor = openIfThere(path);
+      const descriptor = openIfExists(path);
       if (descriptor === null) continue;
       if (tryFlock(descriptor).kind === 'acquired' && !isAlive(holding.host))
         dead.push({ path, descriptor, directories: holding.directories });
@@ -204,7 +209,7 @@ export class Neighbours {
   }
 }
 
-const openIfThere = (path: string): number | null => {
+const openIfExists = (path: string): number | null => {
   try {
     return openSync(path, 'r+');
   } catch (error) {

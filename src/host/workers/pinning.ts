@@ -6,7 +6,7 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { affinityOf, numbersIn } from '../process/affinity.ts';
+import { affinityOf, parseCpuList } from '../process/affinity.ts';
 import { locateProgram } from '../process/locate-program.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 
@@ -27,11 +27,11 @@ export interface PinOptions {
  * are spread over different cores first. Multi-CPU commands get the hardware threads of a core
  * together.
  */
-export const allowedProcessors = (isOneEach: boolean, read = textOrEmpty): number[] => {
+export const allowedCpus = (isOneEach: boolean, read = textOrEmpty): number[] => {
   const system = '/sys/devices/system/cpu';
   return affinityOf('self', read)
     .map((number) => {
-      const threads = numbersIn(read(`${system}/cpu${number}/topology/thread_siblings_list`));
+      const threads = parseCpuList(read(`${system}/cpu${number}/topology/thread_siblings_list`));
       return { number, rank: isOneEach ? threads.indexOf(number) : (threads[0] ?? number) };
     })
     .toSorted((a, b) => a.rank - b.rank)
@@ -39,7 +39,7 @@ export const allowedProcessors = (isOneEach: boolean, read = textOrEmpty): numbe
 };
 
 /** Throws E_RESOURCES if this host has no taskset. */
-export const tasksetHere = (path: string | undefined): string => {
+export const locateTaskset = (path: string | undefined): string => {
   const file = locateProgram('taskset', path).file ?? locateProgram('taskset').file;
   if (file !== null) return file;
   throw new FlockstepError('E_RESOURCES', '--pin needs taskset (util-linux), which is not in PATH');

@@ -21,7 +21,7 @@ import type { Socket } from 'node:net';
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { assertNever, invariant } from '../../base/errors/assert.ts';
 import {
-  beginShutdown,
+  startShutdown,
   shutdownOutcome,
   stepShutdown,
   type ShutdownEvent,
@@ -38,10 +38,10 @@ import type {
 } from '../../base/ports/workers.ts';
 import type { Child } from '../process/child.ts';
 import type { HostConfiguration, HostGuard } from './host-main.ts';
-import { crashOf, startHostProcess, type SpareHost } from './host-process.ts';
+import { parseCrashOutput, startHostProcess, type SpareHost } from './host-process.ts';
 import { startChecker } from './command/check.ts';
 import {
-  Outbox,
+  MessageBatcher,
   monotonicMs,
   parseFromHost,
   refusedResult,
@@ -74,7 +74,7 @@ const POLL_MS_MAX = 50;
  * The host hands back an assignment that takes longer than this to arrive. Even a busy event loop
  * iteration in the master is shorter.
  */
-const ASSIGNMENT_LIFE_MS = 250;
+const ASSIGNMENT_TTL_MS = 250;
 /**
  * A run permit (run-permit.ts) is sent only if it extends the previous one by this fraction of its
  * duration, because heartbeats can be very frequent.
@@ -153,7 +153,7 @@ export class HostedWorkerPool implements WorkerPool {
   /** The process group of each running command, by lease. */
   private readonly groups = new Map<string, number>();
   private host: Child | null = null;
-  private outbox: Outbox | null = null;
+  private outbox: MessageBatcher | null = null;
   private events: WorkerEvents | null = null;
   /** Settles `start`. Null once every worker has been ready. */
   private starting: Deferred | null = null;
@@ -255,7 +255,7 @@ export class HostedWorkerPool implements WorkerPool {
     // If the worker is busy, the assignment is not urgent, so it is batched with others from the
     // same event loop iteration.
     const isBatched = assigned.length > 1;
-    if (isBatched) message.expiresAtMs = monotonicMs() + ASSIGNMENT_LIFE_MS;
+    if (isBatched) message.expiresAtMs = monotonicMs() + ASSIGNMENT_TTL_MS;
     this.outbox?.send(message);
     if (!isBatched) this.outbox?.flush();
   }
@@ -341,7 +341,7 @@ export class HostedWorkerPool implements WorkerPool {
     const startedAt = this.now();
     // Until a worker has been ready, none has a command, and none needs to be stopped.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
-    this.perform(beginShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
+    this.perform(startShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
     if (this.dead || this.host === null) this.feed({ kind: 'gone' });
     this.outbox?.flush();
     // Reads the messages that have already arrived. With a grace of 0 this is the only poll.
@@ -379,7 +379,7 @@ export class HostedWorkerPool implements WorkerPool {
     // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
     void host.ended.then(({ status, signal, startError }) => {
       if (startError !== null) return this.fail(`worker host: ${messageOf(startError)}`);
-      const { cause, trace } = crashOf(host.stderrTail);
+      const { cause, trace } = parseCrashOutput(host.stderrTail);
       if (status !== 0 && signal !== 'SIGKILL' && trace.length > 1) this.options.onCrash?.(trace);
       this.fail(`worker host ended (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
     });
@@ -389,7 +389,7 @@ export class HostedWorkerPool implements WorkerPool {
     if (host.process.stdio === undefined) return;
     const pipe = host.process.stdio[3] as Socket;
     pipe.write(`${JSON.stringify(configuration)}\n`);
-    this.outbox = new Outbox(pipe);
+    this.outbox = new MessageBatcher(pipe);
     this.sendPermit();
     const splitter = new LineSplitter((line) => this.receive(line));
     pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
@@ -513,7 +513,7 @@ export class HostedWorkerPool implements WorkerPool {
     (host.process.stdio?.[3] as Socket | undefined)?.end();
     host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.commands.killGraceMs), KILLED_MS_MAX);
     const { timedOut, signal } = await host.ended;
-    const { cause } = crashOf(host.stderrTail);
+    const { cause } = parseCrashOutput(host.stderrTail);
     if ((timedOut || signal === 'SIGKILL') && cause !== '')
       this.options.onNotice('log-failed', `the log of command output may be incomplete: ${cause}`);
   }

@@ -69,7 +69,7 @@ const linkEntries = (source: string, names: readonly string[], directory: string
 const withParents = (path: string): string[] =>
   path === '/' ? [path] : [...withParents(dirname(path)), path];
 
-const copyOf = (path: string, scratch: string): string =>
+const mirrorOf = (path: string, scratch: string): string =>
   scratch + `/${LEVEL}`.repeat(withParents(path).length);
 
 /**
@@ -90,7 +90,7 @@ const unlinkable = new Set<string>();
  * `returnMovedFiles` before removing `scratch`.
  */
 export const targetDirectory = (scratch: string, source = workingDirectory()): string => {
-  const directory = copyOf(source, scratch);
+  const directory = mirrorOf(source, scratch);
   if (existsSync(directory)) return directory;
   const paths = withParents(source).toReversed();
   const listings = unlinkable.has(source) ? [null] : paths.map(namesIn);
@@ -99,7 +99,7 @@ export const targetDirectory = (scratch: string, source = workingDirectory()): s
     return source !== workingDirectory() && existsSync(source) ? source : '.';
   }
   for (const [at, path] of paths.entries())
-    linkEntries(path, listings[at] ?? [], copyOf(path, scratch));
+    linkEntries(path, listings[at] ?? [], mirrorOf(path, scratch));
   writeFileSync(stampOf(scratch), bytesOfText(source));
   return directory;
 };
@@ -107,7 +107,7 @@ export const targetDirectory = (scratch: string, source = workingDirectory()): s
 /** The user's directories in whose mirrors the target has added, removed or renamed an entry. */
 const changedLevels = (scratch: string, source: string): string[] =>
   withParents(source).filter(
-    (path) => (statSync(copyOf(path, scratch), { throwIfNoEntry: false })?.mtimeMs ?? 0) !== 0,
+    (path) => (statSync(mirrorOf(path, scratch), { throwIfNoEntry: false })?.mtimeMs ?? 0) !== 0,
   );
 
 const entriesOf = (directory: string | Buffer): string[] =>
@@ -117,7 +117,7 @@ const entriesOf = (directory: string | Buffer): string[] =>
  * Whether the tree at `top` contains anything older than `thanMs`, which means that it was moved
  * there. A move preserves the birth time or, across file systems, the modification time.
  */
-const holdsOlder = (top: Buffer, thanMs: number): boolean => {
+const containsOlderFile = (top: Buffer, thanMs: number): boolean => {
   // Iterate, because the target may have created a tree that is too deep for recursion.
   const paths = [top];
   for (let path = paths.pop(); path !== undefined; path = paths.pop()) {
@@ -150,20 +150,20 @@ const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
  * The fallback location for a file that cannot be moved to the user's directory. It is next to the
  * scratch directory, so it survives the cleanup.
  */
-const refugeOf = (scratch: string, name: string): Buffer =>
+const fallbackPathOf = (scratch: string, name: string): Buffer =>
   below(
     dirname(scratch.replace(/(?<=\/flockstep-scratch-\w+)\/.*/s, '')),
     `flockstep-moved-${name}`,
   );
 
-const giveBack = (scratch: string, level: string, name: string): void => {
-  const entry = below(copyOf(level, scratch), name);
+const rescueEntry = (scratch: string, level: string, name: string): void => {
+  const entry = below(mirrorOf(level, scratch), name);
   let to: Buffer;
   try {
     to = moveWithoutReplacing(entry, below(level, name));
   } catch (error) {
     ignoreFailure(error);
-    to = moveWithoutReplacing(entry, refugeOf(scratch, name));
+    to = moveWithoutReplacing(entry, fallbackPathOf(scratch, name));
   }
   // Leave a link behind, because a later run of the target may expect the file here.
   symlinkSync(to, entry);
@@ -178,10 +178,10 @@ export const returnMovedFiles = (scratch: string, source = workingDirectory()): 
   unlessFailing(() => {
     for (const path of changedLevels(scratch, source)) {
       const { mtimeMs } = statSync(stampOf(scratch));
-      for (const name of entriesOf(copyOf(path, scratch)))
+      for (const name of entriesOf(mirrorOf(path, scratch)))
         unlessFailing(() => {
-          if (holdsOlder(below(copyOf(path, scratch), name), mtimeMs))
-            giveBack(scratch, path, name);
+          if (containsOlderFile(below(mirrorOf(path, scratch), name), mtimeMs))
+            rescueEntry(scratch, path, name);
         });
     }
   });
@@ -214,7 +214,7 @@ export const clearTargetDirectory = async (
 ): Promise<void> => {
   returnMovedFiles(scratch, source);
   for (const path of changedLevels(scratch, source)) {
-    const directory = copyOf(path, scratch);
+    const directory = mirrorOf(path, scratch);
     for (const name of entriesOf(directory)) await removeGradually(below(directory, name));
     linkEntries(path, namesIn(path) ?? [], directory);
   }

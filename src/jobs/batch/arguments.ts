@@ -7,7 +7,7 @@ import { withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { splitWords } from '../../base/strings/words.ts';
 import { STORED_INPUT_BYTES_MAX } from './stored-inputs.ts';
-import { isListed, type StoredSubmission } from './submission.ts';
+import { existsInFreshListing, type StoredSubmission } from './submission.ts';
 
 export const storeArguments = async (
   submission: StoredSubmission,
@@ -26,16 +26,17 @@ const readText = (path: string): string =>
  * the script. It has one line per option and one for the command. Options that contain control
  * characters are omitted, and command arguments that contain them remain escaped.
  */
-export const argumentsOfReleasedScript = (script: string): string[] =>
+export const parseLegacyScriptArguments = (script: string): string[] =>
   script
     .split('\n')
     .filter((line) => line.startsWith('  --') || line.startsWith("  '--"))
     .map((line) => line.slice(0, line.lastIndexOf(line.endsWith('&') ? ' <' : ' \\')))
     .flatMap((line) => splitWords(line) ?? []);
 
-export const storedArguments = (submission: StoredSubmission): string[] => {
+export const readStoredArguments = (submission: StoredSubmission): string[] => {
   const { directory } = submission;
   const path = submission.path('arguments');
-  if (!isListed(directory, path)) return argumentsOfReleasedScript(readText(submission.script));
+  if (!existsInFreshListing(directory, path))
+    return parseLegacyScriptArguments(readText(submission.script));
   return readText(directory.hostPath(path)).split('\0').slice(0, -1);
 };

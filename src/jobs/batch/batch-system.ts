@@ -12,7 +12,7 @@ import type { Queue, Submission } from '../../base/records/record-kinds.ts';
 export type BatchJob = Queue['jobs'][number];
 
 /** Why a batch job waits, and whether it will ever start. */
-export type Wait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
+export type QueueWait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
 
 /** The `reason` value for a running batch job that the batch system has suspended. */
 export const SUSPENDED = 'suspended';
@@ -66,7 +66,7 @@ export interface AllocationPlan {
 export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
   Partial<Pick<Submission, 'schema' | 'identity'>>;
 
-export interface SubmitOptions {
+export interface BatchSubmitOptions {
   /**
    * Must reach the script as the value of `ScriptSyntax.ticket`. Contains only letters, digits and
    * hyphens.
@@ -122,7 +122,7 @@ export interface JobClock {
 }
 
 /** The context of the first SIGTERM that this process received. */
-export interface Term {
+export interface TermContext {
   /** Whether a SIGCONT arrived in the last few seconds. */
   readonly hasContinued: () => boolean;
   /** Aborts when the answer is no longer needed. */
@@ -154,14 +154,14 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
    */
   memoryBytes?(environment: Environment): number | null;
   /** Whether the system has sent this TERM to end the batch job, so that KILL follows. */
-  isEnding?(environment: Environment, term: Term): Promise<boolean>;
+  isEnding?(environment: Environment, term: TermContext): Promise<boolean>;
   /** How long after such a TERM commands may still run before the master ends them. Default: 0. */
   readonly endingMs?: number;
   /**
    * Whether this TERM is only an advance warning of the time limit. Called only with
    * --shutdown-grace.
    */
-  isEarlyWarning?(environment: Environment, term: Term): Promise<boolean>;
+  isEarlyWarning?(environment: Environment, term: TermContext): Promise<boolean>;
   /**
    * Whether the USR1 just received warns that the batch job is about to end. Otherwise USR1 is
    * ignored.
@@ -202,12 +202,12 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   /** The resources of a batch job with these options. Resources that vary by node are omitted. */
   roomOf?(options: readonly string[]): Partial<Resources>;
   /** The command that `submit` runs. */
-  submitCommand(jobs: BatchJobs, script: string, options: SubmitOptions): string[];
+  submitCommand(jobs: BatchJobs, script: string, options: BatchSubmitOptions): string[];
   /**
    * Resolves to the id. The system must itself restart a batch job whose node fails. The error has
    * `details.isRefusal` if it is certain that nothing was queued.
    */
-  submit(jobs: BatchJobs, script: string, options: SubmitOptions): Promise<string>;
+  submit(jobs: BatchJobs, script: string, options: BatchSubmitOptions): Promise<string>;
   /**
    * Classifies a failed request by the batch system's error text. Null if it matches no
    * `RefusalKind`.

@@ -33,24 +33,24 @@ interface SubmittedStep {
 
 const awaitedIn = async (
   directory: RealDirectory,
-  earlier: SubmittedStep | null,
+  upstream: SubmittedStep | null,
   { record }: SubmittedStep,
 ): Promise<AwaitedJobs> => {
-  if (earlier?.isClosed === false) {
-    if (await earlier.isPaused()) return null;
-    const jobs = await earlier.system.queue(earlier.record);
-    if (jobs.length > 0 && earlier.system.losesDependents === true) return null;
+  if (upstream?.isClosed === false) {
+    if (await upstream.isPaused()) return null;
+    const jobs = await upstream.system.queue(upstream.record);
+    if (jobs.length > 0 && upstream.system.losesDependents === true) return null;
     const isSameQueue = (['system', 'cluster', 'user'] as const).every(
-      (key) => earlier.record[key] === record[key],
+      (key) => upstream.record[key] === record[key],
     );
     // Do not depend on a stuck batch job: it will never start, so the dependency would never be
     // satisfied.
     const ids = jobs.filter(({ isStuck }) => !isStuck).map(({ id }) => id);
     if (jobs.length > 0)
-      return ids.length > 0 && isSameQueue && (await earlier.awaited()) !== null ? ids : null;
-    if (earlier.tickets.isSubmitting || (await earlier.isOwedNodes())) return null;
+      return ids.length > 0 && isSameQueue && (await upstream.awaited()) !== null ? ids : null;
+    if (upstream.tickets.isSubmitting || (await upstream.isOwedNodes())) return null;
   }
-  if (earlier !== null && !(await earlier.isOvertaken())) return [];
+  if (upstream !== null && !(await upstream.isOvertaken())) return [];
   const liveness = await (await findJob(directory))?.members();
   return liveness?.members.some(({ alive }) => alive) === true ? null : [];
 };
@@ -59,7 +59,7 @@ const awaitedIn = async (
  * Collects the batch jobs to wait for. Throws E_BATCH. A missing upstream job is skipped here, and
  * reported later by this step's master.
  */
-export const awaitedBy = async (
+export const findBatchDependencies = async (
   submission: SubmittedStep,
   open: (directory: RealDirectory) => Promise<SubmittedStep | null>,
 ): Promise<AwaitedJobs> => {

@@ -14,7 +14,7 @@ import { SYSTEMS } from './systems/known.ts';
  * These variables refer to credentials that expire with the login session, so they are taken from
  * the current process instead of being stored.
  */
-const OF_LOGIN = new Set([
+const LOGIN_VARIABLES = new Set([
   'KRB5CCNAME',
   'SSH_AUTH_SOCK',
   'X509_USER_PROXY',
@@ -23,7 +23,7 @@ const OF_LOGIN = new Set([
 
 export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): void => {
   const text = Object.entries(environment)
-    .filter(([name]) => !OF_LOGIN.has(name))
+    .filter(([name]) => !LOGIN_VARIABLES.has(name))
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');
   const temporary = `${path}.${randomBytes(8).toString('hex')}`;
@@ -34,7 +34,7 @@ export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): 
 };
 
 /** Undefined if the user has removed the file. */
-export const storedEnvironment = (path: string): NodeJS.ProcessEnv | undefined => {
+export const readStoredEnvironment = (path: string): NodeJS.ProcessEnv | undefined => {
   let text: string;
   try {
     text = textOfBytes(readFileSync(path));
@@ -46,6 +46,6 @@ export const storedEnvironment = (path: string): NodeJS.ProcessEnv | undefined =
     const at = entry.indexOf('=');
     return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)]] : [];
   });
-  const present = Object.entries(exactEnvironment()).filter(([name]) => OF_LOGIN.has(name));
-  return Object.fromEntries([...stored, ...present]);
+  const current = Object.entries(exactEnvironment()).filter(([name]) => LOGIN_VARIABLES.has(name));
+  return Object.fromEntries([...stored, ...current]);
 };

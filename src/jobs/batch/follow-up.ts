@@ -4,7 +4,7 @@
  * the same script and a new batch job name.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
-import { redrawName } from './names.ts';
+import { regenerateBatchJobName } from './names.ts';
 import { StoredSubmission } from './submission.ts';
 
 /** False if the submission was stopped or failed, or if another run has changed the job since. */
@@ -19,12 +19,12 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
 };
 
 /** Resolves to the open submission, which another process may have created. */
-export const followUp = async (ended: StoredSubmission): Promise<StoredSubmission | null> => {
+export const createFollowUp = async (ended: StoredSubmission): Promise<StoredSubmission | null> => {
   const { directory, record } = ended;
   const { schema: _schema, digest: _digest, continues = record.number, ...kept } = record;
   const { nodes = 0, options = [] } = (await ended.wanted()) ?? {};
   const number = record.number + 1;
-  const name = redrawName(record.name);
+  const name = regenerateBatchJobName(record.name);
   const fields = { ...kept, number, name, nodes, options, continues };
   const created = await StoredSubmission.create(directory, fields);
   return created ?? StoredSubmission.open(directory, number);

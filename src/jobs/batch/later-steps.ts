@@ -12,13 +12,16 @@ import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
-import { forgetQueue } from './queue.ts';
+import { invalidateQueueCache } from './queue.ts';
 import { reconcile, type ReconcileOptions } from './reconcile.ts';
-import { validOf } from './rules/queue-plan.ts';
+import { validTicketsOf } from './rules/queue-plan.ts';
 import { StoredSubmission } from './submission.ts';
 import { stoppedEnd } from './stop.ts';
 
-export const announceStep = async (earlier: RealDirectory, later: RealDirectory): Promise<void> => {
+export const registerDownstreamStep = async (
+  earlier: RealDirectory,
+  later: RealDirectory,
+): Promise<void> => {
   const { path, relative } = linkBetween(earlier.root, later.root);
   const bytes = Buffer.from(`${relative}\0${path}\0`);
   await earlier.makeDirectory(layout.laterSteps);
@@ -72,7 +75,7 @@ const reconcileEach = async (
   const lines: string[] = [];
   for (const step of steps) {
     const { submission } = step;
-    const say = (text: string): void =>
+    const report = (text: string): void =>
       void lines.push(
         printable(`later step ${submission.directory.root.replace(/\/\.flockstep$/, '')}: ${text}`),
       );
@@ -80,13 +83,13 @@ const reconcileEach = async (
       const options = await prepare(step);
       if (options === null) continue;
       const { submitted, cancelled, trouble } = await reconcile(submission, options);
-      await forgetQueue(submission);
-      if (cancelled > 0) say(`${plural(cancelled, 'waiting batch job')} cancelled`);
-      if (submitted.length > 0) say(`${plural(submitted.length, 'batch job')} submitted`);
+      await invalidateQueueCache(submission);
+      if (cancelled > 0) report(`${plural(cancelled, 'waiting batch job')} cancelled`);
+      if (submitted.length > 0) report(`${plural(submitted.length, 'batch job')} submitted`);
       if (trouble !== null) throw trouble;
     } catch (error) {
       ignoreFailure(error);
-      say(`its batch jobs could not be changed: ${messageOf(error)}`);
+      report(`its batch jobs could not be changed: ${messageOf(error)}`);
     }
   }
   return lines;
@@ -123,7 +126,8 @@ export const detachLaterSteps = async ({
   for (const { submission } of steps) {
     if (submission.foundedViews.length > 0) continue;
     const { tickets } = submission;
-    for (const { number } of validOf(await tickets.read())) await tickets.makeVoid(number, 'due');
+    for (const { number } of validTicketsOf(await tickets.read()))
+      await tickets.revoke(number, 'due');
   }
 };
 

@@ -8,7 +8,7 @@
 import { messageOf, type FlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { RefusalKind } from './batch-system.ts';
-import { isBatchError, optionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
+import { isBatchError, batchOptionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
 
 export interface Leaving {
   /** Null in version 1 submissions, which have no tickets. */
@@ -22,7 +22,7 @@ const PAUSE_MS = { first: 1_000, most: 8_000 };
  * How long to keep retrying. This matters only without a time limit, because otherwise the
  * allocation usually ends first.
  */
-const TRYING_MS = 3_600_000;
+const RETRY_MS_MAX = 3_600_000;
 /**
  * The attempt limit is low: a rejection is rarely temporary, and each unanswered submit request may
  * leave an untracked batch job in the queue.
@@ -39,7 +39,7 @@ const mayRequeue = async (submission: Reconcilable, ticket: number | null): Prom
   const { tickets } = submission;
   if (tickets.isVoid(ticket) || (await submission.isPaused())) return false;
   const { options = [] } = (await submission.wanted()) ?? {};
-  return (await tickets.record(ticket)).options === optionsDigest(options);
+  return (await tickets.record(ticket)).options === batchOptionsDigest(options);
 };
 
 /**
@@ -75,7 +75,7 @@ export class Replacement {
     const { submission } = this;
     const { clock, tickets } = submission;
     const { ticket, say } = this.leaving;
-    const untilMs = clock.now() + TRYING_MS;
+    const untilMs = clock.now() + RETRY_MS_MAX;
     for (let pauseMs = PAUSE_MS.first; !isKnownClosed(submission);) {
       try {
         return await this.attempt();
@@ -151,7 +151,7 @@ export class Replacement {
       say(`submitted batch job ${id}`);
       return null;
     }
-    await tickets.makeVoid(ticket, 'due');
+    await tickets.revoke(ticket, 'due');
     const leaving = await latestOf(submission, ticket);
     const { submitted, trouble } = await reconcile(submission, { leaving });
     this.hasSubmitted = (await latestOf(submission, ticket)) !== leaving;

@@ -8,17 +8,17 @@ import { createHash, randomBytes } from 'node:crypto';
 const WANTED_CHARACTERS_MAX = 40;
 const END = /-([0-9a-f]{4})[0-9a-f]{4}$/;
 
-export const drawName = (wanted: string, directory: string): string => {
+export const generateBatchJobName = (wanted: string, directory: string): string => {
   const start = wanted.replaceAll(/[^\w.-]+/g, '_').slice(0, WANTED_CHARACTERS_MAX);
   const place = createHash('sha256').update(directory).digest('hex').slice(0, 4);
   return `${start}-${place}${randomBytes(2).toString('hex')}`;
 };
 
 /** Another name for the same directory. */
-export const redrawName = (name: string): string => {
+export const regenerateBatchJobName = (name: string): string => {
   const drawn = `${name.slice(0, -4)}${randomBytes(2).toString('hex')}`;
-  return drawn === name ? redrawName(name) : drawn;
+  return drawn === name ? regenerateBatchJobName(name) : drawn;
 };
 
-export const areOfOneDirectory = (name: string, other: string): boolean =>
+export const haveSameDirectoryHash = (name: string, other: string): boolean =>
   END.test(name) && END.exec(name)?.[1] === END.exec(other)?.[1];

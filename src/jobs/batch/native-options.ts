@@ -18,7 +18,10 @@ const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
  * Explains why a batch job with the resources in `room` cannot run an item that requires `needs`.
  * Null if it can.
  */
-export const shortageIn = (room: Partial<Resources>, needs: Resources): string | null => {
+export const describeResourceShortage = (
+  room: Partial<Resources>,
+  needs: Resources,
+): string | null => {
   const lacking = RESOURCES.find((resource) => (room[resource] ?? Infinity) < needs[resource]);
   if (lacking === undefined) return null;
   const [has, needed] = [room[lacking] ?? 0, needs[lacking]].map(AMOUNTS[lacking]);
@@ -30,13 +33,13 @@ export const wordsIn = (text: string): string[] =>
   splitWords(text) ?? refuseOption(`unterminated quote in ${text}`);
 
 /** The name of an option, and its values. */
-export type Option = readonly [string, ...string[]];
+export type NativeOption = readonly [string, ...string[]];
 
 /** The options that request the resources of one node. */
 export interface NodeRequest {
-  readonly options: readonly Option[];
+  readonly options: readonly NativeOption[];
   /** The options to use instead if the site rejects a request for a whole node's memory. */
-  readonly fallback?: readonly Option[];
+  readonly fallback?: readonly NativeOption[];
   readonly notice?: string | undefined;
 }
 
@@ -44,7 +47,7 @@ export interface NodeRequest {
  * Groups arguments into options and their values, for programs that take each value as a separate
  * argument.
  */
-export const grouped = (words: readonly string[]): Option[] => {
+export const groupOptions = (words: readonly string[]): NativeOption[] => {
   const options: [string, ...string[]][] = [];
   for (const word of words) {
     const last = options.at(-1);
@@ -58,13 +61,15 @@ export const grouped = (words: readonly string[]): Option[] => {
 /**
  * Splits and groups the user's options for `program`, which has no long options. Throws E_USAGE.
  */
-export const groupedFor = (program: string, texts: readonly string[]): Option[] => {
+export const parseNativeOptions = (program: string, texts: readonly string[]): NativeOption[] => {
   const words = texts.flatMap(wordsIn);
   const foreign = words.find((word) => word.startsWith('--'));
   if (foreign !== undefined) refuseOption(`${foreign} is not an option of ${program}`);
-  return grouped(words);
+  return groupOptions(words);
 };
 
 /** The values of the last option of this name. */
-export const valuesOf = (options: readonly Option[], name: string): string[] | undefined =>
-  options.findLast(([each]) => each === name)?.slice(1);
+export const lastOptionValues = (
+  options: readonly NativeOption[],
+  name: string,
+): string[] | undefined => options.findLast(([each]) => each === name)?.slice(1);

@@ -4,7 +4,7 @@
  */
 import { type Leaving, Replacement } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
-import type { Return } from './rules/queue-plan.ts';
+import type { RecallPolicy } from './rules/queue-plan.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export class OwnTicket {
@@ -57,9 +57,9 @@ export class OwnTicket {
    * Revokes the ticket. Does nothing if it is already revoked: the revoker decided whether to
    * replace the node.
    */
-  async giveUp(returns: Return | null): Promise<void> {
+  async giveUp(returns: RecallPolicy | null): Promise<void> {
     const { ticket } = this.leaving;
-    if (ticket !== null && !this.isVoid) await this.submission.tickets.makeVoid(ticket, returns);
+    if (ticket !== null && !this.isVoid) await this.submission.tickets.revoke(ticket, returns);
   }
 
   /**

@@ -92,17 +92,19 @@ export const runProgram = async (
     });
   if (lacksDirectory) throw failure(`its working directory ${directory} does not exist`);
   if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
-  const said = causeIn(child.stderrTail, program);
+  const stderrCause = causeIn(child.stderrTail, program);
   if (timedOut)
-    throw failure(`no answer in ${timeoutMs / 1000} s${said === '' ? '' : `; ${said}`}`);
-  throw failure(said === '' ? `ended with ${signal ?? `status ${status}`}` : said);
+    throw failure(
+      `no answer in ${timeoutMs / 1000} s${stderrCause === '' ? '' : `; ${stderrCause}`}`,
+    );
+  throw failure(stderrCause === '' ? `ended with ${signal ?? `status ${status}`}` : stderrCause);
 };
 
 /**
  * Returns the program's output lines, regardless of its exit status. Synchronous, because a master
  * must know its time limit before it starts a command or handles a signal.
  */
-export const askBlocking = (
+export const runProgramSync = (
   [program = '', ...words]: readonly string[],
   env: NodeJS.ProcessEnv,
 ): string[] => {
@@ -148,10 +150,11 @@ export const runSubmit = async <Id>(
 };
 
 /** Sanitizes and truncates a batch system's text for use as a batch job's `reason`. */
-export const reasonText = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
+export const sanitizeQueueReason = (text: string): string =>
+  printable(text).slice(0, REASON_CHARACTERS_MAX);
 
 /** Looks up the user name for a uid, because only Slurm accepts numeric uids. */
-export const userNamed = async (user: number): Promise<string> =>
+export const lookUpUserName = async (user: number): Promise<string> =>
   (await runProgram(['id', '-nu', String(user)], { environment: exactEnvironment() }))[0] ?? '';
 
 export const batchError = (text: string, details: DeclaredDetails = {}): FlockstepError =>

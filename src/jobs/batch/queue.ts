@@ -29,7 +29,7 @@ const CAUSE_CHARACTERS_MAX = 300;
  */
 const LOGS_READ_MAX = 8;
 
-const sharedAnswer = (submission: StoredSubmission, ageMsMax: number): BatchJob[] | null => {
+const readCachedQueue = (submission: StoredSubmission, ageMsMax: number): BatchJob[] | null => {
   const { directory } = submission;
   const path = submission.path('queue');
   const file = directory.examine(path, RECORD_BYTES_MAX);
@@ -44,11 +44,11 @@ const sharedAnswer = (submission: StoredSubmission, ageMsMax: number): BatchJob[
  * Returns the batch jobs, from the cache if it is newer than `ageMsMax`. Pass 0 to bypass the
  * cache. Throws E_BATCH.
  */
-export const queueOf = async (
+export const queryBatchQueue = async (
   submission: StoredSubmission,
   ageMsMax = SHARED_MS,
 ): Promise<BatchJob[]> => {
-  const shared = sharedAnswer(submission, ageMsMax);
+  const shared = readCachedQueue(submission, ageMsMax);
   if (shared !== null) return shared;
   const jobs = await submission.system.queue(submission.record);
   await submission.directory
@@ -58,7 +58,7 @@ export const queueOf = async (
 };
 
 /** Invalidates the cache. Call this after changing the queue. */
-export const forgetQueue = (submission: StoredSubmission): Promise<void> =>
+export const invalidateQueueCache = (submission: StoredSubmission): Promise<void> =>
   submission.directory.remove(submission.path('queue')).catch(ignoreFailure);
 
 export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocations => {
@@ -130,7 +130,7 @@ export const allocationsOf = async (
 ): Promise<Allocations> => {
   const { name } = submission.system;
   try {
-    const jobs = await queueOf(submission, ageMsMax);
+    const jobs = await queryBatchQueue(submission, ageMsMax);
     const summary = summaryOf(name, jobs);
     if (jobs.length === 0 && (await isDeferred(submission)))
       return {

@@ -10,16 +10,16 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { findJob, portsOf, type JobReader } from '../reader/open.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import { listsRetained, type ListOptions } from '../reader/results/job-listing.ts';
-import { listingOf, type Listing } from '../reader/results/listing.ts';
+import { listingOf, type ResultListing } from '../reader/results/listing.ts';
 import { jobOfResults, readListing } from '../reader/results/results.ts';
-import { resultOf } from '../reader/results/rows.ts';
+import { buildResultRow } from '../reader/results/rows.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 import { readAddition } from '../../runner/steering/additions.ts';
 import { CANCELLED } from '../../runner/steering/cancel.ts';
 import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
-import { itemRequests, readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
+import { readItemRequests, readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { readCheckedItems } from './checked-items.ts';
 import { StoredSubmission } from './submission.ts';
 import { AWAITS_RERUN } from '../reader/results/retained.ts';
@@ -29,7 +29,7 @@ const UNCHECKED = {
   request: 0,
 };
 
-export const identityOf = ({ name, origin }: Pick<OpenItem, 'name' | 'origin'>): string =>
+export const queuedItemIdentity = ({ name, origin }: Pick<OpenItem, 'name' | 'origin'>): string =>
   origin === undefined ? `name ${name}` : `origin ${origin}`;
 
 export interface QueuedItem extends OpenItem {
@@ -58,7 +58,7 @@ function* withQueued(
     const before = named.get(item);
     named.delete(item);
     yield {
-      ...resultOf(before === undefined ? '' : item, {
+      ...buildResultRow(before === undefined ? '' : item, {
         status: isCancelled ? 'failed' : 'waiting',
         path: null,
       }),
@@ -113,10 +113,10 @@ export class QueuedJob {
     const ports = portsOf(this.submission.directory);
     const { request: since } = this.checked;
     const additions = new Map<string, OpenItem>();
-    for (const { request } of await itemRequests(ports, this.end, since))
+    for (const { request } of await readItemRequests(ports, this.end, since))
       if (request.kind === 'add')
         for (const item of await readAddition(ports, this.end.state.epoch, request.addition))
-          additions.set(identityOf(item), item);
+          additions.set(queuedItemIdentity(item), item);
     if (this.job === null) {
       const added = [...additions.values()].map((item) => ({ ...item, isCancelled: false }));
       return { added, retried: [] };
@@ -131,7 +131,7 @@ export class QueuedJob {
         const isSteered = (state.request ?? 0) > since;
         const row = { ...state, item, isCancelled: state.phase === 'failed' };
         if (row.isCancelled && !isSteered) continue;
-        if (additions.has(identityOf(state))) added.push(row);
+        if (additions.has(queuedItemIdentity(state))) added.push(row);
         else if (isSteered) retried.push(row);
       }
     return { added, retried };
@@ -142,10 +142,10 @@ export class QueuedJob {
     const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
     const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
     const requested = await this.requested();
-    const unchecked = new Set([...requested.added, ...requested.retried].map(identityOf));
-    if (unchecked.size > 0) for (const item of checked) unchecked.delete(identityOf(item));
-    const added = requested.added.filter((item) => unchecked.has(identityOf(item)));
-    const retried = requested.retried.filter((item) => unchecked.has(identityOf(item)));
+    const unchecked = new Set([...requested.added, ...requested.retried].map(queuedItemIdentity));
+    if (unchecked.size > 0) for (const item of checked) unchecked.delete(queuedItemIdentity(item));
+    const added = requested.added.filter((item) => unchecked.has(queuedItemIdentity(item)));
+    const retried = requested.retried.filter((item) => unchecked.has(queuedItemIdentity(item)));
     const items = {
       *[Symbol.iterator](): Generator<QueuedItem> {
         for (const item of checked) yield { isCancelled: held.has(item.name ?? ''), ...item };
@@ -180,7 +180,7 @@ export class QueuedJob {
   }
 
   /** An item that the ledger lacks has the key ''. */
-  async listing(options: ListOptions, job = this.job): Promise<Listing> {
+  async listing(options: ListOptions, job = this.job): Promise<ResultListing> {
     return listingOf(await this.results(options, job), { ...options, areMarked: true });
   }
 
@@ -198,7 +198,7 @@ export interface OpenedResults {
   /** Null if there is no ledger. */
   readonly job: JobReader | null;
   readonly queued: QueuedJob | null;
-  readonly list: (options: ListOptions) => Promise<Listing>;
+  readonly list: (options: ListOptions) => Promise<ResultListing>;
 }
 
 /** `jobOfResults` and `readListing` for a job that may be queued. */

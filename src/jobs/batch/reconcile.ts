@@ -14,15 +14,15 @@ import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { Submission, Wanted } from '../../base/records/record-kinds.ts';
 import type { BatchJob, BatchSystem } from './batch-system.ts';
 import {
-  identified,
+  matchUnconfirmedTicket,
   nextSubmission,
-  returnOf,
-  review,
+  recallPolicyOf,
+  reviewTickets,
   toCancel,
-  validOf,
-  type Demand,
+  validTicketsOf,
+  type NodeDemand,
   type OpenTicket,
-  type Progress,
+  type ReconcileProgress,
   type Situation,
   type Tickets,
 } from './rules/queue-plan.ts';
@@ -53,7 +53,7 @@ export interface Reconcilable {
   noteRefusal?(ticket: number, text: string): Promise<void>;
 }
 
-export interface ReconcileOptions extends Demand {
+export interface ReconcileOptions extends NodeDemand {
   /**
    * True if the user has just given the options on the command line. Options that delay the first
    * start, such as a begin time, then apply too.
@@ -80,20 +80,20 @@ export interface Reconciled {
   readonly trouble: FlockstepError | null;
 }
 
-const ASK_AGAIN_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 /**
  * How many times one call may resubmit batch jobs that never reached the queue or disappeared from
  * it.
  */
 const REPEATS_MAX = 2;
 
-export const optionsDigest = (options: readonly string[]): string =>
+export const batchOptionsDigest = (options: readonly string[]): string =>
   createHash('sha256').update(JSON.stringify(options)).digest('hex');
 
 export const isBatchError = (error: unknown): error is FlockstepError =>
   isFlockstepError(error) && error.code === 'E_BATCH';
 
-class Reconciler implements Progress {
+class Reconciler implements ReconcileProgress {
   readonly own = new Set<number>();
   readonly accepted = new Set<number>();
   recalled = 0;
@@ -132,7 +132,7 @@ class Reconciler implements Progress {
   async run(): Promise<Reconciled> {
     let trouble: FlockstepError | null = null;
     try {
-      await this.bringInLine();
+      await this.converge();
     } catch (error) {
       if (!isBatchError(error)) throw error;
       trouble = error;
@@ -148,7 +148,7 @@ class Reconciler implements Progress {
     };
   }
 
-  private async bringInLine(): Promise<void> {
+  private async converge(): Promise<void> {
     const { submission } = this;
     // If no ticket exists yet, nothing can be queued, so submit without querying first.
     if ((await submission.tickets.read()).last === 0) await this.fill();
@@ -164,7 +164,7 @@ class Reconciler implements Progress {
       if (this.doubtedSince.size === 0) return;
       onWait?.();
       onWait = undefined;
-      await submission.clock.sleep(ASK_AGAIN_MS);
+      await submission.clock.sleep(POLL_INTERVAL_MS);
     }
   }
 
@@ -173,11 +173,11 @@ class Reconciler implements Progress {
     const wanted = submission.isClosed ? null : await submission.wanted();
     if (wanted === null) return null;
     const tickets = await submission.tickets.read();
-    this.count = validOf(tickets).length;
+    this.count = validTicketsOf(tickets).length;
     if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
     const isPaused = this.awaited === null || (await submission.isPaused());
     const { nodes, options } = wanted;
-    return { tickets, wanted, nodes, options: optionsDigest(options), isPaused };
+    return { tickets, wanted, nodes, options: batchOptionsDigest(options), isPaused };
   }
 
   private async cancelAll(): Promise<void> {
@@ -202,11 +202,11 @@ class Reconciler implements Progress {
     const { system, record, tickets, clock } = this.submission;
     const situation = await this.situation();
     const { voidings = [], doubts = [] } =
-      situation === null ? {} : review(situation, this.queue, this.options, this);
+      situation === null ? {} : reviewTickets(situation, this.queue, this.options, this);
     const { doubtedSince: since } = this;
     this.doubtedSince = new Map(doubts.map((each) => [each, since.get(each) ?? clock.now()]));
     if (situation === null) return;
-    for (const { ticket, returns } of voidings) await tickets.makeVoid(ticket.number, returns);
+    for (const { ticket, returns } of voidings) await tickets.revoke(ticket.number, returns);
     this.lost += voidings.filter(({ ticket }) => this.own.has(ticket.number)).length;
     const now = await tickets.read();
     const ids = toCancel(this.queue, now);
@@ -221,13 +221,13 @@ class Reconciler implements Progress {
    */
   private async identify(now: Tickets): Promise<void> {
     const { system, record, tickets } = this.submission;
-    const { ticket, id = '' } = identified(this.queue, now) ?? {};
+    const { ticket, id = '' } = matchUnconfirmedTicket(this.queue, now) ?? {};
     if (ticket === undefined || !this.own.has(ticket.number)) return;
     if (this.lost > 0) {
       // This batch job could instead be a late arrival from an earlier request, whose ticket is
       // revoked. Cancel it and submit again.
       await system.cancel(record, [id]);
-      await tickets.makeVoid(ticket.number, returnOf(ticket));
+      await tickets.revoke(ticket.number, recallPolicyOf(ticket));
       this.lost += 1;
     } else if (!now.mayHaveStrays) {
       await tickets.mark(ticket.number, `id.${id}`);
@@ -284,7 +284,7 @@ class Reconciler implements Progress {
       if (error.details.isRefusal === true) {
         this.refusal = error;
         await this.submission.noteRefusal?.(number, error.message);
-        await tickets.makeVoid(number, earlier?.returns ?? null);
+        await tickets.revoke(number, earlier?.returns ?? null);
       } else this.unanswered = error;
       return false;
     }

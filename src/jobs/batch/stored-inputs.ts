@@ -29,7 +29,7 @@ export const checkedInput = (name: string, content: Buffer): CheckedInput => ({
   content,
 });
 
-const folderOf = (submission: number): string => `${layout.submission(submission)}/inputs`;
+const inputsDirectoryOf = (submission: number): string => `${layout.submission(submission)}/inputs`;
 
 /** Resolves to the `inputs` of the submission's record. */
 export const storeInputs = async (
@@ -38,9 +38,9 @@ export const storeInputs = async (
   inputs: readonly CheckedInput[],
 ): Promise<NonNullable<Submission['inputs']>> => {
   for (const { sha256, content } of inputs) {
-    await directory.makeDirectory(folderOf(submission));
+    await directory.makeDirectory(inputsDirectoryOf(submission));
     const options = { maxBytes: STORED_INPUT_BYTES_MAX };
-    await directory.createOnce(`${folderOf(submission)}/${sha256}`, content, options);
+    await directory.createOnce(`${inputsDirectoryOf(submission)}/${sha256}`, content, options);
   }
   return inputs.map(({ name, sha256, content }) => ({ name, sha256, bytes: content.length }));
 };
@@ -51,7 +51,7 @@ export const readStoredInput = (
   submission: number,
   { name, sha256 }: Pick<CheckedInput, 'name' | 'sha256'>,
 ): Buffer => {
-  const path = join(dir, folderOf(submission), sha256);
+  const path = join(dir, inputsDirectoryOf(submission), sha256);
   const bytes = readRegularFile(path, STORED_INPUT_BYTES_MAX);
   if (bytes !== null && hash('sha256', bytes) === sha256)
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -45,13 +45,13 @@ import {
 } from '../../base/records/record-kinds.ts';
 import { highestNumber } from '../../base/records/segment.ts';
 import type { BatchSystem } from './batch-system.ts';
-import { storedEnvironment } from './environment.ts';
+import { readStoredEnvironment } from './environment.ts';
 import type { Nodes, Reconcilable } from './reconcile.ts';
 import { TicketLog } from './tickets.ts';
 import { listedPosition, readLogEnd } from '../../runner/steering/log.ts';
-import { markName, type Mark, type Start } from './rules/replacement.ts';
+import { markName, type AllocationMark, type Start } from './rules/replacement.ts';
 import { systemNamed } from './systems/known.ts';
-import { awaitedBy, type AwaitedJobs } from './earlier-steps.ts';
+import { findBatchDependencies, type AwaitedJobs } from './earlier-steps.ts';
 import { readStepIn, type StepRecord } from '../reader/step-record.ts';
 
 export const SUBMISSION_FILES = {
@@ -102,7 +102,7 @@ export const nextSubmissionNumber = (directory: RealDirectory): number => {
  * Whether `path` exists. Uses a fresh directory listing, because a lookup by name may be served
  * from a stale cache.
  */
-export const isListed = (directory: SharedDirectory, path: string): boolean =>
+export const existsInFreshListing = (directory: SharedDirectory, path: string): boolean =>
   directory.listFresh(dirname(path))?.includes(basename(path)) === true;
 
 const isClosedAt = (directory: SharedDirectory, number: number): boolean =>
@@ -151,7 +151,7 @@ export class StoredSubmission implements Reconcilable {
     number = lastSubmissionNumber(directory),
   ): Promise<StoredSubmission | null> {
     const file = `${layout.submission(number)}/${SUBMISSION_FILES.record}`;
-    if (number === 0 || !isListed(directory, file)) return null;
+    if (number === 0 || !existsInFreshListing(directory, file)) return null;
     const record = await readRecord({ directory, clock: new RealClock() }, file, SUBMISSION);
     const { path, inode } = placeOf(directory);
     const isCopy = record.path !== path && record.inode !== inode;
@@ -163,16 +163,19 @@ export class StoredSubmission implements Reconcilable {
     directory: RealDirectory,
     fields: Omit<Submission, 'schema' | 'digest' | 'view' | 'request' | 'path' | 'inode'>,
   ): Promise<StoredSubmission | null> {
-    const folder = layout.submission(fields.number);
+    const submissionPath = layout.submission(fields.number);
     const view = (await latestView({ directory, clock: new RealClock() }))?.view ?? 0;
     const { capability } = systemNamed(fields.system);
     if (capability !== undefined) await directory.makeDirectory(capabilityMark(capability));
     for (const name of ['starts', 'views', 'tickets', 'wants'] as const)
-      await directory.makeDirectory(`${folder}/${SUBMISSION_FILES[name]}`);
+      await directory.makeDirectory(`${submissionPath}/${SUBMISSION_FILES[name]}`);
     const present = { view, request: await listedPosition(directory), ...placeOf(directory) };
     const required = capability && { requires: [capability] };
     const bytes = sealRecord({ schema: SUBMISSION.schema, ...required, ...fields, ...present });
-    const { outcome } = await directory.createOnce(`${folder}/${SUBMISSION_FILES.record}`, bytes);
+    const { outcome } = await directory.createOnce(
+      `${submissionPath}/${SUBMISSION_FILES.record}`,
+      bytes,
+    );
     return outcome === 'created' ? StoredSubmission.open(directory, fields.number) : null;
   }
 
@@ -196,7 +199,7 @@ export class StoredSubmission implements Reconcilable {
   }
 
   get environment(): NodeJS.ProcessEnv | undefined {
-    return storedEnvironment(this.hostPath('environment'));
+    return readStoredEnvironment(this.hostPath('environment'));
   }
 
   /**
@@ -243,7 +246,7 @@ export class StoredSubmission implements Reconcilable {
   }
 
   get isClosedForExport(): boolean {
-    return isListed(this.directory, this.path('exports'));
+    return existsInFreshListing(this.directory, this.path('exports'));
   }
 
   private get lastWants(): number {
@@ -276,7 +279,7 @@ export class StoredSubmission implements Reconcilable {
   }
 
   awaited(): Promise<AwaitedJobs> {
-    return awaitedBy(this, (directory) => StoredSubmission.open(directory));
+    return findBatchDependencies(this, (directory) => StoredSubmission.open(directory));
   }
 
   /**
@@ -300,7 +303,9 @@ export class StoredSubmission implements Reconcilable {
   }
 
   private async readIfListed(path: string): Promise<AllocationEnd | null> {
-    return isListed(this.directory, path) ? readRecord(this, path, ALLOCATION_END) : null;
+    return existsInFreshListing(this.directory, path)
+      ? readRecord(this, path, ALLOCATION_END)
+      : null;
   }
 
   /** Only the first recorded end counts. Resolves to true if this call has recorded it. */
@@ -316,7 +321,7 @@ export class StoredSubmission implements Reconcilable {
     return this.record.continues !== undefined || this.marks.length > 0;
   }
 
-  mark(start: Start, mark: Mark): Promise<void> {
+  mark(start: Start, mark: AllocationMark): Promise<void> {
     return this.writeMark(`${this.path('starts')}/${markName(start, mark)}`);
   }
 

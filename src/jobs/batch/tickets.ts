@@ -20,9 +20,9 @@ import { readRecord, type ReadPorts } from '../../base/async/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { TICKET, type Ticket } from '../../base/records/record-kinds.ts';
-import type { OpenTicket, Return, Tickets } from './rules/queue-plan.ts';
+import type { OpenTicket, RecallPolicy, Tickets } from './rules/queue-plan.ts';
 
-type Mark = Return | 'void' | 'followed' | `id.${string}`;
+type Mark = RecallPolicy | 'void' | 'followed' | `id.${string}`;
 
 const NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
 /** Longer than the timeout for a submit request in any supported batch system. */
@@ -31,12 +31,12 @@ const SUBMITTING_MS = 150_000;
 const idIn = (marks: readonly string[]): string | null =>
   marks.find((mark) => mark.startsWith('id.'))?.slice('id.'.length) ?? null;
 
-const returnIn = (marks: readonly string[]): Return | null =>
+const returnIn = (marks: readonly string[]): RecallPolicy | null =>
   (['due', 'idle'] as const).find((kind) => marks.includes(kind)) ?? null;
 
 export class TicketLog {
   private readonly ports: ReadPorts;
-  private readonly folder: string;
+  private readonly ticketsPath: string;
   private readonly records = new Map<number, Ticket>();
   /**
    * Names that this process has seen or created. They are remembered because a later listing may be
@@ -50,17 +50,22 @@ export class TicketLog {
    * `isGone` reports that the submission was removed. Nothing is written after that, because the
    * path may belong to another submission.
    */
-  constructor(directory: SharedDirectory, clock: Clock, folder: string, isGone: () => boolean) {
+  constructor(
+    directory: SharedDirectory,
+    clock: Clock,
+    ticketsPath: string,
+    isGone: () => boolean,
+  ) {
     this.isGone = isGone;
     this.ports = { directory, clock };
-    this.folder = folder;
+    this.ticketsPath = ticketsPath;
   }
 
   /**
    * Reads a ticket, waiting for it to become visible on this host if necessary. Throws E_RECORD.
    */
   async record(number: number): Promise<Ticket> {
-    const path = `${this.folder}/${number}.json`;
+    const path = `${this.ticketsPath}/${number}.json`;
     const record = this.records.get(number) ?? (await readRecord(this.ports, path, TICKET));
     this.records.set(number, record);
     return record;
@@ -68,7 +73,7 @@ export class TicketLog {
 
   private marks(): Map<number, string[]> {
     const marks = new Map<number, string[]>();
-    for (const name of this.ports.directory.listFresh(this.folder) ?? []) this.known.add(name);
+    for (const name of this.ports.directory.listFresh(this.ticketsPath) ?? []) this.known.add(name);
     for (const name of this.known) {
       const [, number, mark = ''] = NAME.exec(name) ?? [];
       if (number !== undefined) marks.set(+number, [...(marks.get(+number) ?? []), mark]);
@@ -84,7 +89,10 @@ export class TicketLog {
   get isSubmitting(): boolean {
     return [...this.marks()].some(([number, marks]) => {
       if (marks.includes('void') || idIn(marks) !== null) return false;
-      const file = this.ports.directory.examine(`${this.folder}/${number}.json`, RECORD_BYTES_MAX);
+      const file = this.ports.directory.examine(
+        `${this.ticketsPath}/${number}.json`,
+        RECORD_BYTES_MAX,
+      );
       return file.kind === 'bytes' && Math.abs(file.ageMs ?? Infinity) < SUBMITTING_MS;
     });
   }
@@ -116,7 +124,7 @@ export class TicketLog {
     const name = `${fields.number}.json`;
     const nonce = randomBytes(16).toString('hex');
     const bytes = sealRecord({ schema: TICKET.schema, ...fields, nonce });
-    const { outcome } = await this.ports.directory.createOnce(`${this.folder}/${name}`, bytes);
+    const { outcome } = await this.ports.directory.createOnce(`${this.ticketsPath}/${name}`, bytes);
     this.known.add(name);
     if (outcome !== 'created') return false;
     if (fields.replaces > 0) await this.mark(fields.replaces, 'followed');
@@ -125,7 +133,7 @@ export class TicketLog {
 
   async mark(number: number, mark: Mark): Promise<void> {
     if (this.isGone()) return;
-    await this.ports.directory.makeDirectory(`${this.folder}/${number}.${mark}`);
+    await this.ports.directory.makeDirectory(`${this.ticketsPath}/${number}.${mark}`);
     this.known.add(`${number}.${mark}`);
   }
 
@@ -137,10 +145,10 @@ export class TicketLog {
 
   private async clearDue(number: number): Promise<void> {
     if (!this.known.delete(`${number}.due`) || this.isGone()) return;
-    await this.ports.directory.removeDirectory(`${this.folder}/${number}.due`);
+    await this.ports.directory.removeDirectory(`${this.ticketsPath}/${number}.due`);
   }
 
-  async makeVoid(number: number, returns: Return | null): Promise<void> {
+  async revoke(number: number, returns: RecallPolicy | null): Promise<void> {
     await (returns === null ? this.clearDue(number) : this.mark(number, returns));
     await this.mark(number, 'void');
   }

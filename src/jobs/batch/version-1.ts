@@ -5,9 +5,9 @@
  * node.
  */
 import { randomBytes } from 'node:crypto';
-import { queueOf } from './queue.ts';
+import { queryBatchQueue } from './queue.ts';
 import { reconcile, type Nodes } from './reconcile.ts';
-import { givenBack } from './rules/replacement.ts';
+import { releasedStarts } from './rules/replacement.ts';
 import type { StoredSubmission } from './submission.ts';
 
 /**
@@ -18,7 +18,7 @@ export const addMissing = async (
   { nodes, options }: Nodes,
 ): Promise<string[]> => {
   const { system, record, script } = submission;
-  const queue = await queueOf(submission);
+  const queue = await queryBatchQueue(submission);
   const stuck = queue.filter(({ isStuck }) => isStuck).map(({ id }) => id);
   await system.cancel(record, stuck);
   const ids: string[] = [];
@@ -28,19 +28,19 @@ export const addMissing = async (
   }
   // The new batch jobs replace nodes that were released as idle, so the root master must not
   // request those again.
-  for (const start of givenBack(submission.marks).slice(0, ids.length))
+  for (const start of releasedStarts(submission.marks).slice(0, ids.length))
     await submission.mark(start, 'recalled');
   return ids;
 };
 
 /** Requests up to `count` of the nodes that were released as idle. Resolves to the new ids. */
-export const recallGivenBack = async (
+export const recallReleasedNodes = async (
   submission: StoredSubmission,
   count: number,
 ): Promise<string[]> => {
   const { system, record, script } = submission;
   const ids: string[] = [];
-  for (const start of givenBack(submission.marks).slice(0, count)) {
+  for (const start of releasedStarts(submission.marks).slice(0, count)) {
     if (submission.isClosed) break;
     ids.push(await system.submit(record, script, { ticket: start.slot, isReplacement: true }));
     await submission.mark(start, 'recalled');

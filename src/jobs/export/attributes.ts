@@ -3,7 +3,7 @@ import { storeError } from '../../base/errors/errors.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import type { FileCalls } from '../../host/fs/file-calls.ts';
 import { isChmodRejected } from '../../host/fs/input-calls.ts';
-import { secondsOf } from '../../host/fs/user-files.ts';
+import { toUtimesSeconds } from '../../host/fs/user-files.ts';
 
 /** A file system may have no modes, or give all files to one user, who alone may change them. */
 const ignoreRefusal = (error: unknown): void => {
@@ -15,7 +15,7 @@ export const setAttributes = async (
   path: string | Buffer,
   { mode, modifiedUs }: Attributes,
 ): Promise<void> => {
-  await calls.utimes(path, new Date(), secondsOf(modifiedUs)).catch(ignoreRefusal);
+  await calls.utimes(path, new Date(), toUtimesSeconds(modifiedUs)).catch(ignoreRefusal);
   // The reply to that change has put the attributes into the client's cache.
   const status = await calls.lstat(path);
   if (status !== null && (Number(status.mode) & 0o7777) === mode) return;

@@ -11,31 +11,31 @@ import { dirname } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ExportGuard } from './guard.ts';
 import {
-  beginnerIn,
+  createManifestAppender,
   isBegun,
-  keyOf,
+  manifestKeyOf,
   MANIFEST,
   manifestBytes,
   readManifest,
   type ManifestEntry,
 } from './manifest.ts';
 import { ExportTree, fitsBelow } from './tree.ts';
-import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
 import { itemLayout, type ItemLayout, withResultPickle } from './item-layout.ts';
-import { callOf } from '../../base/records/items/python-call.ts';
+import { pythonCallOf } from '../../base/records/items/python-call.ts';
 import { printable } from '../../base/strings/words.ts';
 import { isCut, type Result } from '../../base/records/result.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
-import type { Listing } from '../reader/results/listing.ts';
+import type { ResultListing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
 import { ExportNames, plainNamesIn } from './names.ts';
 import type { ResultRecords } from '../store/records.ts';
 import type { LeftoverKind } from './leftovers.ts';
 import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
-import { faultOfFile } from '../store/damage.ts';
+import { verifyStoredFile } from '../store/damage.ts';
 import { writeErrorsFromLogs } from './logged-errors.ts';
-import { rivalsOf } from './rivals.ts';
+import { competingItemsOf } from './rivals.ts';
 import { groupBy } from '../../base/records/collections.ts';
 import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
@@ -53,7 +53,7 @@ const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
   ...directories.toSorted().toReversed(),
 ];
 
-type Present = Pick<ManifestEntry, 'of'> & Pick<ItemResult, 'current'>;
+type LatestResult = Pick<ManifestEntry, 'of'> & Pick<ItemResult, 'current'>;
 
 export interface ExportSource extends ResultsDirs {
   /** Null if the job's coordination records are unavailable. */
@@ -63,7 +63,7 @@ export interface ExportSource extends ResultsDirs {
    * Contains all finished items, even those not exported, and the unfinished items selected by
    * `openItemsOfExport`.
    */
-  readonly listing: Listing;
+  readonly listing: ResultListing;
   /**
    * True if only current results are exported. Their names then need not differ from those of
    * non-current results.
@@ -84,7 +84,7 @@ export class Export {
   private readonly source: ExportSource;
   private readonly names: ExportNames;
   private readonly plainNames: ReadonlyMap<string, string>;
-  private readonly begin: ReturnType<typeof beginnerIn>;
+  private readonly begin: ReturnType<typeof createManifestAppender>;
   /**
    * Manifest entries by their `stdout` path. A path can have several, because all versions of an
    * input file export to the same directory.
@@ -107,14 +107,14 @@ export class Export {
 
   constructor(root: string, chosen: Iterable<ItemResult>, source: ExportSource) {
     this.written = readManifest(root);
-    this.tree = new ExportTree(root, faultOfFile);
+    this.tree = new ExportTree(root, verifyStoredFile);
     this.losses = new ExportLosses(source, this.tree);
     this.exportedAtMs = this.tree.statusOf(MANIFEST)?.mtimeMs ?? 0;
     this.source = source;
     this.plainNames = source.isCurrentOnly ? plainNamesIn(source.listing) : new Map();
-    this.names = new ExportNames(rivalsOf(chosen, source.listing, this.plainNames));
+    this.names = new ExportNames(competingItemsOf(chosen, source.listing, this.plainNames));
     this.guard = new ExportGuard(this.tree, this.written.values());
-    this.begin = beginnerIn(root);
+    this.begin = createManifestAppender(root);
     this.occupants = groupBy(this.written.values(), ({ paths }) => paths[0]);
     this.byItem = groupBy(this.written.values(), ({ item }) => item);
     for (const entry of this.written.values())
@@ -128,7 +128,7 @@ export class Export {
       refuseUsage(`--export: ${root} belongs to the job itself`);
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
-    await this.makeWay();
+    await this.moveAsideOldResults();
     await forEachConcurrently(withProgress('exporting', chosen), this.tree.lanes, (result) =>
       this.put(result),
     );
@@ -143,7 +143,7 @@ export class Export {
    * Whether all of the entry's files exist and none is shorter than when it was exported. Contents
    * are not compared, because the user may have edited a file on purpose.
    */
-  private isWhole({ paths, sizes, digests, directories = [] }: ManifestEntry): boolean {
+  private isIntact({ paths, sizes, digests, directories = [] }: ManifestEntry): boolean {
     return (
       sizes !== undefined &&
       digests !== undefined &&
@@ -169,7 +169,8 @@ export class Export {
     const { paths, sizes = [] } = entry;
     const sinceMs = this.uncheckedSinceMs(entry);
     return paths.some((path, at) => {
-      const status = (sizes[at] ?? 0) > COPIED_BYTES_MAX ? this.tree.statusOf(path) : undefined;
+      const status =
+        (sizes[at] ?? 0) > SMALL_CONTENT_BYTES_MAX ? this.tree.statusOf(path) : undefined;
       if (status === undefined || status.nlink === 1) return false;
       return state === 'lost' || status.size !== sizes[at] || status.mtimeMs >= sinceMs;
     });
@@ -196,7 +197,7 @@ export class Export {
    * Returns the result's record, or null if the command produced no output. Unreadable and lost
    * results are recorded for the summary.
    */
-  private async wholeRecordOf(result: ItemResult): Promise<Result | null | 'unusable'> {
+  private async readIntactRecord(result: ItemResult): Promise<Result | null | 'unusable'> {
     if (result.path === null) return null;
     const record = await this.losses.recordOf(result, this.source.records);
     if (record === 'unread') this.counts.missing += 1;
@@ -211,18 +212,18 @@ export class Export {
    * results. They are not overwritten, because they may belong to a separate data set, and `gc` may
    * have freed the stored originals.
    */
-  private async makeWay(): Promise<void> {
+  private async moveAsideOldResults(): Promise<void> {
     if (this.plainNames.size === 0) return;
-    const present = this.presentResults();
+    const present = this.latestResults();
     for (const item of this.plainNames.keys()) {
-      const folder = this.names.folderOf(item);
-      const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
+      const directory = this.names.directoryOf(item);
+      const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
       const entry = occupants.find(
         (each) => present.get(each.item)?.current === false && !isBegun(each),
       );
       if (entry === undefined || this.isForeign(entry) || this.source.prunes) continue;
       const aside = (path: string): string =>
-        `${folder}~${entry.item.slice(0, 12)}${path.slice(folder.length)}`;
+        `${directory}~${entry.item.slice(0, 12)}${path.slice(directory.length)}`;
       const { paths, directories = [] } = entry;
       const moved = { ...entry, paths: paths.map(aside), directories: directories.map(aside) };
       await this.begin(moved);
@@ -231,7 +232,7 @@ export class Export {
       for (const path of everyPathOf(entry)) this.guard.remove(path);
       this.written.set(entry.item, moved);
       this.occupants.set(
-        `${folder}/stdout`,
+        `${directory}/stdout`,
         occupants.filter((each) => each !== entry),
       );
     }
@@ -244,21 +245,21 @@ export class Export {
     if (!result.current) this.chosenEarlier.add(item);
     const before = this.written.get(item);
     if (before !== undefined) await tree.prefetch(before.paths);
-    const folder = names.folderOf(item);
+    const directory = names.directoryOf(item);
     const of = attemptOf(result);
-    const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
+    const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
     const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
     // Releases that predate `--with` exported no pickles.
-    const isComplete = before?.withPickles === true || callOf(result) === null;
-    if (isCurrent && isComplete && this.isWhole(before) && !this.mayBeEdited(before, result))
+    const isComplete = before?.withPickles === true || pythonCallOf(result) === null;
+    if (isCurrent && isComplete && this.isIntact(before) && !this.mayBeEdited(before, result))
       return this.noteChanged(before);
     const hadSucceeded = before?.of.startsWith('done ') === true;
     if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(before))
       return this.refuse(result, HAS_FAILED);
-    const record = await this.wholeRecordOf(result);
+    const record = await this.readIntactRecord(result);
     if (record === 'unusable') return;
     const pathsOf = (left: readonly string[]): string[] => names.filesOf(item, left);
-    const place = { output: source.output, folder, pathsOf };
+    const place = { output: source.output, folder: directory, pathsOf };
     const layout = withResultPickle(itemLayout(record, place), record, place);
     if (layout === null) return void (counts.missing += 1);
     const [paths, directories] = [[...layout.files.keys()], [...layout.directories.keys()]];
@@ -266,13 +267,18 @@ export class Export {
     if (!fits) return this.refuse(result, TOO_LONG);
     const job = source.epoch ?? record?.epoch;
     const sizes = [...layout.files.values()].map(({ size }) => size);
-    const errors = `${folder}/stderr`;
+    const errors = `${directory}/stderr`;
     const isInLogs = record === null && (result.stderrBytes ?? 0) > 0;
     const digests = [...layout.files].map(([path, { digest }]) =>
       isInLogs && path === errors ? '' : digest,
     );
     const isRepair = isCurrent && before.paths.join('\0') === paths.join('\0');
-    const about = { item, of, ...(job && { job }), ...(callOf(result) && { withPickles: true }) };
+    const about = {
+      item,
+      of,
+      ...(job && { job }),
+      ...(pythonCallOf(result) && { withPickles: true }),
+    };
     const planned = { ...about, paths, sizes, digests, directories };
     const entry = isRepair ? { ...planned, ...before } : planned;
     const due = new Set(paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])));
@@ -280,7 +286,7 @@ export class Export {
       entry,
       paths.filter((path) => !due.has(path)),
     );
-    if (isRepair && this.isWhole(entry)) return void this.written.set(item, entry);
+    if (isRepair && this.isIntact(entry)) return void this.written.set(item, entry);
     counts.cut += record === null ? 0 : [record.stdout, record.stderr].filter(isCut).length;
     if (isInLogs && due.delete(errors)) this.silent.set(item, { path: errors, isRepair });
     const earlier = this.earlierThan(entry);
@@ -305,8 +311,9 @@ export class Export {
   private removeReplacedDirectories(earlier: ManifestEntry[], { files }: ItemLayout): void {
     const { tree, guard } = this;
     for (const path of earlier.flatMap(everyPathOf))
-      for (let folder = path; folder !== '.'; folder = dirname(folder))
-        if (files.has(folder) && tree.isDirectory(folder)) guard.remove(path, dirname(folder));
+      for (let directory = path; directory !== '.'; directory = dirname(directory))
+        if (files.has(directory) && tree.isDirectory(directory))
+          guard.remove(path, dirname(directory));
   }
 
   private earlierThan({ item, paths }: ManifestEntry): ManifestEntry[] {
@@ -316,9 +323,9 @@ export class Export {
   }
 
   /** The latest result of each item in the manifest. */
-  private presentResults(): Map<string, Present> {
+  private latestResults(): Map<string, LatestResult> {
     const items = new Set(Array.from(this.written.values(), ({ item }) => item));
-    const found = new Map<string, Present>();
+    const found = new Map<string, LatestResult>();
     for (const result of this.source.listing.latest())
       if (items.has(result.item))
         found.set(result.item, { of: attemptOf(result), current: result.current });
@@ -326,7 +333,10 @@ export class Export {
   }
 
   /** Null if the entry has a current result. */
-  private leftoverKindOf(entry: ManifestEntry, present: Present | undefined): LeftoverKind | null {
+  private leftoverKindOf(
+    entry: ManifestEntry,
+    present: LatestResult | undefined,
+  ): LeftoverKind | null {
     if (this.isForeign(entry)) return 'foreign';
     if (present === undefined) return entry.job === this.source.epoch ? 'older' : null;
     if (present.of !== entry.of) return 'older';
@@ -335,14 +345,14 @@ export class Export {
 
   /** The directories that hold neither a current result nor one that was asked for. */
   leftovers(): Map<LeftoverKind, Set<string>> {
-    const present = this.presentResults();
+    const present = this.latestResults();
     const found = new Map<LeftoverKind, Set<string>>();
     for (const entry of this.written.values()) {
       const kind = this.leftoverKindOf(entry, present.get(entry.item));
       if (kind === null || (kind === 'earlier' && this.chosenEarlier.has(entry.item))) continue;
-      const folder = dirname(entry.paths[0] ?? '');
-      if (this.tree.isDirectory(folder))
-        found.set(kind, (found.get(kind) ?? new Set<string>()).add(folder));
+      const directory = dirname(entry.paths[0] ?? '');
+      if (this.tree.isDirectory(directory))
+        found.set(kind, (found.get(kind) ?? new Set<string>()).add(directory));
     }
     return found;
   }
@@ -363,7 +373,7 @@ export class Export {
   private unwanted(): ManifestEntry[] {
     const { epoch, prunes } = this.source;
     if (!prunes || epoch === null) return [];
-    const known = this.presentResults();
+    const known = this.latestResults();
     return [...this.written.values()].filter(({ item, job, of }) => {
       const result = known.get(item);
       const isOwn = job === undefined ? result?.of === of : job === epoch;
@@ -395,7 +405,7 @@ export class Export {
     const { tree, guard, written, fresh } = this;
     const logged = await writeErrorsFromLogs(this.source.dir, guard, this.silent);
     const old = new Set([...fresh.keys()].flatMap((entry) => this.earlierThan(entry)));
-    for (const entry of old) written.delete(keyOf(entry));
+    for (const entry of old) written.delete(manifestKeyOf(entry));
     for (const entry of fresh.keys()) {
       const { item, sizes = [], digests = [] } = entry;
       const errors = logged.get(item);
@@ -407,15 +417,17 @@ export class Export {
     }
     const unwanted = this.unwanted();
     this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
-    for (const entry of unwanted) written.delete(keyOf(entry));
+    for (const entry of unwanted) written.delete(manifestKeyOf(entry));
     const kept = new Set([...written.values()].flatMap(everyPathOf));
     // These entries are leaving the manifest, so later exports cannot warn about them. Rename any
     // edited files so that they are not mistaken for current results.
     for (const path of unwanted.flatMap(({ paths }) => paths))
       if (!kept.has(path) && !tree.isDirectory(path)) guard.moveAsideIfUsers(path);
     const gone = [...old, ...unwanted];
-    for (const folder of new Set(gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname))))
-      for (const path of tree.temporariesIn(folder)) if (!kept.has(path)) tree.remove(path);
+    for (const directory of new Set(
+      gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname)),
+    ))
+      for (const path of tree.temporariesIn(directory)) if (!kept.has(path)) tree.remove(path);
     for (const path of gone.flatMap(everyPathOf)) if (!kept.has(path)) guard.remove(path);
     this.noteLeftFiles(kept);
     await forEachConcurrently(fresh.values(), tree.lanes, (directories) =>

@@ -19,7 +19,7 @@ import { hashFile } from '../../host/fs/content.ts';
 import { renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { type ManifestEntry } from './manifest.ts';
 import { digestOfFile, shortDigest } from '../store/file-digests.ts';
-import { checked, type Content, type ExportTree } from './tree.ts';
+import { validateExportPath, type Content, type ExportTree } from './tree.ts';
 
 const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
   kind + shortDigest(createHash('sha256').update(bytes).digest('hex'));
@@ -27,7 +27,10 @@ const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
 const LINK = 'link ';
 
 /** The digest of in-memory content, or of its first `size` bytes. */
-export const digestOf = (content: Exclude<Content, { path: string }>, size?: number): string =>
+export const exportDigestOf = (
+  content: Exclude<Content, { path: string }>,
+  size?: number,
+): string =>
   'bytes' in content
     ? digestOfBytes(content.bytes.subarray(0, size))
     : digestOfBytes(bytesOfText(content.target), LINK);
@@ -85,7 +88,8 @@ export class ExportGuard {
 
   private isPrefix(path: string, content: Content): boolean {
     const [found, size] = [this.digestAt(path), this.tree.statusOf(path)?.size ?? 0];
-    const wanted = 'path' in content ? digestOfFile(content.path, size) : digestOf(content, size);
+    const wanted =
+      'path' in content ? digestOfFile(content.path, size) : exportDigestOf(content, size);
     return found !== null && found === wanted;
   }
 
@@ -111,7 +115,7 @@ export class ExportGuard {
   }
 
   private async checkAndPut(path: string, content: Content, isRepair: boolean): Promise<void> {
-    await this.tree.prepare(dirname(checked(path)));
+    await this.tree.prepare(dirname(validateExportPath(path)));
     this.makeDirectory(dirname(path));
     if (!isRepair && (await this.isUnedited(path))) return this.tree.put(path, content);
     if (isRepair) this.tree.refresh(path);
@@ -135,7 +139,7 @@ export class ExportGuard {
 
   async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
     for (const path of directories.keys()) {
-      await this.tree.prepare(checked(path));
+      await this.tree.prepare(validateExportPath(path));
       this.makeDirectory(path);
     }
     await this.tree.putDirectories(directories);
@@ -144,7 +148,7 @@ export class ExportGuard {
   /** Moves an exported file or link, preserving any user edits. */
   move(path: string, target: string): void {
     if (!this.tree.has(path)) return;
-    this.makeDirectory(dirname(checked(target)));
+    this.makeDirectory(dirname(validateExportPath(target)));
     this.moveAsideIfUsers(target);
     this.tree.move(path, target);
   }

@@ -13,10 +13,10 @@ import {
 } from '../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
-import { digestOf } from './guard.ts';
+import { exportDigestOf } from './guard.ts';
 import { shortDigest } from '../store/file-digests.ts';
 import { exportPathOf, type Content } from './tree.ts';
-import { pickleNameIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { pickleNameIn, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
 import { packedResultOf } from '../store/pickles.ts';
 
@@ -63,7 +63,7 @@ const storedFile = (
 const streamOf = (output: string, stream: Result['stdout' | 'stderr'] | undefined): ItemFile => {
   if (stream?.file !== undefined) return storedFile(output, stream.file);
   const bytes = stream === undefined ? Buffer.alloc(0) : inlineBytesOf(stream);
-  return { bytes, size: bytes.length, digest: digestOf({ bytes }) };
+  return { bytes, size: bytes.length, digest: exportDigestOf({ bytes }) };
 };
 
 /**
@@ -131,7 +131,7 @@ export const itemLayout = (
       mode === undefined || modifiedUs === undefined ? {} : { attributes: { mode, modifiedUs } };
     if (link === true) {
       const target = retarget(names[at] as string, readTarget(stored.path, targets));
-      files.set(paths[at] as string, { target, size: 0, digest: digestOf({ target }) });
+      files.set(paths[at] as string, { target, size: 0, digest: exportDigestOf({ target }) });
     } else files.set(paths[at] as string, { ...stored, ...attributes });
   }
   const placed = directories.map(
@@ -144,9 +144,9 @@ const fileOfPacked = (packed: string, output: string): ItemFile | null => {
   const name = pickleNameIn(packed);
   if (name === undefined) {
     const bytes = Buffer.from(packed, 'base64');
-    return { bytes, size: bytes.length, digest: digestOf({ bytes }) };
+    return { bytes, size: bytes.length, digest: exportDigestOf({ bytes }) };
   }
-  const path = join(output, PYTHON_FOLDER, name);
+  const path = join(output, PYTHON_DIRECTORY, name);
   const status = freshStatus(path);
   return status && { path, size: Number(status.size), digest: name };
 };

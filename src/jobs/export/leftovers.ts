@@ -13,7 +13,10 @@ import { shellWords } from '../../base/strings/words.ts';
  * rejected an input. Such items are not current, but an export must keep their results. Null if
  * there is no such reason.
  */
-export const whyItemsLack = async ({ directory, view }: JobReader): Promise<string | null> => {
+export const whyItemsAreMissing = async ({
+  directory,
+  view,
+}: JobReader): Promise<string | null> => {
   if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
   const problems = (await readStep(directory))?.end?.problems ?? [];
   return problems.length === 0 ? null : 'lacked results of an earlier step';
@@ -23,7 +26,7 @@ export const whyItemsLack = async ({ directory, view }: JobReader): Promise<stri
  * Whether a resumed run has not finished listing its inputs. Items become current only as they are
  * listed, so `--current` would omit the rest.
  */
-export const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
+export const hasUnlistedInputs = async ({ directory, view }: JobReader): Promise<boolean> => {
   const { selection, isIncomplete } = await lastSelection(directory, view.epoch);
   return isIncomplete && selection > 1;
 };
@@ -44,7 +47,8 @@ export const leftoverText = async (
   if (kind === 'foreign')
     return 'these directories hold results of another job, or of one that was retired or removed';
   const text = 'these directories hold results that are not current';
-  if (job === null || (await hasUnlisted(job)) || (await whyItemsLack(job)) !== null) return text;
+  if (job === null || (await hasUnlistedInputs(job)) || (await whyItemsAreMissing(job)) !== null)
+    return text;
   const near = relative('.', output);
   const place = /^(?:\.\.|-|$)/.test(near) ? output : near;
   const line = `flockstep results ${shellWords([place, '--done', '--current', '--export', typed])}`;

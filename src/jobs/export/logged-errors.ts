@@ -1,5 +1,5 @@
 /** Reads and exports stderr output that is stored only in the job's logs. */
-import { digestOf, type ExportGuard } from './guard.ts';
+import { exportDigestOf, type ExportGuard } from './guard.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
 import { extractLog } from '../reader/logs/log-reader.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
@@ -41,7 +41,7 @@ export const writeErrorsFromLogs = async (
   if (places.size === 0) return written;
   const write = async ([item, bytes]: readonly [string, Buffer]): Promise<void> => {
     const place = places.get(item);
-    written.set(item, { size: bytes.length, digest: digestOf({ bytes }) });
+    written.set(item, { size: bytes.length, digest: exportDigestOf({ bytes }) });
     if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
   };
   const job = dir === null ? null : await findJob(dir);

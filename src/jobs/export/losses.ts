@@ -8,10 +8,10 @@ import { findJob, type JobReader } from '../reader/open.ts';
 import type { ExportTree } from './tree.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import { ContentIndex } from '../store/content-index.ts';
-import { contentsOf, type StoredContent } from '../store/contents.ts';
-import { faultOfFile, hasStamp } from '../store/damage.ts';
+import { storedContentsOf, type StoredContent } from '../store/contents.ts';
+import { verifyStoredFile, matchesRecordedStatus } from '../store/damage.ts';
 import { Losses, LOST_RECORD } from '../store/lost-results.ts';
-import { remakeAdvice } from '../reader/states/remake-line.ts';
+import { remakeAdvice } from '../reader/states/suggested-commands.ts';
 import type { Loss } from '../../base/ports/store.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { parseInlineResult, type Result } from '../../base/records/result.ts';
@@ -22,7 +22,7 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
-import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
 
 const NAMES_SHOWN = 10;
 
@@ -124,11 +124,11 @@ export class ExportLosses {
   async check(record: Result): Promise<Loss | null> {
     const { output } = this.source;
     const reasons = await mapConcurrently(
-      contentsOf(record, output),
+      storedContentsOf(record, output),
       lanesFor(callsFor(output)),
       async (content) => {
-        const fault = await this.faultOf(content);
-        return fault === null ? null : `${content.label} ${fault}`;
+        const problem = await this.faultOf(content);
+        return problem === null ? null : `${content.label} ${problem}`;
       },
     );
     const reason = reasons.find((each) => each !== null);
@@ -138,14 +138,14 @@ export class ExportLosses {
   private async faultOf(content: StoredContent): Promise<string | null> {
     const path = join(this.source.output, content.path);
     // A small file is never linked, so its status is needed only to get past a cached absence.
-    const isSmall = (content.bytes ?? Infinity) <= COPIED_BYTES_MAX;
-    if (isSmall && (await faultOfFile(path)) === null) return null;
+    const isSmall = (content.bytes ?? Infinity) <= SMALL_CONTENT_BYTES_MAX;
+    if (isSmall && (await verifyStoredFile(path)) === null) return null;
     const status = await freshStatusAsync(path);
     const isLinked =
       status !== null &&
-      hasStamp(status, content) &&
+      matchesRecordedStatus(status, content) &&
       this.tree?.links(path, status, content) === true;
-    return isLinked ? null : faultOfFile(path);
+    return isLinked ? null : verifyStoredFile(path);
   }
 
   /**

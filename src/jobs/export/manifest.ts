@@ -52,7 +52,7 @@ export const isBegun = ({ of }: ManifestEntry): boolean => of.startsWith(BEGUN);
  * A "begun" entry gets its own key, so that it does not replace the item's other entries, whose
  * files still exist.
  */
-export const keyOf = (entry: ManifestEntry): string =>
+export const manifestKeyOf = (entry: ManifestEntry): string =>
   isBegun(entry) ? `${entry.item} ${entry.of} ${entry.paths[0]}` : entry.item;
 
 const arePaths = (paths: unknown): boolean =>
@@ -118,7 +118,7 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
   if (!names.includes(MANIFEST)) return written;
   // An interrupted export may have left a line incomplete.
   for (const value of parseJsonLines(readFileSync(join(root, MANIFEST))))
-    if (isManifestEntry(value)) written.set(keyOf(value), value);
+    if (isManifestEntry(value)) written.set(manifestKeyOf(value), value);
   return written;
 };
 
@@ -128,7 +128,7 @@ export const manifestBytes = (entries: Iterable<ManifestEntry>): Buffer =>
 /**
  * Returns a function that appends a "begun" line for an entry. Concurrent calls share one write.
  */
-export const beginnerIn = (root: string): ((entry: ManifestEntry) => Promise<void>) => {
+export const createManifestAppender = (root: string): ((entry: ManifestEntry) => Promise<void>) => {
   const path = join(root, MANIFEST);
   const waiting: ManifestEntry[] = [];
   let last = Promise.resolve();

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { parentOf } from '../../base/strings/paths.ts';
 import { MANIFEST } from './manifest.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
-import type { Listing } from '../reader/results/listing.ts';
+import type { ResultListing } from '../reader/results/listing.ts';
 
 /** The name length limit of most file systems, minus room for the "~" suffix. */
 const COMPONENT_BYTES_MAX = 255 - 24;
@@ -36,35 +36,36 @@ const cut = (text: string): string => {
 const componentOf = (text: string, index: number): string =>
   text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST) ? `${text}~` : cut(text);
 
-export const folderName = (name: string): string => {
+export const exportDirectoryName = (name: string): string => {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.');
-  const folder = parts.map(componentOf).join('/');
-  if (folder === '') return `~${digestOf(name)}`;
-  return Buffer.byteLength(folder) <= PATH_BYTES_MAX ? folder : cut(parts.join(' '));
+  const directory = parts.map(componentOf).join('/');
+  if (directory === '') return `~${digestOf(name)}`;
+  return Buffer.byteLength(directory) <= PATH_BYTES_MAX ? directory : cut(parts.join(' '));
 };
 
 type Named = Pick<ItemResult, 'item' | 'name' | 'origin'>;
 
 /** An item's possible directories, without the suffixes that disambiguate duplicate names. */
-const foldersOf = ({ item, name, origin }: Named): string[] =>
+const directoriesOf = ({ item, name, origin }: Named): string[] =>
   [name ?? item, ...(origin === null ? [] : [origin])].map((text) =>
-    folderName(text).replaceAll(/~[0-9a-f]{12}/g, ''),
+    exportDirectoryName(text).replaceAll(/~[0-9a-f]{12}/g, ''),
   );
 
 /**
  * Returns a predicate that matches items whose directory may equal, or be nested in, the directory
  * of one of `items`.
  */
-export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) => {
-  const folders = new Set<string>();
-  for (const item of items) for (const folder of foldersOf(item)) folders.add(folder);
+export const directoryOverlapTest = (items: Iterable<Named>): ((other: Named) => boolean) => {
+  const itemDirectories = new Set<string>();
+  for (const item of items)
+    for (const directory of directoriesOf(item)) itemDirectories.add(directory);
   const isInside = (path: string): boolean =>
-    folders.has(path) || (path.includes('/') && isInside(parentOf(path)));
-  return (other) => foldersOf(other).some(isInside);
+    itemDirectories.has(path) || (path.includes('/') && isInside(parentOf(path)));
+  return (other) => directoriesOf(other).some(isInside);
 };
 
 /** The names of the current items that share their name only with items that are not current. */
-export const plainNamesIn = (listing: Listing): Map<string, string> => {
+export const plainNamesIn = (listing: ResultListing): Map<string, string> => {
   const shared = new Set(listing.parts.marks.sharedNames);
   const holders = new Map<string, string | null>();
   for (const { item, name, current } of shared.size === 0 ? [] : listing.rows())
@@ -78,7 +79,7 @@ export const plainNamesIn = (listing: Listing): Map<string, string> => {
 const topOf = (name: string): string => name.split('/', 1)[0] ?? '';
 
 export class ExportNames {
-  private readonly folders = new Map<string, string>();
+  private readonly itemDirectories = new Map<string, string>();
   /** The directories of all items, and their ancestors. */
   private readonly directories = new Set<string>();
 
@@ -89,21 +90,21 @@ export class ExportNames {
   constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
     const taken = new Set<string>();
     for (const { item, name } of items) {
-      const wanted = folderName(name ?? item);
-      const folder = taken.has(wanted) ? `${wanted}~${item.slice(0, 12)}` : wanted;
-      taken.add(folder);
-      this.folders.set(item, folder);
-      for (let path = folder; path !== ''; path = parentOf(path)) this.directories.add(path);
+      const wanted = exportDirectoryName(name ?? item);
+      const directory = taken.has(wanted) ? `${wanted}~${item.slice(0, 12)}` : wanted;
+      taken.add(directory);
+      this.itemDirectories.set(item, directory);
+      for (let path = directory; path !== ''; path = parentOf(path)) this.directories.add(path);
     }
   }
 
-  folderOf(item: string): string {
-    return this.folders.get(item) ?? item;
+  directoryOf(item: string): string {
+    return this.itemDirectories.get(item) ?? item;
   }
 
   /** The paths for all files that the command left in {out}, in the order of `names`. */
   filesOf(item: string, names: readonly string[]): string[] {
-    const folder = this.folderOf(item);
+    const directory = this.directoryOf(item);
     const tops = new Set(names.map(topOf));
     const taken = new Set(tops);
     const renamed = new Map<string, string>();
@@ -111,7 +112,7 @@ export class ExportNames {
       let free = top;
       while (
         STREAMS.has(free) ||
-        this.directories.has(`${folder}/${free}`) ||
+        this.directories.has(`${directory}/${free}`) ||
         (free !== top && taken.has(free))
       )
         free += '~';
@@ -120,7 +121,7 @@ export class ExportNames {
     }
     return names.map((name) => {
       const top = topOf(name);
-      return `${folder}/${renamed.get(top)}${name.slice(top.length)}`;
+      return `${directory}/${renamed.get(top)}${name.slice(top.length)}`;
     });
   }
 }

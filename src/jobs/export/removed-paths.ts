@@ -47,17 +47,17 @@ export class RemovedPaths {
   }
 
   /** Lists a directory for `has`, without blocking. */
-  async prefetch(folder: string): Promise<void> {
-    if (this.listings.has(folder)) return;
-    const names = await readdir(this.hostPath(folder)).catch(onFailure([]));
-    this.listings.set(folder, new Set(names.map((name) => join(folder, name))));
+  async prefetch(directory: string): Promise<void> {
+    if (this.listings.has(directory)) return;
+    const names = await readdir(this.hostPath(directory)).catch(onFailure([]));
+    this.listings.set(directory, new Set(names.map((name) => join(directory, name))));
   }
 
-  private listingOf(folder: string): ReadonlySet<string> {
-    const list = (): string[] => unlessFailing(() => readdirSync(this.hostPath(folder))) ?? [];
-    return this.listings.remembered(
-      folder,
-      () => new Set(list().map((name) => join(folder, name))),
+  private listingOf(directory: string): ReadonlySet<string> {
+    const list = (): string[] => unlessFailing(() => readdirSync(this.hostPath(directory))) ?? [];
+    return this.listings.getOrCompute(
+      directory,
+      () => new Set(list().map((name) => join(directory, name))),
     );
   }
 }

@@ -4,16 +4,16 @@
  */
 import type { ItemResult } from '../reader/results/item-result.ts';
 import type { ListOptions } from '../reader/results/job-listing.ts';
-import type { Listing } from '../reader/results/listing.ts';
+import type { ResultListing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
-import { nearnessTo } from './names.ts';
+import { directoryOverlapTest } from './names.ts';
 
 /**
  * Selects the unfinished items that matter to an export: those whose paths may collide, and those
  * that have run before and so may be in an earlier export.
  */
 export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) => {
-  const isNear = nearnessTo(ended);
+  const isNear = directoryOverlapTest(ended);
   return function* (items) {
     for (const [item, state] of items)
       if (state.grants > 0 || isNear({ item, name: state.name, origin: state.origin ?? null }))
@@ -25,9 +25,9 @@ export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) =
  * Yields the items that affect the paths of `chosen`. Current items come first, so they get the
  * unsuffixed path when names collide.
  */
-export function* rivalsOf(
+export function* competingItemsOf(
   chosen: Iterable<ItemResult>,
-  listing: Listing,
+  listing: ResultListing,
   plainNames: ReadonlyMap<string, string>,
 ): Generator<ItemResult> {
   function* renamed(rows: Iterable<ItemResult>): Generator<ItemResult> {
@@ -36,7 +36,7 @@ export function* rivalsOf(
       yield name === undefined ? row : { ...row, name };
     }
   }
-  const isNear = nearnessTo(renamed(chosen));
+  const isNear = directoryOverlapTest(renamed(chosen));
   for (const current of [true, false])
     if (listing.samples().some((sample) => sample.current === current))
       for (const row of renamed(withProgress('choosing paths', listing.latest())))

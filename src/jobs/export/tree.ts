@@ -44,10 +44,10 @@ import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yoursName } from '../../base/strings/yours.ts';
 import { RemovedPaths } from './removed-paths.ts';
 import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
-import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { blockingCalls, pooledCalls, type FileCalls } from '../../host/fs/file-calls.ts';
-import { keepsOwnTime } from '../../host/fs/mount/mount.ts';
+import { isLocalFileSystem } from '../../host/fs/mount/mount.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import type { SharedLanes } from '../../base/ports/concurrency.ts';
 import { setAttributes, setDirectoryAttributes } from './attributes.ts';
@@ -79,15 +79,15 @@ export const exportPathOf = (bytes: Buffer): string =>
 const isPlain = (path: string): boolean =>
   path.split('/').every((name) => name !== '' && name !== '.' && name !== '..');
 
-export const checked = (path: string): string => {
+export const validateExportPath = (path: string): string => {
   if (isPlain(path)) return path;
   throw new FlockstepError('E_RECORD', `a result names the invalid path ${JSON.stringify(path)}`);
 };
 
 /** Node's recursive mkdir reports a full quota as ENOENT, and never returns below /proc. */
-const makeRoot = (path: string): void => {
+const createRoot = (path: string): void => {
   if (existsSync(path)) return;
-  makeRoot(dirname(path));
+  createRoot(dirname(path));
   try {
     mkdirSync(path);
   } catch (error) {
@@ -108,7 +108,7 @@ export const fitsBelow = (root: string, path: string): boolean => {
 /**
  * Verifies a stored file. Resolves to null if it is intact, or to a problem such as "is damaged".
  */
-type FaultOf = (path: string) => Promise<string | null>;
+type FileVerifier = (path: string) => Promise<string | null>;
 
 export class ExportTree {
   readonly root: string;
@@ -128,15 +128,15 @@ export class ExportTree {
   private readonly removed = new RemovedPaths((path) => this.hostPath(path));
   /** The group that a setgid root gives to new files. */
   private readonly group: bigint | null;
-  private takesLinks: boolean | undefined;
-  private readonly faultOf: FaultOf | undefined;
+  private supportsLinks: boolean | undefined;
+  private readonly verifyFile: FileVerifier | undefined;
 
   /** `verifyFile` is called if linking a file unexpectedly fails and `put` has to copy it. */
-  constructor(root: string, faultOf?: FaultOf) {
+  constructor(root: string, verifyFile?: FileVerifier) {
     this.root = root;
-    this.faultOf = faultOf;
-    makeRoot(root);
-    this.calls = keepsOwnTime(root) ? blockingCalls : pooledCalls;
+    this.verifyFile = verifyFile;
+    createRoot(root);
+    this.calls = isLocalFileSystem(root) ? blockingCalls : pooledCalls;
     this.lanes = { spare: (this.calls.isQuick ? LOCAL_WRITES_MAX : REMOTE_WRITES_MAX) - 1 };
     const { mode, gid } = statSync(root, { bigint: true });
     this.group = (mode & 0o2000n) === 0n ? null : gid;
@@ -147,7 +147,7 @@ export class ExportTree {
     return (
       isLinkable(status, attributes) &&
       !this.needsOtherGroup(status) &&
-      (this.takesLinks ??= this.triesLink(source))
+      (this.supportsLinks ??= this.probeLink(source))
     );
   }
 
@@ -159,7 +159,7 @@ export class ExportTree {
    * Tests whether hard links work. Comparing device numbers is not enough: links also fail across
    * GPFS filesets, Lustre projects and bind mounts.
    */
-  private triesLink(source: string): boolean {
+  private probeLink(source: string): boolean {
     const temporary = temporaryName();
     if (unlessFailing(() => linkSync(source, this.hostPath(temporary))) === null) return false;
     this.remove(temporary);
@@ -192,8 +192,8 @@ export class ExportTree {
   /** Fetches from a server what `statusOf` would block for. */
   async prefetch(paths: readonly string[]): Promise<void> {
     if (this.calls.isQuick) return;
-    await forEachConcurrently(new Set(paths.map(dirname)), this.lanes, (folder) =>
-      this.removed.prefetch(folder),
+    await forEachConcurrently(new Set(paths.map(dirname)), this.lanes, (directory) =>
+      this.removed.prefetch(directory),
     );
   }
 
@@ -219,7 +219,7 @@ export class ExportTree {
   }
 
   async put(path: string, content: Content): Promise<void> {
-    this.makeDirectory(dirname(checked(path)));
+    this.makeDirectory(dirname(validateExportPath(path)));
     const target = this.hostPath(path);
     this.writing.add(path);
     try {
@@ -245,13 +245,13 @@ export class ExportTree {
       } catch (error) {
         ignoreFailure(error);
         if (errnoOf(error) === 'ENOENT') throw error;
-        const fault = (await this.faultOf?.(source)) ?? null;
-        if (fault !== null) throw new FlockstepError('E_RECORD', `${source} ${fault}`);
+        const problem = (await this.verifyFile?.(source)) ?? null;
+        if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem}`);
       }
     // From Node 22 on, `copyFile` gives the copy the group of its source.
     if (this.needsOtherGroup(status))
       await pipeline(
-        createReadStream(source, { highWaterMark: COPIED_BYTES_MAX }),
+        createReadStream(source, { highWaterMark: SMALL_CONTENT_BYTES_MAX }),
         createWriteStream(target, { flags: 'wx', mode: Number(status.mode) & 0o777 }),
       );
     else await copyFile(source, target, constants.COPYFILE_FICLONE);
@@ -261,7 +261,7 @@ export class ExportTree {
 
   /** Call this when their files are in place. */
   async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
-    for (const path of directories.keys()) this.makeDirectory(checked(path));
+    for (const path of directories.keys()) this.makeDirectory(validateExportPath(path));
     await forEachConcurrently(directories, this.lanes, ([path, attributes]) =>
       setDirectoryAttributes(this.calls, this.hostPath(path), attributes),
     );
@@ -274,12 +274,12 @@ export class ExportTree {
       if (status === undefined) return;
       if (!status.isDirectory()) unlinkSync(this.hostPath(path));
       for (
-        let folder = status.isDirectory() ? path : dirname(path);
-        folder !== kept && folder !== '.';
-        folder = dirname(folder)
+        let directory = status.isDirectory() ? path : dirname(path);
+        directory !== kept && directory !== '.';
+        directory = dirname(directory)
       ) {
-        rmdirSync(this.hostPath(folder));
-        this.made.delete(folder);
+        rmdirSync(this.hostPath(directory));
+        this.made.delete(directory);
       }
     } catch (error) {
       // The file is already gone, or a directory has other entries.
@@ -303,9 +303,9 @@ export class ExportTree {
   }
 
   /** The temporary files that a killed export has left in a directory. */
-  temporariesIn(folder: string): string[] {
-    const names = this.isDirectory(folder) ? readdirSync(this.hostPath(folder)) : [];
-    return names.filter(isTemporaryName).map((name) => `${folder}/${name}`);
+  temporariesIn(directory: string): string[] {
+    const names = this.isDirectory(directory) ? readdirSync(this.hostPath(directory)) : [];
+    return names.filter(isTemporaryName).map((name) => `${directory}/${name}`);
   }
 
   makeDirectory(path: string): void {
@@ -338,7 +338,7 @@ const makeUnlessPresent = (path: Buffer): void => {
  * with the attributes of the first copy, and a hard link would share them.
  */
 const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
-  status.size > COPIED_BYTES_MAX &&
+  status.size > SMALL_CONTENT_BYTES_MAX &&
   (attributes === undefined ||
     (attributes.mode === (Number(status.mode) & 0o7777) &&
       attributes.modifiedUs === modifiedUsOf(status)));

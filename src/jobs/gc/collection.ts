@@ -7,7 +7,7 @@ import { assertValid } from '../../base/records/envelope.ts';
 import { COLLECTION, type Collection } from '../../base/records/generated/collection.ts';
 import { printable } from '../../base/strings/words.ts';
 import { planLeftovers, planReplacedIterations } from './leftovers.ts';
-import { Plan, type CollectionPorts } from './plan.ts';
+import { CollectionPlan, type CollectionPorts } from './plan.ts';
 import { noJobToRetire, openItems, planFence, planRetired } from './retirement.ts';
 import { planStages } from './stages.ts';
 import { survey, type Survey } from './survey.ts';
@@ -30,7 +30,7 @@ export interface CollectionOptions {
   readonly store?: StoreCollection;
 }
 
-const fill = (plan: Plan, found: Survey, options: CollectionOptions): void => {
+const fill = (plan: CollectionPlan, found: Survey, options: CollectionOptions): void => {
   const { retire, unfinished, replaced = false } = options;
   const fence = retire ? planFence(plan, found, unfinished) : null;
   const retired = planRetired(plan, found, { fence, hasSubmissions: retire });
@@ -53,7 +53,7 @@ export const collectGarbage = async (
   const found = await survey(ports, options.memberTtlMs ?? null);
   const bounds = { filesMax, secondsMax: durationMsMax / 1000 };
   const budget = new CollectionBudget(bounds, () => ports.clock.now());
-  const plan = new Plan(ports, budget);
+  const plan = new CollectionPlan(ports, budget);
   fill(plan, found, options);
   await options.store?.perform(found, budget);
   if (!isDry) await plan.perform();

@@ -6,17 +6,21 @@
  * Message files and the lock proof's nonce files are removed only with the whole job, because a
  * starting run may use them immediately.
  */
-import { incarnationsIn } from '../reader/liveness.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { listIncarnationFiles } from '../reader/liveness.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { incarnationOfWakeup, isWakeupFile } from '../../coordinator/members/wakeup-file.ts';
 import { invitationPath, invitationsIn } from '../../coordinator/members/invitation.ts';
 import { memberOf } from '../../coordinator/members/rules/view.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
-import type { CollectionPorts, Plan } from './plan.ts';
+import type { CollectionPorts, CollectionPlan } from './plan.ts';
 import type { Survey } from './survey.ts';
-import { keyOf, listIterations, newestRecords } from '../../coordinator/group/iterate/records.ts';
+import {
+  computationKey,
+  listIterations,
+  readNewestRecords,
+} from '../../coordinator/group/iterate/records.ts';
 
 type Latest = Pick<View, 'view' | 'members'>;
 
@@ -26,7 +30,7 @@ type Latest = Pick<View, 'view' | 'members'>;
  */
 const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] =>
   (directory.listFresh(layout.rosters) ?? []).flatMap((run) =>
-    incarnationsIn(directory, layout.roster(run)).filter((incarnation) => {
+    listIncarnationFiles(directory, layout.roster(run)).filter((incarnation) => {
       const opened = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
       return opened.ok && isMissing(memberOf(opened.value, 0));
     }),
@@ -42,7 +46,7 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
     for (const { incarnation } of members) former.add(incarnation);
   for (const register of found.registers) {
     const view = register.frame?.view ?? 0;
-    if (view === 0 ? hasEnded(register.frame) : view < latest.view)
+    if (view === 0 ? hasMasterExited(register.frame) : view < latest.view)
       former.add(register.incarnation);
     // This master belongs to a newer view that is not yet visible on this host.
     else if (view > latest.view) former.delete(register.incarnation);
@@ -54,12 +58,12 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
 
 const stemOf = (name: string): string => name.split('.')[0] ?? '';
 
-const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
+const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void => {
   const { directory } = plan.ports;
   const former = formerMasters(plan.ports, found, latest);
-  const removeIn = (folder: string, isDead: (name: string) => boolean): void => {
-    for (const name of directory.listFresh(folder) ?? [])
-      if (isDead(name)) plan.remove(`${folder}/${name}`);
+  const removeIn = (parent: string, isDead: (name: string) => boolean): void => {
+    for (const name of directory.listFresh(parent) ?? [])
+      if (isDead(name)) plan.remove(`${parent}/${name}`);
   };
   // In formats 1 to 4, a payload file's name is only a digest, so it does not identify the sender.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
@@ -96,7 +100,7 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
  * Removes the lock files of older views. Any master that still uses them has either been dropped or
  * is about to switch to the newer view.
  */
-const planLocks = (plan: Plan, { epoch, view }: View): void => {
+const planLocks = (plan: CollectionPlan, { epoch, view }: View): void => {
   for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
     const [, older] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
     if (Number(older) < view) plan.remove(`${layout.locks(epoch)}/${name}`);
@@ -108,7 +112,7 @@ const planLocks = (plan: Plan, { epoch, view }: View): void => {
  * are skipped: they belong to a file system client, or are probe files of a `qualify` that may be
  * starting.
  */
-const planTemporary = (plan: Plan): void => {
+const planTemporary = (plan: CollectionPlan): void => {
   for (const name of plan.ports.directory.listFresh(layout.temporary) ?? [])
     if (!name.startsWith('.')) plan.remove(`${layout.temporary}/${name}`);
 };
@@ -118,7 +122,7 @@ const planTemporary = (plan: Plan): void => {
  * final name, and writes a new one. Complete pickles may be reused by later calls, so only
  * removal.ts removes them.
  */
-const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
+const planPartialPickles = (plan: CollectionPlan, { partialPickles }: Survey): void => {
   const { output, removeTree } = plan.ports;
   for (const path of partialPickles.flatMap((each) => output?.hostPath(each) ?? []))
     plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
@@ -128,12 +132,12 @@ const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
  * Removes the stored `iterate` states that a different program has since replaced. Call this only
  * if no member is alive.
  */
-export const planReplacedIterations = (plan: Plan, epoch: string): void => {
+export const planReplacedIterations = (plan: CollectionPlan, epoch: string): void => {
   const { directory } = plan.ports;
   const listed = listIterations(directory, epoch);
   const positions = new Set<number>();
-  for (const { program } of newestRecords(directory, epoch)) {
-    const key = keyOf(program);
+  for (const { program } of readNewestRecords(directory, epoch)) {
+    const key = computationKey(program);
     const { numbers = [], values = [] } = positions.has(program.position)
       ? (listed.get(key) ?? {})
       : {};
@@ -146,7 +150,11 @@ export const planReplacedIterations = (plan: Plan, epoch: string): void => {
 };
 
 /** `retirement` is the empty view that an earlier step of the plan creates for --retire, if any. */
-export const planLeftovers = (plan: Plan, found: Survey, retirement: Latest | null): void => {
+export const planLeftovers = (
+  plan: CollectionPlan,
+  found: Survey,
+  retirement: Latest | null,
+): void => {
   planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
   if (retirement === null && found.job !== null) planLocks(plan, found.job.view);
   if (found.live.length > 0) return;

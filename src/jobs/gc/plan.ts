@@ -20,7 +20,7 @@ type Step = () => Promise<'skipped' | void>;
  * Steps run in order, and an exception aborts the collection. A fencing step therefore protects all
  * later steps.
  */
-export class Plan {
+export class CollectionPlan {
   readonly ports: CollectionPorts;
   readonly budget: CollectionBudget;
   /** The steps to report to the user. After `perform`, only those that were completed. */

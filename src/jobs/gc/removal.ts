@@ -35,14 +35,14 @@ import {
   appendRequest,
   listedPosition,
   readAt,
-  type Entry,
+  type RequestEntry,
   type LogEnd,
 } from '../../runner/steering/log.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
 import type { Removable, RemovableFile } from './store-survey.ts';
 import { type Survey, hasWaitingRequest, endedMasters } from './survey.ts';
-import { addUsage, noUsage, usageOfTree } from './usage.ts';
+import { addUsage, noUsage, measureTree } from './usage.ts';
 import { checkNoneLive, inUse } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
 import { olderReaders } from '../../host/process/start-marks.ts';
@@ -51,7 +51,7 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
   readonly output: RealDirectory;
 }
 
-const FILES_PER_LOOK = 256;
+const FILES_PER_BIN_CHECK = 256;
 
 const overtaken = (): FlockstepError =>
   inUse(
@@ -94,7 +94,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
  * Prevents `--files` from freeing the inputs of a downstream step that is submitted, or is running
  * on this host.
  */
-export const checkUnread = async (directory: RealDirectory): Promise<void> => {
+export const checkNoDownstreamReader = async (directory: RealDirectory): Promise<void> => {
   const submitted = (await laterSteps(directory)).map(
     ({ submission }) => submission.directory.root,
   );
@@ -108,13 +108,13 @@ export const checkUnread = async (directory: RealDirectory): Promise<void> => {
 export class Removal {
   readonly freed = noUsage();
   /** The part of `freed` that came from empty directories. */
-  readonly foldersFreed = noUsage();
+  readonly directoriesFreed = noUsage();
   private readonly ports: StorePorts;
   private readonly budget: CollectionBudget;
   private readonly name: string;
   private readonly bin: string;
   /** The directories from which files were removed. */
-  private readonly folders = new Set<string>();
+  private readonly directories = new Set<string>();
 
   constructor(ports: StorePorts, budget: CollectionBudget) {
     this.ports = ports;
@@ -140,11 +140,11 @@ export class Removal {
         for (const [count, entry] of part.entries.entries()) {
           if (needsNoFence(entry.path) || !this.budget.take()) continue;
           noteItem('removing results', count, part.entries.length);
-          if (count % FILES_PER_LOOK === 0) this.checkBin();
+          if (count % FILES_PER_BIN_CHECK === 0) this.checkBin();
           const binned = `${this.bin}/${IN_BIN.file}`;
           if (await this.move(entry.path, binned)) await this.unlink(binned, entry, part);
         }
-      await this.removeEmptyFolders();
+      await this.removeEmptyDirectories();
       this.checkBin();
     } finally {
       await endRemoval(output, clock, this.name).catch((error: unknown) => {
@@ -159,7 +159,7 @@ export class Removal {
     await ports.directory.makeDirectory(capabilityMark('freed-results'));
     await endRemoval(ports.output, ports.clock, end.state.removal);
     await ports.output.makeDirectory(this.bin);
-    const entry = (state: RequestState): Entry => {
+    const entry = (state: RequestState): RequestEntry => {
       if (JSON.stringify(state) !== JSON.stringify(end.state)) throw overtaken();
       return { request: { kind: 'open' }, facts: { ...state, removal } };
     };
@@ -213,25 +213,25 @@ export class Removal {
     if (budget.removed - before < entry.inodes) return;
     addUsage(this.freed, entry);
     addUsage(part.usage, entry, -1);
-    this.folders.add(dirname(entry.path));
+    this.directories.add(dirname(entry.path));
   }
 
   /**
    * Empty directories also go through the bin, because a master creates each directory once and
    * then assumes that it exists.
    */
-  private async removeEmptyFolders(): Promise<void> {
+  private async removeEmptyDirectories(): Promise<void> {
     const { output } = this.ports;
     const binned = `${this.bin}/${IN_BIN.folder}`;
-    for (const folder of this.folders) {
+    for (const folder of this.directories) {
       if (!folder.includes('/') || output.listFresh(folder)?.length !== 0 || !this.budget.take())
         continue;
-      const usage = await usageOfTree(output.hostPath(folder));
+      const usage = await measureTree(output.hostPath(folder));
       if (!(await this.move(folder, binned))) continue;
       if (!(await output.removeDirectory(binned))) return output.move(binned, folder);
       this.budget.removed += 1;
       addUsage(this.freed, usage);
-      addUsage(this.foldersFreed, usage);
+      addUsage(this.directoriesFreed, usage);
     }
   }
 }

@@ -16,7 +16,7 @@ import {
   versionIn,
 } from '../../base/records/items/python-call.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { Listing } from '../reader/results/listing.ts';
+import type { ResultListing } from '../reader/results/listing.ts';
 import { readStepIn } from '../reader/step-record.ts';
 
 export const shardWith = (states: readonly ShardState[], item: string): ShardState | undefined =>
@@ -49,7 +49,7 @@ const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => 
  * Pairs each superseded item with its successor, if the successor is done. Until then, the older
  * result is the only one and must be preserved.
  */
-const successorsIn = (listing: Listing): [item: string, successor: string][] => {
+const successorsIn = (listing: ResultListing): [item: string, successor: string][] => {
   const older = new Map<string | null, string[]>();
   for (const { item, name, origin, superseded } of listing.rows(['done']))
     if (superseded) older.set(origin ?? name, [...(older.get(origin ?? name) ?? []), item]);

@@ -26,9 +26,9 @@ import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import { plural } from '../../base/strings/words.ts';
-import { appendRequest, type Entry } from '../../runner/steering/log.ts';
+import { appendRequest, type RequestEntry } from '../../runner/steering/log.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
-import type { Plan } from './plan.ts';
+import type { CollectionPlan } from './plan.ts';
 import { revoke } from './stages.ts';
 import { type Survey, hasWaitingRequest } from './survey.ts';
 
@@ -89,7 +89,11 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
 };
 
 /** Steps 1 and 2. Returns the view that they create, or null without a job. */
-export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBody | null => {
+export const planFence = (
+  plan: CollectionPlan,
+  found: Survey,
+  isForced: boolean,
+): ViewBody | null => {
   const { directory, random } = plan.ports;
   if (found.job === null) return null;
   checkRetirable(directory, found, isForced);
@@ -100,7 +104,7 @@ export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBod
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
   const overtaken = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
-  const entry = ({ view, lastOnItems }: RequestState): Entry => {
+  const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
     if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
       throw overtaken;
     return { request: { kind: 'retire' } };
@@ -137,7 +141,7 @@ const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean)
  * (`retired`). Other epochs are preserved even if no view refers to them, because a starting
  * master, or a request to a queued job, creates the epoch before its first view.
  */
-const judgeEpochs = (
+const classifyEpochs = (
   directory: SharedDirectory,
   found: Survey,
   { fence, taken }: { readonly fence: ViewBody | null; readonly taken: ReadonlySet<string> },
@@ -158,7 +162,7 @@ const judgeEpochs = (
 
 /** Steps 3 and 4. Returns the epochs that have no ledger afterwards. */
 export const planRetired = (
-  plan: Plan,
+  plan: CollectionPlan,
   found: Survey,
   wanted: { readonly fence: ViewBody | null; readonly hasSubmissions: boolean },
 ): Set<string> => {
@@ -175,7 +179,7 @@ export const planRetired = (
     plan.add(step, { kind: 'retire', path: directory.hostPath(source) });
     taken.add(name);
   };
-  const { over, retired } = judgeEpochs(directory, found, { fence, taken });
+  const { over, retired } = classifyEpochs(directory, found, { fence, taken });
   for (const epoch of over) move(layout.state(epoch), epoch);
   for (const number of wanted.hasSubmissions ? closedSubmissions(directory) : []) {
     if (taken.has(`submission-${number}`)) continue;

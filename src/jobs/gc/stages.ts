@@ -20,23 +20,23 @@ import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
-  isOutFolder,
-  markIn,
+  isLegacyStageGroup,
+  markerFileIn,
   parseStageName,
   PRINT_DIRECTORY,
   SHARED_DIRECTORY,
   STAGE_DIRECTORY,
   stageOwnerOf,
 } from '../../base/records/output-layout.ts';
-import type { Plan } from './plan.ts';
+import type { CollectionPlan } from './plan.ts';
 import { type Survey, endedMasters } from './survey.ts';
 
 interface LeasedStage extends TakenLease {
   readonly path: string;
 }
 
-const isFolder = (staged: string): boolean =>
-  dirname(staged) === STAGE_DIRECTORY && isOutFolder(basename(staged));
+const isMasterDirectory = (staged: string): boolean =>
+  dirname(staged) === STAGE_DIRECTORY && isLegacyStageGroup(basename(staged));
 
 type StageDecision = 'stays' | 'leased' | 'goes';
 
@@ -63,7 +63,7 @@ export const revoke = async (
  * revocation: their holder has exited or died on this host, and a fresh read of the ledger still
  * shows them as leased.
  */
-const ofEndedHolders = async (
+const itemsOfExitedHolders = async (
   found: Survey,
   stages: readonly LeasedStage[],
 ): Promise<Set<string>> => {
@@ -80,7 +80,7 @@ const ofEndedHolders = async (
   return new Set(stages.filter(isOfEnded).map(({ item }) => item));
 };
 
-const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): void => {
+const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly LeasedStage[]): void => {
   const { ports, budget } = plan;
   let revoked = new Set<string>();
   plan.add(async () => {
@@ -89,7 +89,7 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
       revoked = await revoke(found, stages);
     } catch (error) {
       if (!isExpectedFailure(error)) throw error;
-      if (error.code === 'E_NO_SPACE') revoked = await ofEndedHolders(found, stages);
+      if (error.code === 'E_NO_SPACE') revoked = await itemsOfExitedHolders(found, stages);
       if (revoked.size === stages.length) return;
       const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));
       budget.failures.push({
@@ -110,15 +110,16 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
  * still create another {out} there, so the directory's marker is removed first. That master then
  * sees that the marker is missing and reruns the attempt, instead of silently losing files [P-76].
  */
-const planFolder = (plan: Plan, folder: string): void => {
+const planMasterDirectory = (plan: CollectionPlan, directory: string): void => {
   const { output, removeTree } = plan.ports;
   if (output === null) return;
-  const mark = markIn(folder);
+  const mark = markerFileIn(directory);
   plan.add(async () => {
-    if (output.listFresh(folder)?.some((name) => parseStageName(name) !== null) !== false) return;
+    if (output.listFresh(directory)?.some((name) => parseStageName(name) !== null) !== false)
+      return;
     await removeTree(output.hostPath(mark), plan.budget);
-    if (output.listFresh(folder)?.includes(basename(mark)) === false)
-      await removeTree(output.hostPath(folder), plan.budget);
+    if (output.listFresh(directory)?.includes(basename(mark)) === false)
+      await removeTree(output.hostPath(directory), plan.budget);
   });
 };
 
@@ -126,17 +127,21 @@ const planFolder = (plan: Plan, folder: string): void => {
  * `retired` are the epochs whose ledger is gone when these steps run. Leased stages come last,
  * because their revocation needs room on a disk that may be full.
  */
-export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<string>): void => {
+export const planStages = (
+  plan: CollectionPlan,
+  found: Survey,
+  retired: ReadonlySet<string>,
+): void => {
   const { output, removeTree } = plan.ports;
   if (output === null) return;
   const epoch = found.job?.view.epoch ?? '';
   const isRetiring = retired.has(epoch);
   const retiredOwners = new Set([...retired].map(stageOwnerOf));
-  const isOfThisDirectory = (folder: string): boolean => {
-    const owner = stageOwnerOf(basename(folder));
+  const isOfThisDirectory = (directory: string): boolean => {
+    const owner = stageOwnerOf(basename(directory));
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
-  const judge = (staged: string): StageDecision => {
+  const decide = (staged: string): StageDecision => {
     // A process may still be printing these files after its master has exited, and nothing records
     // when it finishes, so they are kept until the job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
@@ -152,12 +157,12 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
   };
   const leased: LeasedStage[] = [];
   for (const staged of found.staged) {
-    const [decision, path] = [judge(staged), output.hostPath(staged)];
+    const [decision, path] = [decide(staged), output.hostPath(staged)];
     if (decision === 'goes') plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
     const name = parseStageName(basename(staged));
     if (decision === 'leased' && name !== null) leased.push({ ...name, path });
   }
   planLeased(plan, found, leased);
   for (const staged of found.staged)
-    if (isFolder(staged) && isOfThisDirectory(staged)) planFolder(plan, staged);
+    if (isMasterDirectory(staged) && isOfThisDirectory(staged)) planMasterDirectory(plan, staged);
 };

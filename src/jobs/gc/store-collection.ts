@@ -4,7 +4,7 @@
  */
 import { basename, dirname } from 'node:path';
 import type { CollectionBudget } from '../../host/fs/collect.ts';
-import { listNames } from '../../host/fs/read.ts';
+import { listNamesSync } from '../../host/fs/read.ts';
 import { replaceBy } from '../../host/fs/user-files.ts';
 import { JobReader } from '../reader/open.ts';
 import { readListing } from '../reader/results/results.ts';
@@ -22,10 +22,10 @@ import {
   stageOwnerOf,
 } from '../../base/records/output-layout.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
-import { checkIdle, Removal, type StorePorts, checkUnread } from './removal.ts';
+import { checkIdle, Removal, type StorePorts, checkNoDownstreamReader } from './removal.ts';
 import { StoreSurvey } from './store-survey.ts';
 import type { Survey } from './survey.ts';
-import { addUsage, noUsage, usageOfTree } from './usage.ts';
+import { addUsage, noUsage, measureTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
@@ -106,7 +106,7 @@ export class StoreCollection {
         '--replaced and --files do not apply to an exploration, whose files are its corpus',
       );
     const end = await checkIdle(ports, found);
-    if (options.files) await checkUnread(ports.directory);
+    if (options.files) await checkNoDownstreamReader(ports.directory);
     if (!options.isDry) await this.awaitVisible(found);
     const store = await StoreSurvey.of(
       this.jobOf(found),
@@ -133,7 +133,7 @@ export class StoreCollection {
     const removal = new Removal(ports, budget);
     await removal.perform(parts, end);
     addUsage(this.freed, removal.freed);
-    addUsage(store.kept, removal.foldersFreed, -1);
+    addUsage(store.kept, removal.directoriesFreed, -1);
   }
 
   /**
@@ -187,7 +187,7 @@ export class StoreCollection {
    */
   private async removeOldBins(): Promise<void> {
     const { output, clock } = this.ports;
-    for (const name of listNames(output.root) ?? [])
+    for (const name of listNamesSync(output.root) ?? [])
       if (name === outputLayout.bin(name.slice(-32)))
         await endRemoval(output, clock, name.slice(-32));
   }
@@ -219,12 +219,12 @@ export class StoreCollection {
     const { directory, output } = ports;
     const [logs, current] = [noUsage(), { ...store.kept }];
     for (const epoch of directory.listFresh(layout.epochs) ?? [])
-      addUsage(logs, await usageOfTree(directory.hostPath(layout.logs(epoch))));
-    const bookkeeping = await usageOfTree(directory.root, (path) =>
+      addUsage(logs, await measureTree(directory.hostPath(layout.logs(epoch))));
+    const bookkeeping = await measureTree(directory.root, (path) =>
       /^\/epochs\/[^/]+\/logs$/.test(path),
     );
     addUsage(current, store.files.usage);
-    const attempts = await usageOfTree(output.hostPath(STAGE_DIRECTORY));
+    const attempts = await measureTree(output.hostPath(STAGE_DIRECTORY));
     const space = {
       current,
       files: store.files.usage,

@@ -9,16 +9,16 @@ import { basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { JobReader } from '../reader/open.ts';
 import { InputPickles } from '../store/input-pickles.ts';
-import { readResultFile, resultIn } from '../store/published.ts';
+import { readResultFile, parseResultOrNull } from '../store/published.ts';
 import { ResultRecords } from '../store/records.ts';
-import { contentsOf } from '../store/contents.ts';
-import { freedLine } from '../store/freed.ts';
-import { attemptKey, ShortKeys, type Attempt } from '../store/short-keys.ts';
+import { storedContentsOf } from '../store/contents.ts';
+import { formatFreedLine } from '../store/freed.ts';
+import { attemptKey, ShortKeys, type AttemptIdentity } from '../store/short-keys.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { noteItem } from '../../base/async/reading-progress.ts';
-import { callOf, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
-import { DAMAGED_ENDING, isTableName, outputLayout } from '../../base/records/output-layout.ts';
+import { pythonCallOf, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
+import { DAMAGED_SUFFIX, isTableName, outputLayout } from '../../base/records/output-layout.ts';
 import {
   linesOfTable,
   parseInlineResult,
@@ -26,11 +26,11 @@ import {
   type Result,
 } from '../../base/records/result.ts';
 import { replacedItems, shardWith, stateIn } from './replaced.ts';
-import { addUsage, noUsage, usageOf, usageOfTree, type Usage } from './usage.ts';
+import { addUsage, noUsage, diskUsageOf, measureTree, type DiskUsage } from './usage.ts';
 import { LastLines } from '../reader/logs/last-lines.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 
-export type RemovableFile = Usage & { readonly path: string };
+export type RemovableFile = DiskUsage & { readonly path: string };
 
 /** The files that one `gc` option removes. */
 export class Removable {
@@ -45,7 +45,7 @@ export class Removable {
   /** The lines to add to the list of freed results (jobs/store/freed.ts). */
   readonly lines: string[] = [];
 
-  add(path: string, usage: Usage, isLinked = false): void {
+  add(path: string, usage: DiskUsage, isLinked = false): void {
     addUsage(this.usage, usage);
     this.entries.push({ path, bytes: usage.bytes, inodes: usage.inodes });
     if (isLinked) this.linkedBytes += usage.bytes;
@@ -104,14 +104,14 @@ export class StoreSurvey {
     const replaced = await replacedItems(job, output);
     const survey = new StoreSurvey(output, (await job?.ledger())?.states ?? [], replaced);
     if (freesFiles) survey.lastLines = new LastLines(output.root);
-    for (const folder of [outputLayout.results, outputLayout.failures, outputLayout.history])
-      for await (const [path, status] of survey.entriesOf(folder))
-        if (status.isDirectory()) await survey.sortDirectory(path);
-        else survey.sortRecords(path, status);
+    for (const directory of [outputLayout.results, outputLayout.failures, outputLayout.history])
+      for await (const [path, status] of survey.entriesOf(directory))
+        if (status.isDirectory()) await survey.classifyDirectory(path);
+        else survey.classifyRecords(path, status);
     survey.noteLedger();
-    for (const folder of [outputLayout.files, PYTHON_FOLDER])
-      for await (const [path, status] of survey.entriesOf(folder))
-        await survey.sortContent(path, status);
+    for (const directory of [outputLayout.files, PYTHON_DIRECTORY])
+      for await (const [path, status] of survey.entriesOf(directory))
+        await survey.classifyContent(path, status);
     return survey;
   }
 
@@ -127,11 +127,11 @@ export class StoreSurvey {
           const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
           if (status === undefined) continue;
           noteItem('measuring the results', ++this.names);
-          const isFolder = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
+          const shouldDescend = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
           // Symbolic links are not followed. Records behind one count as `unreadable`, which
           // protects their files.
-          if (isFolder && status.isDirectory()) {
-            addUsage(this.kept, usageOf(status));
+          if (shouldDescend && status.isDirectory()) {
+            addUsage(this.kept, diskUsageOf(status));
             folders.push(path);
           } else yield [path, status];
         }
@@ -140,10 +140,10 @@ export class StoreSurvey {
   private *recordsIn(path: string): Generator<Result | null> {
     if (!isTableName(basename(path))) return yield readResultFile(this.ahead, path);
     const table = this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0);
-    for (const line of linesOfTable(table)) yield resultIn(line);
+    for (const line of linesOfTable(table)) yield parseResultOrNull(line);
   }
 
-  private sortRecords(path: string, status: Stats): void {
+  private classifyRecords(path: string, status: Stats): void {
     const name = basename(path);
     const isInHistory = path.startsWith(outputLayout.history);
     const holdsRecords = status.isFile() && (RECORD_NAME.test(name) || isTableName(name));
@@ -158,25 +158,25 @@ export class StoreSurvey {
       this.epochs.add(record.epoch);
       if (this.replacedItems.has(record.item)) {
         if (this.isLatest(record))
-          this.replaced.lines.push(freedLine('replaced', attemptKey(record)));
+          this.replaced.lines.push(formatFreedLine('replaced', attemptKey(record)));
       } else if (!this.isReplaced(record, isInHistory)) {
         if (!isInHistory && record.reason === undefined) this.published.add(record.item);
         isKept = true;
         this.keep(record);
       } else if (this.epoch === undefined)
-        for (const content of contentsOf(record, this.output.root))
+        for (const content of storedContentsOf(record, this.output.root))
           this.named.replaced.add(basename(content.path));
     }
-    if (isKept) addUsage(this.kept, usageOf(status));
-    else this.replaced.add(path, usageOf(status));
+    if (isKept) addUsage(this.kept, diskUsageOf(status));
+    else this.replaced.add(path, diskUsageOf(status));
   }
 
   /**
    * Classifies a directory. A failed attempt with too many files to list is stored as its whole
    * {out} directory.
    */
-  private async sortDirectory(path: string): Promise<void> {
-    const usage = await usageOfTree(this.output.hostPath(path));
+  private async classifyDirectory(path: string): Promise<void> {
+    const usage = await measureTree(this.output.hostPath(path));
     const { epoch } = this;
     const [, item, token] = UNLISTED_NAME.exec(basename(path)) ?? [];
     if (item === undefined || epoch === undefined) return addUsage(this.kept, usage);
@@ -186,7 +186,7 @@ export class StoreSurvey {
     else addUsage(this.kept, usage);
   }
 
-  private isLatest({ epoch, item, token }: Attempt): boolean {
+  private isLatest({ epoch, item, token }: AttemptIdentity): boolean {
     return epoch === this.epoch && token >= (stateIn(this.states, item)?.grants ?? 0);
   }
 
@@ -200,7 +200,7 @@ export class StoreSurvey {
     );
   }
 
-  private hasSuccessor(attempt: Attempt): boolean {
+  private hasSuccessor(attempt: AttemptIdentity): boolean {
     const phase = stateIn(this.states, attempt.item)?.phase;
     return (phase === 'done' || phase === 'failed') && !this.isLatest(attempt);
   }
@@ -211,17 +211,17 @@ export class StoreSurvey {
       this.epoch === undefined ||
       (this.isLatest(record) && stateIn(this.states, item)?.phase === 'done');
     // A Python call's files hold its return value, so they are never freed while it counts as done.
-    const isFreeable = isDone && reason === undefined && callOf(record) === null;
-    const contents = contentsOf(record, this.output.root);
+    const isFreeable = isDone && reason === undefined && pythonCallOf(record) === null;
+    const contents = storedContentsOf(record, this.output.root);
     // The stored targets of symbolic links are preserved, because downstream steps need them to
     // identify their inputs.
     for (const { path, link } of contents)
       this.named[isFreeable && link !== true ? 'files' : 'kept'].add(basename(path));
-    for (const name of this.pickles.newIn(record)) this.named.kept.add(name);
+    for (const name of this.pickles.findNewFiles(record)) this.named.kept.add(name);
     const key = attemptKey(record);
     this.seen.add(key);
     if (isFreeable && contents.some(({ link }) => link !== true))
-      this.files.lines.push(freedLine('files', key, this.lastLines?.toKeep(record)));
+      this.files.lines.push(formatFreedLine('files', key, this.lastLines?.toKeep(record)));
   }
 
   /** Keeps what unfinished items need, and counts the records that were not found. */
@@ -239,7 +239,7 @@ export class StoreSurvey {
       }
     for (const { epoch, items, selection } of this.states)
       for (const [item, state] of items) {
-        for (const name of this.pickles.newIn(state)) this.named.kept.add(name);
+        for (const name of this.pickles.findNewFiles(state)) this.named.kept.add(name);
         const { phase, record, grants: token } = items.retainedResult(item) ?? state;
         const isExpected = phase === 'done' && record !== '' && isSelected(state, selection);
         if (isExpected && !this.seen.has(attemptKey({ epoch, item, token }))) this.unreadable += 1;
@@ -258,15 +258,15 @@ export class StoreSurvey {
     return name.length === 64 && shardWith(this.states, name)?.items.mayBeAdopted(name) === true;
   }
 
-  private async sortContent(path: string, status: Stats): Promise<void> {
+  private async classifyContent(path: string, status: Stats): Promise<void> {
     const name = basename(path);
     const isLinked = status.nlink > 1;
     if (!status.isFile() || !CONTENT_NAME.test(name))
-      addUsage(this.kept, await usageOfTree(this.output.hostPath(path)));
-    else if (name.endsWith(DAMAGED_ENDING)) this.replaced.add(path, usageOf(status), isLinked);
+      addUsage(this.kept, await measureTree(this.output.hostPath(path)));
+    else if (name.endsWith(DAMAGED_SUFFIX)) this.replaced.add(path, diskUsageOf(status), isLinked);
     else if (this.named.kept.has(name) || this.mayBeInput(name))
-      addUsage(this.kept, usageOf(status));
-    else if (this.named.files.has(name)) this.files.add(path, usageOf(status), isLinked);
-    else this.replaced.add(path, usageOf(status), isLinked);
+      addUsage(this.kept, diskUsageOf(status));
+    else if (this.named.files.has(name)) this.files.add(path, diskUsageOf(status), isLinked);
+    else this.replaced.add(path, diskUsageOf(status), isLinked);
   }
 }

@@ -3,22 +3,22 @@
  * reading the views and the ledger that determine whether they can be removed.
  */
 import { basename } from 'node:path';
-import { incarnationsIn, isAlive, watchForLife } from '../reader/liveness.ts';
+import { listIncarnationFiles, isAlive, watchForHeartbeats } from '../reader/liveness.ts';
 import { JobReader, type JobLedger } from '../reader/open.ts';
 import { PeerRegister, pollQuietly } from '../../coordinator/members/peers.ts';
 import { isRetirement, latestViewNumber } from '../../coordinator/members/rules/view.ts';
-import { latestView, memberTtlOf } from '../../coordinator/members/stored-view.ts';
+import { latestView, readMemberTtl } from '../../coordinator/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
-import { isToken } from '../../base/records/ids.ts';
-import { isPartialPickle, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { isHex256 } from '../../base/records/ids.ts';
+import { isPartialPickle, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { layout } from '../../base/records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
-import { isOutFolder, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
+import { isLegacyStageGroup, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 
 export interface Survey {
   /** The masters' registers (the state files that carry their heartbeats) that were watched. */
@@ -46,16 +46,18 @@ export interface Survey {
 }
 
 export const endedMasters = ({ registers }: Survey): Set<string> =>
-  new Set(registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation));
+  new Set(
+    registers.filter(({ frame }) => hasMasterExited(frame)).map(({ incarnation }) => incarnation),
+  );
 
 export const hasWaitingRequest = ({ requests, ledger }: Survey): boolean =>
   (requests?.lastOnItems ?? 0) > (ledger?.states[0]?.applied ?? 0);
 
 const listStaged = ({ output }: CollectionPorts): string[] => {
-  const entriesOf = (folder: string): string[] =>
-    (output?.listFresh(folder) ?? []).map((name) => `${folder}/${name}`);
-  return entriesOf(STAGE_DIRECTORY).flatMap((folder) =>
-    isOutFolder(basename(folder)) ? [folder, ...entriesOf(folder)] : entriesOf(folder),
+  const entriesOf = (parent: string): string[] =>
+    (output?.listFresh(parent) ?? []).map((name) => `${parent}/${name}`);
+  return entriesOf(STAGE_DIRECTORY).flatMap((parent) =>
+    isLegacyStageGroup(basename(parent)) ? [parent, ...entriesOf(parent)] : entriesOf(parent),
   );
 };
 
@@ -72,7 +74,7 @@ const readViews = async (ports: CollectionPorts): Promise<View[]> => {
 
 const ttlOfJob = async (ports: CollectionPorts): Promise<number> => {
   const view = await latestView(ports);
-  return view === null ? MEMBERSHIP_DEFAULTS.memberTtlMs : memberTtlOf(ports.directory, view);
+  return view === null ? MEMBERSHIP_DEFAULTS.memberTtlMs : readMemberTtl(ports.directory, view);
 };
 
 /**
@@ -84,14 +86,14 @@ export const survey = async (
   memberTtlMs: number | null,
 ): Promise<Survey> => {
   const { directory, clock } = ports;
-  const names = new Set(incarnationsIn(directory, layout.registers));
+  const names = new Set(listIncarnationFiles(directory, layout.registers));
   const registers = [...names].map((name) => new PeerRegister(directory, clock, name));
-  const partialPickles = (ports.output?.listFresh(PYTHON_FOLDER) ?? [])
+  const partialPickles = (ports.output?.listFresh(PYTHON_DIRECTORY) ?? [])
     .filter(isPartialPickle)
-    .map((name) => `${PYTHON_FOLDER}/${name}`);
-  await watchForLife(registers, clock, memberTtlMs ?? (await ttlOfJob(ports)));
+    .map((name) => `${PYTHON_DIRECTORY}/${name}`);
+  await watchForHeartbeats(registers, clock, memberTtlMs ?? (await ttlOfJob(ports)));
   const staged = listStaged(ports);
-  const epochs = (directory.listFresh(layout.epochs) ?? []).filter(isToken);
+  const epochs = (directory.listFresh(layout.epochs) ?? []).filter(isHex256);
   const views = await readViews(ports);
   const latest = views.at(-1);
   const job = latest === undefined || isRetirement(latest) ? null : new JobReader(ports, latest);
@@ -102,7 +104,7 @@ export const survey = async (
   for (const register of registers) pollQuietly(register);
   const live = [
     ...registers.filter(isAlive).map(({ incarnation }) => incarnation),
-    ...incarnationsIn(directory, layout.registers).filter((name) => !names.has(name)),
+    ...listIncarnationFiles(directory, layout.registers).filter((name) => !names.has(name)),
   ];
   return { registers, live, staged, partialPickles, epochs, views, job, ledger, requests };
 };

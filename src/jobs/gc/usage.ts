@@ -6,21 +6,21 @@ import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { traverse } from '../../host/fs/traverse.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
 
-export interface Usage {
+export interface DiskUsage {
   bytes: number;
   inodes: number;
 }
 
 const BLOCK_BYTES = 512;
 
-export const noUsage = (): Usage => ({ bytes: 0, inodes: 0 });
+export const noUsage = (): DiskUsage => ({ bytes: 0, inodes: 0 });
 
-export const addUsage = (sum: Usage, { bytes, inodes }: Usage, factor = 1): void => {
+export const addUsage = (sum: DiskUsage, { bytes, inodes }: DiskUsage, factor = 1): void => {
   sum.bytes += factor * bytes;
   sum.inodes += factor * inodes;
 };
 
-export const usageOf = ({ blocks }: Stats | BigIntStats): Usage => ({
+export const diskUsageOf = ({ blocks }: Stats | BigIntStats): DiskUsage => ({
   bytes: Number(blocks) * BLOCK_BYTES,
   inodes: 1,
 });
@@ -28,17 +28,17 @@ export const usageOf = ({ blocks }: Stats | BigIntStats): Usage => ({
 /**
  * Does not follow symbolic links. Skips entries that are unreadable or whose paths are too long.
  */
-export const usageOfTree = async (
+export const measureTree = async (
   root: string,
   isOmitted?: (belowRoot: string) => boolean,
-): Promise<Usage> => {
+): Promise<DiskUsage> => {
   const sum = noUsage();
   const calls = callsFor(root);
   const measure = async (path: Buffer): Promise<Buffer[]> => {
     try {
       const status =
         isOmitted?.(path.toString().slice(root.length)) === true ? null : await calls.lstat(path);
-      if (status !== null) addUsage(sum, usageOf(status));
+      if (status !== null) addUsage(sum, diskUsageOf(status));
       return status?.isDirectory() === true ? await readdir(path, 'buffer') : [];
     } catch (error) {
       const isClosed = ['EACCES', 'ENAMETOOLONG', 'ENOTDIR'].includes(errnoOf(error) ?? '');

@@ -10,9 +10,9 @@ import { readState, type JobState } from '../reader/state.ts';
 import { followLink } from '../reader/step-record.ts';
 import { arrivedMasters } from '../reader/why/masters.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 
-export interface Activity {
+export interface JobActivity {
   /** `stuck`: its batch jobs can never start. `missing`: the directory holds no job. */
   readonly kind: 'running' | 'queued' | 'paused' | 'stuck' | 'ended' | 'missing';
   /** False while the ledger still has the previous run's selection. */
@@ -32,7 +32,7 @@ export interface Activity {
  */
 const QUEUE_AGE_MS = 30_000;
 
-export const goesOn = ({ kind }: Pick<Activity, 'kind'>): boolean =>
+export const isJobActive = ({ kind }: Pick<JobActivity, 'kind'>): boolean =>
   kind === 'running' || kind === 'queued' || kind === 'paused';
 
 /** Whether the submission has inputs that no master has begun to list. */
@@ -44,7 +44,7 @@ const isAhead = async (submission: StoredSubmission, job: JobReader | null): Pro
   return submission.isUnlisted || (await submission.readEnd())?.code !== '';
 };
 
-const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind']> => {
+const kindInQueue = async (submission: StoredSubmission): Promise<JobActivity['kind']> => {
   if (await submission.isPaused()) return 'paused';
   const { running, waiting, reasons, trouble } = await allocationsOf(submission, QUEUE_AGE_MS);
   if (running === 0 && waiting > 0 && reasons.every(({ isStuck }) => isStuck)) return 'stuck';
@@ -53,7 +53,7 @@ const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind
   if (!(await submission.isOwedNodes())) return 'ended';
   for (const link of (await submission.step())?.from ?? []) {
     const earlier = followLink(submission.directory, link);
-    if (earlier !== null && goesOn(await readActivity(earlier))) return 'queued';
+    if (earlier !== null && isJobActive(await readActivity(earlier))) return 'queued';
   }
   return 'ended';
 };
@@ -63,24 +63,24 @@ const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind
  * ledger still reflects the previous run.
  */
 export const hasUnendedMaster = (state: JobState | null): boolean =>
-  state?.masters.some((master) => master.lifecycle !== null && !hasEnded(master)) === true;
+  state?.masters.some((master) => master.lifecycle !== null && !hasMasterExited(master)) === true;
 
 /**
  * Caches the states of inactive jobs by coordination directory, because computing one may require
  * reading the whole ledger.
  */
-const resting = new Map<string, { readonly position: string; readonly state: JobState }>();
+const inactiveStates = new Map<string, { readonly position: string; readonly state: JobState }>();
 
 const stateAt = async (job: JobReader, position: string): Promise<JobState> => {
-  const known = resting.get(job.directory.root);
+  const known = inactiveStates.get(job.directory.root);
   if (known?.position === position) return known.state;
   const state = await readState(job.afresh());
-  const haveLeft = state.masters.every(hasEnded);
-  if (haveLeft && !state.isIncomplete) resting.set(job.directory.root, { position, state });
+  const haveLeft = state.masters.every(hasMasterExited);
+  if (haveLeft && !state.isIncomplete) inactiveStates.set(job.directory.root, { position, state });
   return state;
 };
 
-export const readActivity = async (directory: RealDirectory): Promise<Activity> => {
+export const readActivity = async (directory: RealDirectory): Promise<JobActivity> => {
   const submission = await StoredSubmission.open(directory);
   const job = await findJob(directory);
   const request = (await job?.requests())?.lastOnItems ?? 0;

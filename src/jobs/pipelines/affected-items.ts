@@ -2,7 +2,7 @@
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
 import type { Named } from './earlier-results.ts';
-import { valueIn } from './items.ts';
+import { columnValueIn } from './items.ts';
 import { itemSourcesOf } from './step.ts';
 
 /** The reason, or undefined if the result is not affected. */
@@ -31,11 +31,14 @@ const byGroup = (
   { groupBy }: StepRecord,
 ): WhyAffected => {
   const reasons = new Map(
-    Array.from(items.values(), ({ parameters, reason }) => [valueIn(parameters, groupBy), reason]),
+    Array.from(items.values(), ({ parameters, reason }) => [
+      columnValueIn(parameters, groupBy),
+      reason,
+    ]),
   );
   // An item without the column may belong to any group.
   return ({ parameters = [] }) =>
-    reasons.get(valueIn(parameters, groupBy)) ?? reasons.get(undefined) ?? whyOtherItems;
+    reasons.get(columnValueIn(parameters, groupBy)) ?? reasons.get(undefined) ?? whyOtherItems;
 };
 
 const forAll = ({ items, whyOtherItems }: ReplacedResults): WhyAffected => {

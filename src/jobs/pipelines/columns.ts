@@ -6,14 +6,14 @@ import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
-import { refuseAmbiguous } from '../../base/template/column-names.ts';
-import { goesOn, readActivity } from './activity.ts';
-import { rowOf, type Row } from './earlier-results.ts';
-import { groupsOf, parametersOf } from './items.ts';
+import { rejectAmbiguousColumns } from '../../base/template/column-names.ts';
+import { isJobActive, readActivity } from './activity.ts';
+import { upstreamRowOf, type UpstreamRow } from './earlier-results.ts';
+import { groupResults, parametersOf } from './items.ts';
 import { Product } from './product.ts';
-import { itemSourcesOf, presentStep, type EarlierJob, type Step } from './step.ts';
+import { itemSourcesOf, readCurrentStep, type EarlierJob, type ResolvedStep } from './step.ts';
 
-type Known = Pick<Row, 'name' | 'origin' | 'parameters'>;
+type Known = Pick<UpstreamRow, 'name' | 'origin' | 'parameters'>;
 
 /**
  * Returns up to `count` items of an upstream job. Returns none while that job is running or waiting
@@ -22,8 +22,8 @@ type Known = Pick<Row, 'name' | 'origin' | 'parameters'>;
 const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
   const activity = await readActivity(directory);
   const known: Known[] = [];
-  if (goesOn(activity)) {
-    if (itemSourcesOf(await presentStep(directory)).length > 0) return [];
+  if (isJobActive(activity)) {
+    if (itemSourcesOf(await readCurrentStep(directory)).length > 0) return [];
     for (const item of (await (await QueuedJob.open(directory))?.items()) ?? []) {
       const { name, origin, parameters = [] } = item;
       if (name !== null && known.push({ name, origin: origin ?? name, parameters }) === count)
@@ -32,7 +32,7 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
   } else if (activity.isCurrent)
     for await (const change of new LedgerFollower(portsOf(directory)).changes()) {
       if (change.kind !== 'ended' || !change.isCurrent || change.status !== 'done') continue;
-      if (known.push(rowOf(change)) === count) break;
+      if (known.push(upstreamRowOf(change)) === count) break;
     }
   return known;
 };
@@ -42,7 +42,7 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
  * command line. Throws E_USAGE.
  */
 export const checkColumns = async (
-  step: Step,
+  step: ResolvedStep,
   rows: readonly FoundInput[] | null,
   used: readonly string[],
 ): Promise<void> => {
@@ -60,12 +60,12 @@ export const checkColumns = async (
     return found.length === others.length ? [[item, ...found]] : [];
   });
   const bases = gathers
-    ? groupsOf(matches, groupBy, []).map((group) => ({ ...group, origin: group.name }))
+    ? groupResults(matches, groupBy, []).map((group) => ({ ...group, origin: group.name }))
     : matches.map((match) => ({ ...match[0], parameters: parametersOf(match) }));
   const product = new Product(step, rows);
   for (const base of bases)
     for (const { parameters } of product.itemsOf({ ...base, id: '', bytes: 0 }))
-      refuseAmbiguous(
+      rejectAmbiguousColumns(
         used,
         parameters.map(({ name }) => name),
       );

@@ -49,7 +49,7 @@ export class Corrections {
   private readonly context: ScanContext;
   private readonly sources: CorrectionSources;
   /** The reused done items, with their new values, by key. */
-  private readonly kept = new Map<string, StepItem>();
+  private readonly reused = new Map<string, StepItem>();
   private readonly columns = new Set<string>();
   private done: ReadonlyMap<string, DoneItem> | undefined;
   private usesColumn: UsesColumn | undefined;
@@ -67,7 +67,7 @@ export class Corrections {
     const finished = versions.filter(({ isFinished }) => isFinished);
     if (finished.length === 0) return false;
     const { key = item.id } = await this.sources.withKey(item);
-    this.kept.delete(key);
+    this.reused.delete(key);
     if (versions.some(({ id }) => id === key || id === item.id)) return false;
     this.done ??= await persist(() => readDoneItems(this.context.directory));
     for (const { id } of finished.toSorted((a, b) => b.selection - a.selection)) {
@@ -80,7 +80,7 @@ export class Corrections {
       // A known item keeps its {#}.
       const numberParameter = done.parameters.filter(({ name }) => name === ITEM_NUMBER);
       const parameters = [...numberParameter, ...valuesOf(item.parameters)];
-      this.kept.set(id, { ...item, id: done.content, parameters });
+      this.reused.set(id, { ...item, id: done.content, parameters });
       return true;
     }
     return false;
@@ -92,11 +92,11 @@ export class Corrections {
    */
   async conclude(): Promise<StepItem[]> {
     const { storage, job, persist, warn } = this.context;
-    const values = new Map(Array.from(this.kept, ([key, { parameters }]) => [key, parameters]));
+    const values = new Map(Array.from(this.reused, ([key, { parameters }]) => [key, parameters]));
     const isNew =
       storage === null ||
       (await persist(() => storeCorrectedValues(storage, job?.selection ?? 0, values)));
-    const items = [...this.kept.values()];
+    const items = [...this.reused.values()];
     if (isNew && items.length > 0) {
       const [names, columns] = [items.map(({ name }) => name), [...this.columns]];
       warn(

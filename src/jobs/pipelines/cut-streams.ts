@@ -51,7 +51,7 @@ const placeholderIn = (directory: string): string => join(directory, 'stdout');
  * Creates a placeholder and returns its directory. Null if `parent` is not writable or does not
  * track access times.
  */
-const makePlaceholder = (parent: string): string | null => {
+const createPlaceholder = (parent: string): string | null => {
   let directory: string | null = null;
   try {
     directory = mkdtempSync(join(parent, 'flockstep-cut-'));
@@ -88,7 +88,7 @@ export class CutStreams {
   add(label: string): string | null {
     this.first ||= label;
     this.count += 1;
-    this.directory ??= makePlaceholder('/dev/shm') ?? makePlaceholder(tmpdir());
+    this.directory ??= createPlaceholder('/dev/shm') ?? createPlaceholder(tmpdir());
     return this.directory === null ? null : placeholderIn(this.directory);
   }
 

@@ -10,7 +10,12 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';
-import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
+import {
+  verifyStoredFile,
+  matchesRecordedStatus,
+  IS_DAMAGED,
+  IS_MISSING,
+} from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
@@ -41,10 +46,10 @@ class FileHistory {
    * changes.
    */
   faultOf(status: BigIntStats | null): Promise<string | null> {
-    if (status === null) return faultOfFile(this.path);
+    if (status === null) return verifyStoredFile(this.path);
     if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
       return this.read.fault;
-    const fault = faultOfFile(this.path);
+    const fault = verifyStoredFile(this.path);
     const forget = (): void => void (this.read = null);
     fault.then((text) => (text === null ? undefined : forget()), forget);
     this.read = { status, fault };
@@ -56,7 +61,7 @@ export class FileHistories {
   private readonly all = new BoundedMap<FileHistory>(FILES_REMEMBERED);
 
   of(path: string): FileHistory {
-    return this.all.remembered(path, () => new FileHistory(path));
+    return this.all.getOrCompute(path, () => new FileHistory(path));
   }
 }
 
@@ -68,12 +73,12 @@ interface Linked {
   readonly links: number;
 }
 
-const faultSince = async (
+const checkSinceLink = async (
   path: string,
   { before, history, links }: Linked,
 ): Promise<string | null> => {
   const now = await freshStatusAsync(path);
-  if (before === null || now === null || before.mode !== now.mode) return faultOfFile(path);
+  if (before === null || now === null || before.mode !== now.mode) return verifyStoredFile(path);
   const change = changeBetween(before, now);
   const isExplained = before.nlink !== now.nlink || history.links !== links;
   return change === 'none' || (change === 'touched' && isExplained) ? null : history.faultOf(now);
@@ -92,12 +97,13 @@ export class DamageCheck {
   /** Resolves to null if the file is intact, otherwise to a description of the problem. */
   async beforeLink({ path, size, attributes }: StoredFile): Promise<string | null> {
     const status = await freshStatusAsync(path);
-    const isAsStored = status !== null && hasStamp(status, { bytes: size, ...attributes });
+    const isAsStored =
+      status !== null && matchesRecordedStatus(status, { bytes: size, ...attributes });
     return isAsStored ? null : this.histories.of(path).faultOf(status);
   }
 
   async beforeCopy(path: string): Promise<string | null> {
-    const fault = this.whole.has(path) ? null : await faultOfFile(path);
+    const fault = this.whole.has(path) ? null : await verifyStoredFile(path);
     if (fault === null) this.whole.add(path);
     return fault;
   }
@@ -120,7 +126,7 @@ export class DamageCheck {
   /** Resolves to the cause of a failure, or to null. */
   async afterCommand(): Promise<string | null> {
     const causes = await mapConcurrently(this.linked, fileLanes, async ([path, linked]) => {
-      const fault = await faultSince(path, linked);
+      const fault = await checkSinceLink(path, linked);
       if (fault === IS_DAMAGED)
         return `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
       return fault === null || fault === IS_MISSING ? null : `${path} ${fault}`;

@@ -7,16 +7,16 @@ import { isAbsolute, relative, resolve } from 'node:path';
 import { Batcher } from '../../base/async/queues.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
-import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
+import { declaredByAttempts, currentDeclarations } from '../../base/template/declared-paths.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
-import { listNames } from '../../host/fs/read.ts';
+import { listNamesSync } from '../../host/fs/read.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
 import { findJob, portsOf } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
 import { mayStillAppear } from './earlier-files.ts';
-import { jobsOf, type EarlierJob, type Step } from './step.ts';
+import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
 import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
 
 /** Returns the candidate paths ("places") for each `--makes` declaration. */
@@ -36,7 +36,7 @@ export interface MissingOutput {
   readonly mayAppear: boolean;
 }
 
-export class DeclaredOutputs {
+export class UpstreamDeclaredOutputs {
   private readonly job: EarlierJob;
   private readonly workingDirectory: string;
   private readonly placesOf: PlacesOf;
@@ -59,15 +59,17 @@ export class DeclaredOutputs {
   }
 
   /** Null if the job declares nothing, or this host does not know where its commands have run. */
-  static async open(job: EarlierJob): Promise<DeclaredOutputs | null> {
-    const hasDeclared = listNames(job.directory.root)?.includes(capabilityMark('declared-paths'));
+  static async open(job: EarlierJob): Promise<UpstreamDeclaredOutputs | null> {
+    const hasDeclared = listNamesSync(job.directory.root)?.includes(
+      capabilityMark('declared-paths'),
+    );
     const reader = hasDeclared === true ? await findJob(job.directory) : null;
     const workingDirectory = reader && workingDirectoryOfJob(reader);
     if (reader === null || workingDirectory === null) return null;
     const revisions = await readAllRevisions(reader.ports, reader.view.epoch);
-    const [declared, declaredBy] = [presentDeclarations(revisions), declaredByAttempts(revisions)];
+    const [declared, declaredBy] = [currentDeclarations(revisions), declaredByAttempts(revisions)];
     if (declared === undefined || declaredBy === null) return null;
-    return new DeclaredOutputs(job, workingDirectory, (result, item) => {
+    return new UpstreamDeclaredOutputs(job, workingDirectory, (result, item) => {
       const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));
       // Also expand the current declarations, because the attempt may predate them or have run in
       // another directory. Skip this for an attempt that was terminated at a limit, which need not
@@ -107,7 +109,7 @@ export class DeclaredOutputs {
   async intactOf(item: string): Promise<string[]> {
     const intact: string[] = [];
     for (const made of this.byItem.get(item)?.made ?? [])
-      if ((await this.faultOf(made)) === null) intact.push(made.name);
+      if ((await this.checkPath(made)) === null) intact.push(made.name);
     return intact;
   }
 
@@ -115,13 +117,13 @@ export class DeclaredOutputs {
    * Finds a done item's declared path that equals or is inside this absolute path. With
    * `includesAncestors`, a declared path that contains it also matches.
    */
-  async overlapping(path: string, looksAbove: boolean): Promise<string | null> {
+  async overlapping(path: string, includesAncestors: boolean): Promise<string | null> {
     await this.polls.add('');
     const { at, above } = this.index;
     for (const place of this.unindexed.splice(0))
       for (const [level, name] of pathsUpFrom(resolve(this.workingDirectory, place)).entries())
         (level === 0 ? at : above).set(name, place);
-    const names = looksAbove ? pathsUpFrom(path) : [path];
+    const names = includesAncestors ? pathsUpFrom(path) : [path];
     return above.get(path) ?? names.flatMap((name) => at.get(name) ?? [])[0] ?? null;
   }
 
@@ -130,13 +132,13 @@ export class DeclaredOutputs {
     { made }: Declared,
   ): Promise<{ name: string; isEdited: boolean } | null> {
     for (const name of places) {
-      const fault = await this.faultOf(made.find((each) => each.name === name) ?? { name });
-      if (fault !== 'missing') return { name, isEdited: fault !== null };
+      const problem = await this.checkPath(made.find((each) => each.name === name) ?? { name });
+      if (problem !== 'missing') return { name, isEdited: problem !== null };
     }
     return null;
   }
 
-  private faultOf(made: Parameters<typeof faultOfMade>[0]): ReturnType<typeof faultOfMade> {
+  private checkPath(made: Parameters<typeof faultOfMade>[0]): ReturnType<typeof faultOfMade> {
     return faultOfMade({ ...made, name: resolve(this.workingDirectory, made.name) });
   }
 
@@ -154,12 +156,14 @@ export class DeclaredOutputs {
 }
 
 /** Opens each job only once, so that concurrent attempts share one reader. */
-export const declaredOutputsOpener = (): ((job: EarlierJob) => Promise<DeclaredOutputs | null>) => {
-  const opened = new Map<EarlierJob, Promise<DeclaredOutputs | null>>();
+export const declaredOutputsOpener = (): ((
+  job: EarlierJob,
+) => Promise<UpstreamDeclaredOutputs | null>) => {
+  const opened = new Map<EarlierJob, Promise<UpstreamDeclaredOutputs | null>>();
   return (job) => {
     const opening =
       opened.get(job) ??
-      DeclaredOutputs.open(job).catch((error: unknown) => {
+      UpstreamDeclaredOutputs.open(job).catch((error: unknown) => {
         // Do not cache the failure, because the caller retries after an outage.
         opened.delete(job);
         throw error;
@@ -170,11 +174,11 @@ export const declaredOutputsOpener = (): ((job: EarlierJob) => Promise<DeclaredO
 };
 
 /** Prevents `--clean` from removing paths that upstream steps have declared with `--makes`. */
-export const earlierResultFinder = (step: Step): Protected['earlierResultAt'] => {
+export const earlierResultFinder = (step: ResolvedStep): Protected['earlierResultAt'] => {
   const declaredIn = declaredOutputsOpener();
-  return async (path, looksAbove) => {
+  return async (path, includesAncestors) => {
     for (const job of jobsOf(step)) {
-      const result = (await (await declaredIn(job))?.overlapping(path, looksAbove)) ?? null;
+      const result = (await (await declaredIn(job))?.overlapping(path, includesAncestors)) ?? null;
       if (result !== null) return `${result}, a result of ${job.name}`;
     }
     return null;

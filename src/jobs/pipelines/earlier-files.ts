@@ -8,17 +8,17 @@ import { callsForInput } from '../../host/fs/input-calls.ts';
 import { readWholeFile } from '../../host/fs/read.ts';
 import { findJob } from '../reader/open.ts';
 import type { ResultRecords } from '../store/records.ts';
-import { contentsOf } from '../store/contents.ts';
-import { faultOfFile } from '../store/damage.ts';
+import { storedContentsOf } from '../store/contents.ts';
+import { verifyStoredFile } from '../store/damage.ts';
 import { Losses } from '../store/lost-results.ts';
-import { noteNeeded } from '../store/needed.ts';
-import { remakeAdvice } from '../reader/states/remake-line.ts';
-import { attemptKey, type Attempt } from '../store/short-keys.ts';
+import { recordNeeded } from '../store/needed.ts';
+import { remakeAdvice } from '../reader/states/suggested-commands.ts';
+import { attemptKey, type AttemptIdentity } from '../store/short-keys.ts';
 import { TO_REMAKE, type Loss } from '../../base/ports/store.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import { stagedOf, type Result } from '../../base/records/result.ts';
+import { stagedFilesOf, type Result } from '../../base/records/result.ts';
 import type { LinkTargets } from './output.ts';
 import type { EarlierJob } from './step.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
@@ -49,7 +49,7 @@ export const mayStillAppear = (
  * is so recent that the file may still appear on this host.
  */
 export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
-  const loss = new Losses(job.output).ofRecord(record);
+  const loss = new Losses(job.output).checkRecord(record);
   const mayAppear = loss?.state === 'lost' && mayStillAppear(job, record);
   return mayWait && mayAppear ? null : loss;
 };
@@ -59,14 +59,14 @@ export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss 
  * count as lost in the upstream job, so that `--rerun changed` regenerates them. Resolves to false
  * if this cannot be recorded.
  */
-export const askForFreed = async (
+export const requestFreedResults = async (
   job: EarlierJob,
-  attempts: readonly Attempt[],
+  attempts: readonly AttemptIdentity[],
 ): Promise<boolean> => {
   const { files } = new Losses(job.output).freed;
   const keys = attempts.map(attemptKey).filter((key) => files.has(key));
   const epoch = attempts[0]?.epoch;
-  return epoch === undefined || keys.length === 0 || noteNeeded(job.directory, epoch, keys);
+  return epoch === undefined || keys.length === 0 || recordNeeded(job.directory, epoch, keys);
 };
 
 /** Reads a stored file. Null if it is unreadable, damaged or larger than `maxBytes`. */
@@ -87,12 +87,12 @@ export const readLinkTargets = async (
   output: string,
 ): Promise<LinkTargets | null> => {
   const targets = new Map<string, Buffer>();
-  const links = contentsOf(record, output).filter(({ link }) => link === true);
+  const links = storedContentsOf(record, output).filter(({ link }) => link === true);
   const areIntact = await mapConcurrently(links, fileLanes, async ({ path }) => {
     const stored = join(output, path);
     const target = await readStored(stored, HOST_PATH_BYTES_MAX);
     if (target !== null) targets.set(stored, target);
-    return target !== null || (await faultOfFile(stored)) === null;
+    return target !== null || (await verifyStoredFile(stored)) === null;
   });
   return areIntact.includes(false) ? null : targets;
 };
@@ -101,13 +101,13 @@ export const readLinkTargets = async (
  * Whether all of the record's stored files exist. `records.isPublished` checks the same but blocks,
  * so it is called only to confirm that a file is missing.
  */
-export const hasItsFiles = async (
+export const hasStoredFiles = async (
   records: ResultRecords,
   record: Result,
   output: string,
 ): Promise<boolean> => {
   const areVisible = await mapConcurrently(
-    stagedOf(record),
+    stagedFilesOf(record),
     fileLanes,
     async ({ sha256 }) =>
       (await cachedStatusAsync(join(output, outputLayout.file(sha256)))) !== null,

@@ -4,7 +4,7 @@
  */
 import { MISSING_MS } from '../batch/rules/queue-plan.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
-import { overlapping } from '../../host/inputs/files/overlapping-reads.ts';
+import { readConcurrently } from '../../host/inputs/files/overlapping-reads.ts';
 import { readCorrectedValues, type CorrectedValues } from '../reader/corrected-values.ts';
 import { isCoordination } from '../reader/locate.ts';
 import { portsOf } from '../reader/open.ts';
@@ -23,23 +23,29 @@ import { numberIn } from '../../base/records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { MemberWatch } from '../../runner/steering/member-watch.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
-import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
-import { readList } from './lists.ts';
+import { isJobActive, hasUnendedMaster, readActivity, type JobActivity } from './activity.ts';
+import { readStepList } from './lists.ts';
 import { isCut } from '../../base/records/result.ts';
 import { REMEDY_FOR_CUT } from './cut-streams.ts';
-import { outputDigest, withMade } from './output.ts';
-import { endingsDigest, namesText, problem, problemsBefore, refusalIn } from './problems.ts';
+import { outputDigest, withDeclaredPaths } from './output.ts';
+import {
+  itemOutcomesDigest,
+  namesText,
+  problem,
+  readUpstreamProblems,
+  refusalIn,
+} from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
-import { hasItsFiles, readLinkTargets } from './earlier-files.ts';
+import { hasStoredFiles, readLinkTargets } from './earlier-files.ts';
 
 export interface Named {
   readonly name: string;
   readonly parameters: Parameters;
 }
 
-export interface Row extends Named {
+export interface UpstreamRow extends Named {
   readonly epoch: string;
   readonly item: string;
   /** 0 if the command produced no output and therefore has no result record. */
@@ -68,7 +74,7 @@ export interface Conclusion {
  */
 const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
 
-export const rowOf = (ended: EndedItem): Row => {
+export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
   const { epoch, item, token, state, status, ending, isCurrent } = ended;
   const { name, origin, parameters } = endedResult(ended);
   return {
@@ -91,7 +97,7 @@ export const rowOf = (ended: EndedItem): Row => {
 export class EarlierResults {
   readonly job: EarlierJob;
   /** As of the last poll. */
-  activity: Activity | null = null;
+  activity: JobActivity | null = null;
   /** True once the job will produce no more results. */
   hasEnded = false;
   /** The keys that have new results. The caller clears this set. */
@@ -101,9 +107,9 @@ export class EarlierResults {
   private readonly follower: LedgerFollower;
   private readonly members: MemberWatch;
   private readonly records: ResultRecords;
-  private readonly rows = new Map<string, Row>();
-  private readonly byKey = new Map<string, Row[]>();
-  private readonly unread = new Set<Row>();
+  private readonly rows = new Map<string, UpstreamRow>();
+  private readonly byKey = new Map<string, UpstreamRow[]>();
+  private readonly unread = new Set<UpstreamRow>();
   private corrected: CorrectedValues = new Map();
   /** The ledger position at which `corrected` was read. */
   private correctedAt = '';
@@ -127,8 +133,8 @@ export class EarlierResults {
   /**
    * The current items with this key. For a file under --watch, only the latest version is returned.
    */
-  rowsOf(key: string): Row[] {
-    const latest = new Map<string, Row>();
+  rowsOf(key: string): UpstreamRow[] {
+    const latest = new Map<string, UpstreamRow>();
     for (const row of this.isCurrent ? (this.byKey.get(key) ?? []) : []) {
       const { watchedNs } = latest.get(row.origin) ?? row;
       if (row.isCurrent && BigInt(row.watchedNs) >= BigInt(watchedNs)) latest.set(row.origin, row);
@@ -169,9 +175,9 @@ export class EarlierResults {
     // While this job's selection was not current, its results were not paired with those of other
     // upstream jobs, so treat them all as new.
     if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
-    if (this.isCurrent) await this.readOutputs(goesOn(activity), signal);
-    const after = goesOn(activity) ? activity : await readActivity(directory);
-    const isIdle = !goesOn(after) && after.position === activity.position;
+    if (this.isCurrent) await this.readOutputs(isJobActive(activity), signal);
+    const after = isJobActive(activity) ? activity : await readActivity(directory);
+    const isIdle = !isJobActive(after) && after.position === activity.position;
     this.activity = after;
     this.idleSinceMs = isIdle ? (this.idleSinceMs ?? performance.now()) : null;
     this.hasEnded =
@@ -196,7 +202,7 @@ export class EarlierResults {
     }
   }
 
-  private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {
+  private isEndCertain({ kind, job, state, submission }: JobActivity, idleMs: number): boolean {
     // Wait before trusting a missing job or an empty batch queue, because a `run` or `submit` may
     // be just starting.
     if ((kind === 'missing' || submission?.isClosed === false) && idleMs < MISSING_MS) return false;
@@ -215,19 +221,19 @@ export class EarlierResults {
     if (change.kind === 'selection') return;
     this.rows.delete(change.item);
     if (change.kind !== 'ended') return;
-    const row = rowOf(change);
+    const row = upstreamRowOf(change);
     this.rows.set(row.item, row);
     const key = row[this.keyedBy];
     this.byKey.set(key, (this.byKey.get(key) ?? []).concat(row));
     this.note(row);
   }
 
-  private note(row: Row): void {
+  private note(row: UpstreamRow): void {
     if (row.isCurrent && !row.isFailed) this.unread.add(row);
     else this.unread.delete(row);
   }
 
-  private async *unreadRows(signal?: AbortSignal): AsyncIterable<Row> {
+  private async *unreadRows(signal?: AbortSignal): AsyncIterable<UpstreamRow> {
     for (const row of this.unread) {
       await yieldIfDue();
       if (signal?.aborted === true) return;
@@ -237,17 +243,17 @@ export class EarlierResults {
 
   private async readOutputs(isRunning: boolean, signal?: AbortSignal): Promise<void> {
     this.records.expireTables();
-    const read = async (row: Row): Promise<Row | null> =>
-      (row.output ??= withMade(await this.outputOf(row, isRunning), row.made)) === null
+    const read = async (row: UpstreamRow): Promise<UpstreamRow | null> =>
+      (row.output ??= withDeclaredPaths(await this.outputOf(row, isRunning), row.made)) === null
         ? null
         : row;
-    for await (const row of overlapping(this.unreadRows(signal), { read })) {
+    for await (const row of readConcurrently(this.unreadRows(signal), { read })) {
       this.unread.delete(row);
       this.news.add(row[this.keyedBy]);
     }
   }
 
-  private isDone({ item }: Row): boolean {
+  private isDone({ item }: UpstreamRow): boolean {
     const states = this.follower.states();
     return states[shardOf(item, states.length)]?.items.get(item)?.phase === 'done';
   }
@@ -257,7 +263,7 @@ export class EarlierResults {
    * from the digests in the record, so this step's finished items stay finished when `gc` frees the
    * upstream files.
    */
-  private async outputOf(row: Row, isRunning: boolean): Promise<string | null> {
+  private async outputOf(row: UpstreamRow, isRunning: boolean): Promise<string | null> {
     const { name, output } = this.job;
     if (row.token === 0) return outputDigest(null, output);
     const isDone = this.isDone(row);
@@ -265,7 +271,7 @@ export class EarlierResults {
     // A running job is about to publish the record, so searching other locations for it is not
     // worthwhile.
     const record = published ?? (isRunning && !isDone ? null : this.records.ofAttempt(row));
-    if (record === null || !(isDone || (await hasItsFiles(this.records, record, output))))
+    if (record === null || !(isDone || (await hasStoredFiles(this.records, record, output))))
       return null;
     const targets = await readLinkTargets(record, output);
     if (targets === null) return null;
@@ -279,9 +285,9 @@ export class EarlierResults {
     return outputDigest(record, output, targets);
   }
 
-  private whyUnfinished(activity: Activity): string {
+  private whyUnfinished(activity: JobActivity): string {
     const { kind, state, submission } = activity;
-    if (goesOn(activity)) return `is still ${kind}`;
+    if (isJobActive(activity)) return `is still ${kind}`;
     if (kind === 'stuck') return 'has batch jobs that never start';
     if (!this.isCurrent && submission?.isUnlisted === true)
       return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
@@ -305,7 +311,7 @@ export class EarlierResults {
     const { name, directory } = this.job;
     const digest = (await readStep(directory))?.end?.missing;
     if (digest === undefined) return [];
-    const list = await readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
+    const list = await readStepList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
     if (list !== null) return list;
     throw new FlockstepError('E_RECORD', `${name} lost its list of missing items: run it again`);
   }
@@ -352,7 +358,7 @@ export class EarlierResults {
     const failed = lacking.filter(({ isFailed }) => isFailed).map((row) => row.name);
     const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
     const why = this.whyUnfinished(activity);
-    const problems = this.isCurrent ? await problemsBefore(directory, name) : [];
+    const problems = this.isCurrent ? await readUpstreamProblems(directory, name) : [];
     const fail = (text: string): void => void problems.push(problem('failed', text));
     const refusal = await refusalIn(activity);
     if (refusal !== null) fail(`${name} ${refusal}`);
@@ -367,7 +373,7 @@ export class EarlierResults {
         `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
           '(--retry-failed in that step runs them again)',
       );
-    const endings = await endingsDigest(activity, this.follower.states());
+    const endings = await itemOutcomesDigest(activity, this.follower.states());
     const refused = refusal === null ? [] : [REFUSED_INPUT];
     const missing = [...lacking, ...refused, ...(await this.missingBefore())];
     return { read: { position: activity.position, endings }, problems, missing };

@@ -10,8 +10,8 @@ import { locateJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
 import { readJobFacts, type ComparedJob } from '../reader/states/job-facts.ts';
 import { readStep } from '../reader/step-record.ts';
-import { goesOn, readActivity } from './activity.ts';
-import { readList } from './lists.ts';
+import { isJobActive, readActivity } from './activity.ts';
+import { readStepList } from './lists.ts';
 import { THIS_STEP } from './problems.ts';
 import { firstAdded, firstChanged, type SharedFile } from './shared/files.ts';
 import type { EarlierJob } from './step.ts';
@@ -24,7 +24,7 @@ export const isOutdatedText = (name: string, reason: string): string =>
 /** Null while the job is active, because the current run may bring it up to date. */
 export const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
   const activity = await readActivity(directory);
-  return !goesOn(activity) && activity.job?.hasLedger() === true ? activity.job : null;
+  return !isJobActive(activity) && activity.job?.hasLedger() === true ? activity.job : null;
 };
 
 /**
@@ -39,7 +39,7 @@ export const changedShared = async (directory: RealDirectory): Promise<string[]>
     const path = [resolve(realpathSync(directory.root), link.relative), link.path].find(existsNow);
     if (isJob || path === undefined || version?.list === undefined) continue;
     const files = [
-      ...((await readList<SharedFile>({ directory, epoch: view.epoch }, version.list)) ?? []),
+      ...((await readStepList<SharedFile>({ directory, epoch: view.epoch }, version.list)) ?? []),
     ];
     const changed = await firstChanged(path, files);
     const file = changed ?? (await firstAdded(path, files));
@@ -52,9 +52,9 @@ export const changedShared = async (directory: RealDirectory): Promise<string[]>
 
 /** Guesses where the job was run: the directory that the user's path to the job is relative to. */
 const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
-  const ending = `/${normalize(name).replace(/\/$/, '')}`;
+  const suffix = `/${normalize(name).replace(/\/$/, '')}`;
   const { output } = locateJob(directory.root);
-  return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
+  return output?.endsWith(suffix) === true ? output.slice(0, 1 - suffix.length) : '.';
 };
 
 /**

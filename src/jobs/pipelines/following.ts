@@ -2,17 +2,17 @@
 import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
 import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { goesOn } from './activity.ts';
+import { isJobActive } from './activity.ts';
 import type { EarlierResults } from './earlier-results.ts';
 import type { StepStorage } from './lists.ts';
-import type { Step } from './step.ts';
+import type { ResolvedStep } from './step.ts';
 
 /** The pause between polls grows while nothing is new. */
 const POLL_MS = { least: 250, most: 4_000 };
 const POLL_GROWTH = 1.25;
 
 export interface ScanContext {
-  readonly step: Step;
+  readonly step: ResolvedStep;
   /** The step's own coordination directory, which need not exist yet. */
   readonly directory: string;
   /** Null in a dry run, which neither waits nor writes. */
@@ -29,12 +29,12 @@ export interface ScanContext {
  * Yields after each poll. Each job's `news` then holds that poll's new results, and is cleared when
  * the generator resumes.
  */
-export async function* follow(
+export async function* followUpstreamJobs(
   earlier: readonly EarlierResults[],
   { storage, log, persist, share: { signal } }: ScanContext,
 ): AsyncGenerator<void> {
   const clock = new RealClock();
-  const said = new Set<string>();
+  const logged = new Set<string>();
   for (let pauseMs = POLL_MS.least; signal?.aborted !== true;) {
     for (const each of earlier) await persist(() => each.poll(signal));
     const hasNews = earlier.some(({ news }) => news.size > 0);
@@ -42,10 +42,10 @@ export async function* follow(
     for (const { news } of earlier) news.clear();
     if (storage === null || earlier.every(({ hasEnded }) => hasEnded)) return;
     for (const { job, activity } of earlier) {
-      if (activity === null || !goesOn(activity)) continue;
+      if (activity === null || !isJobActive(activity)) continue;
       const text = `following ${job.name}, which is ${activity.kind}`;
-      if (!said.has(text)) log.info(FOR_PEOPLE, text);
-      said.add(text);
+      if (!logged.has(text)) log.info(FOR_PEOPLE, text);
+      logged.add(text);
     }
     pauseMs = hasNews ? POLL_MS.least : Math.min(POLL_MS.most, POLL_GROWTH * pauseMs);
     await clock.sleep(pauseMs, signal);

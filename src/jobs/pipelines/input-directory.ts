@@ -19,15 +19,15 @@ import { CutStreams } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { declaredOutputsOpener } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
-import { labelsOf, type Member, type References } from './items.ts';
-import { readList, type StepStorage } from './lists.ts';
+import { labelsOf, type ResultGroupMember, type References } from './items.ts';
+import { readStepList, type StepStorage } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
-import { goneError, type EarlierJob, type Step } from './step.ts';
+import { goneError, type EarlierJob, type ResolvedStep } from './step.ts';
 import { NEEDED } from '../store/lost-results.ts';
 import { NOT_RUN, type Loss } from '../../base/ports/store.ts';
 import {
-  askForFreed,
-  hasItsFiles,
+  requestFreedResults,
+  hasStoredFiles,
   lossOf,
   readLinkTargets,
   withRemakeAdvice,
@@ -43,7 +43,7 @@ import {
   type ResolvedPart,
 } from './input-files.ts';
 
-const LOOK_AGAIN_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 /** An item needs a result whose files are gone. */
 class LostInput extends Refusal {
@@ -61,7 +61,7 @@ class LostInput extends Refusal {
  * `findCutRead` checks whether a command has read truncated output. Unlike `findDamage`, it leaves
  * the directory usable by further commands.
  */
-type Made =
+type CreatedDirectory =
   | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
   | { readonly refusal: string };
 
@@ -71,12 +71,12 @@ type Made =
  */
 export const awaitVisible = async <T>(
   what: string,
-  look: (isLast: boolean) => Promise<T | null> | T | null,
+  poll: (isLast: boolean) => Promise<T | null> | T | null,
 ): Promise<T> => {
-  for (let waitedMs = 0; waitedMs < VISIBILITY_TIMEOUT_MS; waitedMs += LOOK_AGAIN_MS) {
-    const found = await look(waitedMs + LOOK_AGAIN_MS >= VISIBILITY_TIMEOUT_MS);
+  for (let waitedMs = 0; waitedMs < VISIBILITY_TIMEOUT_MS; waitedMs += POLL_INTERVAL_MS) {
+    const found = await poll(waitedMs + POLL_INTERVAL_MS >= VISIBILITY_TIMEOUT_MS);
     if (found !== null) return found;
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
   throw new Refusal(`${what} is missing or damaged`);
 };
@@ -101,7 +101,7 @@ const WATCHED_ITEMS = 10;
 const PARTS_PER_BATCH = 128;
 
 export class InputDirectories {
-  private readonly step: Pick<Step, 'from'>;
+  private readonly step: Pick<ResolvedStep, 'from'>;
   private readonly storage: StepStorage;
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
@@ -115,7 +115,11 @@ export class InputDirectories {
   private watchesLeft = WATCHED_ITEMS;
   private hasWarned = false;
 
-  constructor(step: Pick<Step, 'from'>, storage: StepStorage, warn: (text: string) => void) {
+  constructor(
+    step: Pick<ResolvedStep, 'from'>,
+    storage: StepStorage,
+    warn: (text: string) => void,
+  ) {
     this.warn = warn;
     this.step = step;
     this.storage = storage;
@@ -126,7 +130,7 @@ export class InputDirectories {
    * Stops early, leaving the directory incomplete, once `isOver` returns true. Throws
    * E_EARLIER_GONE.
    */
-  async make(path: string, from: References, isOver: () => boolean): Promise<Made> {
+  async make(path: string, from: References, isOver: () => boolean): Promise<CreatedDirectory> {
     await removeGradually(path);
     const target: Destination = {
       tree: new InputTree(dirname(path)),
@@ -187,17 +191,19 @@ export class InputDirectories {
           ? []
           : [{ epoch, item, token }];
       });
-      const isAsked = await askForFreed(job, attempts);
+      const isAsked = await requestFreedResults(job, attempts);
       if (isAsked && job === refusal.job && loss.state === 'freed') loss = NEEDED;
     }
     const text = `${refusal.message} in ${refusal.job.name} is ${loss.state}: ${loss.reason}`;
     return withRemakeAdvice(text, refusal.job, loss.state);
   }
 
-  private async membersOf(from: References): Promise<Iterable<Member>> {
+  private async membersOf(from: References): Promise<Iterable<ResultGroupMember>> {
     const list = from[0]?.list;
     if (list === undefined) return [{ folder: '', from }];
-    return awaitVisible('the list of its group', () => readList<Member>(this.storage, list));
+    return awaitVisible('the list of its group', () =>
+      readStepList<ResultGroupMember>(this.storage, list),
+    );
   }
 
   private async recordOf(
@@ -211,7 +217,7 @@ export class InputDirectories {
     this.records.set(job, records);
     return awaitVisible(`the result ${item.slice(0, 12)} of ${name}`, async (isLast) => {
       const record = await findRecord(records, { epoch, item, token });
-      const isWhole = record !== null && (await hasItsFiles(records, record, output));
+      const isWhole = record !== null && (await hasStoredFiles(records, record, output));
       const targets = isWhole ? await readLinkTargets(record, output) : null;
       if (record !== null && targets !== null) return { record, targets };
       if (!isCoordination(directory.root)) throw goneError(name);
@@ -257,7 +263,7 @@ export class InputDirectories {
     };
   }
 
-  private *partsOf(members: Iterable<Member>, top: string): Generator<Part> {
+  private *partsOf(members: Iterable<ResultGroupMember>, top: string): Generator<Part> {
     for (const member of members)
       for (const [at, reference] of member.from.entries()) {
         const job = this.step.from[at];

@@ -3,8 +3,8 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { copyInput } from '../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
-import { checked, type Content } from '../export/tree.ts';
-import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { validateExportPath, type Content } from '../export/tree.ts';
+import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
 import { storeError } from '../../base/errors/errors.ts';
 import { isCut, type Result } from '../../base/records/result.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
@@ -71,7 +71,7 @@ const putFile = async (
   const refuseIf = (fault: string | null): void => {
     if (fault !== null) throw new BadFile(`${label} ${fault}`);
   };
-  if (file.size <= COPIED_BYTES_MAX) {
+  if (file.size <= SMALL_CONTENT_BYTES_MAX) {
     const bytes = await readStored(path, file.size);
     if (bytes === null) {
       refuseIf(await damage.beforeCopy(path));
@@ -106,7 +106,7 @@ const planFiles = (
 ): PlannedFile[] => {
   const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
   return Array.from(files, ([path, stored]) => {
-    target.files.push(checked(path));
+    target.files.push(validateExportPath(path));
     const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
     const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
     return { path, label, job, file: isWithheld ? linkToPlaceholder(label, target) : stored };
@@ -122,7 +122,7 @@ export const putParts = async (
   // Each link changes the status that `DamageCheck` records, so equal large files take turns.
   const turns = groupBy(
     parts.flatMap((part) => planFiles(part, target)),
-    ({ path, file }) => ('path' in file && file.size > COPIED_BYTES_MAX ? file.path : path),
+    ({ path, file }) => ('path' in file && file.size > SMALL_CONTENT_BYTES_MAX ? file.path : path),
   );
   await forEachConcurrently(turns.values(), tree.lanes, async (files) => {
     for (const { path, file, label, job } of files) {

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { writeAllWith } from '../../host/fs/durable.ts';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { openWith } from '../../host/fs/read.ts';
-import { checked } from '../export/tree.ts';
+import { validateExportPath } from '../export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
@@ -41,7 +41,9 @@ export class InputTree {
     if (path === '.' || this.made.has(path)) return;
     const making =
       this.making.get(path) ??
-      this.makeDirectory(dirname(checked(path))).then(() => this.make(join(this.root, path)));
+      this.makeDirectory(dirname(validateExportPath(path))).then(() =>
+        this.make(join(this.root, path)),
+      );
     this.making.set(path, making);
     await making;
     this.made.add(path);

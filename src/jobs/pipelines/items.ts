@@ -9,26 +9,26 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { ITEM_NUMBER, valuesOf } from '../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
-import { shortened } from '../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import type { Named, Row } from './earlier-results.ts';
+import type { Named, UpstreamRow } from './earlier-results.ts';
 import { storeList, type StepStorage } from './lists.ts';
-import type { Step } from './step.ts';
+import type { ResolvedStep } from './step.ts';
 
 /** The results that share a name, one from each upstream job. */
-export type Match = readonly [Row, ...Row[]];
+export type MatchedResults = readonly [UpstreamRow, ...UpstreamRow[]];
 
 export type References = NonNullable<FoundInput['from']>;
 
 /** One entry in the stored list of a group's members. */
-export interface Member {
+export interface ResultGroupMember {
   readonly folder: string;
   readonly from: References;
 }
 
 type NamedMatch = readonly [Named, ...Named[]];
 
-export interface Group<M = Match> extends Named {
+export interface ResultGroup<M = MatchedResults> extends Named {
   readonly matches: M[];
 }
 
@@ -50,12 +50,12 @@ const NAME_BYTES_MAX = 4000;
 const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/^\./, '%2E');
 
 /** The subdirectory for each earlier job. A single job has none. */
-export const labelsOf = ({ from }: Pick<Step, 'from'>): string[] => {
+export const labelsOf = ({ from }: Pick<ResolvedStep, 'from'>): string[] => {
   if (from.length === 1) return [];
   const names = new ExportNames(
     from.map(({ output }, at) => ({ item: `${at + 1}`, name: flatName(basename(output)) })),
   );
-  return from.map((_, at) => names.folderOf(`${at + 1}`));
+  return from.map((_, at) => names.directoryOf(`${at + 1}`));
 };
 
 /** Merges the columns. If the jobs disagree on a value, the first job wins. */
@@ -66,7 +66,7 @@ export const parametersOf = (match: NamedMatch): Parameters => {
   return first.slice(0, PARAMETERS_MAX);
 };
 
-export const referencesOf = (match: Match): References =>
+export const referencesOf = (match: MatchedResults): References =>
   match.map(({ epoch, item, token }) => (token === 0 ? { epoch, item } : { epoch, item, token }));
 
 /**
@@ -81,10 +81,10 @@ const contentOf = ({ name, parameters }: Named, origin: string, outputs: unknown
   );
 };
 
-const outputsOf = (match: Match, labels: readonly string[]): string =>
+const outputsOf = (match: MatchedResults, labels: readonly string[]): string =>
   JSON.stringify(match.map(({ output }, at) => `${labels[at] ?? ''}/${output}`).toSorted());
 
-export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem => {
+export const itemOfMatch = (match: MatchedResults, labels: readonly string[]): StepItem => {
   const [{ name, origin }] = match;
   // Drop `origin`: in this step, the upstream item's input file is just a column value.
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
@@ -95,12 +95,14 @@ export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem =
   return { ...item, from: referencesOf(match), ...(valuesOf(parameters).length > 0 && { idWith }) };
 };
 
-export const valueIn = (parameters: Parameters, column: string | undefined): string | undefined =>
-  valuesOf(parameters).find(({ name }) => name === column)?.value;
+export const columnValueIn = (
+  parameters: Parameters,
+  column: string | undefined,
+): string | undefined => valuesOf(parameters).find(({ name }) => name === column)?.value;
 
 /** Throws E_USAGE if the item lacks the column. */
 export const groupValueOf = ({ name, parameters }: Named, column: string): string => {
-  const value = valueIn(parameters, column);
+  const value = columnValueIn(parameters, column);
   if (value !== undefined) return value;
   const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
   const has =
@@ -112,11 +114,11 @@ export const groupValueOf = ({ name, parameters }: Named, column: string): strin
  * Groups the matches by `column`, sorted by value. Without a column, there is exactly one group,
  * even if it is empty. Each value in `lacking` also gets a group.
  */
-export const groupsOf = <M extends NamedMatch>(
+export const groupResults = <M extends NamedMatch>(
   matches: M[],
   column: string | undefined,
   lacking: Iterable<string | undefined>,
-): Group<M>[] => {
+): ResultGroup<M>[] => {
   if (column === undefined)
     return [{ name: 'all', parameters: [{ name: ITEM_NUMBER, value: '1' }], matches }];
   const byValue = new Map<string, M[]>();
@@ -129,7 +131,10 @@ export const groupsOf = <M extends NamedMatch>(
   return [...byValue]
     .toSorted(([a], [b]) => compareNames(a, b))
     .map(([value, members], at) => ({
-      name: value === '' ? '""' : shortened(escapeRawBytes(value), NAME_BYTES_MAX, 'beginning'),
+      name:
+        value === ''
+          ? '""'
+          : truncateToJsonBytes(escapeRawBytes(value), NAME_BYTES_MAX, 'beginning'),
       parameters: [
         { name: ITEM_NUMBER, value: `${at + 1}` },
         { name: column, value },
@@ -139,21 +144,21 @@ export const groupsOf = <M extends NamedMatch>(
 };
 
 export const itemOfGroup = async (
-  { matches, ...named }: Group,
+  { matches, ...named }: ResultGroup,
   labels: readonly string[],
   storage: StepStorage | null,
 ): Promise<StepItem> => {
-  const keyOf = ([{ origin }]: Match): string => hash('sha256', origin);
+  const keyOf = ([{ origin }]: MatchedResults): string => hash('sha256', origin);
   // Sorted, so that neither the directory names nor the digest depend on the order in which the
   // items finished.
   const sorted = matches.toSorted(([a], [b]) => (a.origin < b.origin ? -1 : 1));
-  const folders = new ExportNames(
+  const exportNames = new ExportNames(
     sorted.map((match) => ({ item: keyOf(match), name: flatName(match[0].name) })),
   );
   const outputs = createHash('sha256');
-  function* members(): Generator<Member> {
+  function* members(): Generator<ResultGroupMember> {
     for (const match of sorted) {
-      const folder = folders.folderOf(keyOf(match));
+      const folder = exportNames.directoryOf(keyOf(match));
       outputs.update(`${folder}\0${outputsOf(match, labels)}`);
       yield { folder, from: referencesOf(match) };
     }

@@ -39,13 +39,13 @@ export const storeList = async (
 };
 
 /** Null if the list is not visible here, or is damaged. */
-export const readList = async <T>(
+export const readStepList = async <T>(
   { directory, epoch }: StepStorage,
   digest: string,
 ): Promise<Iterable<T> | null> => {
   const path = layout.input(epoch, digest);
-  for (const folder of [layout.inputs(epoch), dirname(path)])
-    await refreshNamesAsync(directory.hostPath(folder));
+  for (const parent of [layout.inputs(epoch), dirname(path)])
+    await refreshNamesAsync(directory.hostPath(parent));
   const bytes = await readWholeFile(directory.hostPath(path), LIST_BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== digest) return null;
   return (function* () {

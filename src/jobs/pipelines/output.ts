@@ -11,21 +11,28 @@ import type { MadePath } from '../../base/records/items/item.ts';
 /** The targets of a result's symbolic links, keyed by the path where each is stored. */
 export type LinkTargets = ReadonlyMap<string, Buffer>;
 
-const FOLDER = 'item';
-const NAMES = new ExportNames([{ item: FOLDER, name: FOLDER }]);
+const ITEM_DIRECTORY = 'item';
+const NAMES = new ExportNames([{ item: ITEM_DIRECTORY, name: ITEM_DIRECTORY }]);
 
 /** The same layout as in an export, under `directory`, but without `stderr`. */
 export const layoutOf = (
   record: Result | null,
   output: string,
-  folder: string,
+  directory: string,
   targets?: LinkTargets,
 ): ItemLayout => {
   const pathsOf = (names: readonly string[]): string[] =>
-    NAMES.filesOf(FOLDER, names).map((path) => folder + path.slice(FOLDER.length));
-  const { files, directories } = itemLayout(record, { output, folder, pathsOf, targets });
+    NAMES.filesOf(ITEM_DIRECTORY, names).map(
+      (path) => directory + path.slice(ITEM_DIRECTORY.length),
+    );
+  const { files, directories } = itemLayout(record, {
+    output,
+    folder: directory,
+    pathsOf,
+    targets,
+  });
   return {
-    files: new Map([...files].filter(([path]) => path !== `${folder}/stderr`)),
+    files: new Map([...files].filter(([path]) => path !== `${directory}/stderr`)),
     directories,
   };
 };
@@ -35,7 +42,7 @@ export const outputDigest = (
   output: string,
   targets?: LinkTargets,
 ): string => {
-  const { files, directories } = layoutOf(record, output, FOLDER, targets);
+  const { files, directories } = layoutOf(record, output, ITEM_DIRECTORY, targets);
   const lines = [...files].map(([path, file]) => {
     if ('bytes' in file) return [path, record?.stdout.bytes ? record.stdout.sha256 : ''];
     if ('path' in file) return [path, file.path.slice(-64), (file.attributes?.mode ?? 0) & 0o100];
@@ -57,5 +64,8 @@ export const outputDigest = (
  * Extends an output digest to cover the `--makes` paths. Large files are not hashed in full, so
  * rewriting one counts as a change even if its content is the same.
  */
-export const withMade = (digest: string | null, made?: readonly MadePath[]): string | null =>
+export const withDeclaredPaths = (
+  digest: string | null,
+  made?: readonly MadePath[],
+): string | null =>
   digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));

@@ -5,8 +5,8 @@ import type { Status } from '../../base/records/generated/status.ts';
 import { printable } from '../../base/strings/words.ts';
 import { locateJob } from '../reader/locate.ts';
 import type { Problem } from '../reader/step-record.ts';
-import { readActivity, goesOn } from './activity.ts';
-import { problemsBefore, problem, isUnfinished } from './problems.ts';
+import { readActivity, isJobActive } from './activity.ts';
+import { readUpstreamProblems, problem, isUnfinished } from './problems.ts';
 import { ancestorsOf, goneError } from './step.ts';
 
 type From = NonNullable<Status['from']>;
@@ -22,7 +22,7 @@ export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
  * already has all the results that it calls for.
  */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
-  const problems = await problemsBefore(directory);
+  const problems = await readUpstreamProblems(directory);
   const activity = isUnfinished(problems) ? await readActivity(directory) : null;
   const { job, state } = activity ?? {};
   if (!job?.hasLedger() || state?.phase !== 'done' || state.items.items > QUICK_PLAN.itemsMax)
@@ -43,12 +43,14 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
       gone.push(problem('unfinished', goneError(names.join()).message));
   }
   if (steps.length === 0) return null;
-  const awaits = steps.some(({ state }) => goesOn({ kind: state }));
+  const awaits = steps.some(({ state }) => isJobActive({ kind: state }));
   // If the step is submitted, it will read the upstream steps again, so report only the missing
   // ones.
   const isSubmitted = (await StoredSubmission.open(directory))?.isClosed === false;
   return {
     steps,
-    problems: isSubmitted ? gone : await (awaits ? problemsBefore : problemsOfResults)(directory),
+    problems: isSubmitted
+      ? gone
+      : await (awaits ? readUpstreamProblems : problemsOfResults)(directory),
   };
 };

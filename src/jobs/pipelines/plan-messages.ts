@@ -6,12 +6,12 @@ import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
 import { doubtsIn, doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import { purposeText } from '../../runner/plan/advice.ts';
-import { noticesOfPlan } from '../../runner/plan/notices.ts';
+import { buildPlanNotices } from '../../runner/plan/notices.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
 import { locateJob } from '../reader/locate.ts';
 import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
-import { SuggestedCommands } from '../reader/states/remake-line.ts';
+import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
 import type { NamedJob } from './earlier-states.ts';
 import { PlanReader, planIn, unreadableText, type JobPlan } from './job-plan.ts';
 
@@ -60,7 +60,7 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
   const mustSelect = isEarlier && (plan.hasAllResults || reusesResults(plan));
   if (!mayHaveChanges(facts) && otherLists.length === 0 && !mustSelect) return [];
   const line = new SuggestedCommands(job, isEarlier ? name : null);
-  const notices = await noticesOfPlan(job.ports, facts, {
+  const notices = await buildPlanNotices(job.ports, facts, {
     mayName: line.mayName,
     unlisted,
     unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',

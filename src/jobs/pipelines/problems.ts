@@ -19,10 +19,10 @@ import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { readRefusal } from '../../runner/ledger/selection/selections.ts';
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
-import { shortened } from '../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { printable } from '../../base/strings/words.ts';
-import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
+import { isJobActive, hasUnendedMaster, readActivity, type JobActivity } from './activity.ts';
 
 const NAMES_SHOWN = 5;
 const NAME_BYTES_SHOWN = 60;
@@ -39,7 +39,9 @@ export const problem = (kind: Problem['kind'], text: string): Problem => ({
 export const namesText = (names: readonly string[], count = names.length): string => {
   const shown = names.toSorted(compareNames).slice(0, NAMES_SHOWN);
   const more = count > shown.length ? ` and ${count - shown.length} more` : '';
-  return shown.map((name) => shortened(name, NAME_BYTES_SHOWN, 'beginning')).join(', ') + more;
+  return (
+    shown.map((name) => truncateToJsonBytes(name, NAME_BYTES_SHOWN, 'beginning')).join(', ') + more
+  );
 };
 
 export const isUnfinished = (problems: readonly Problem[]): boolean =>
@@ -49,7 +51,7 @@ export const isUnfinished = (problems: readonly Problem[]): boolean =>
  * Removes duplicates, which arise if two earlier steps both read one job. Problems of unfinished work
  * come first.
  */
-export const distinct = (problems: readonly Problem[]): Problem[] =>
+export const distinctProblems = (problems: readonly Problem[]): Problem[] =>
   [...new Map(problems.map((each) => [each.text, each])).values()]
     .toSorted((a, b) => Number(isUnfinished([b])) - Number(isUnfinished([a])))
     .slice(0, PROBLEMS_MAX);
@@ -58,11 +60,12 @@ export const distinct = (problems: readonly Problem[]): Problem[] =>
  * Returns the text that follows the job's name in a message about a rejected input. Null if the job
  * rejected none of its latest inputs.
  */
-export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | null> => {
+export const refusalIn = async ({ job, isCurrent }: JobActivity): Promise<string | null> => {
   const first =
     job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);
   if (first === null) return null;
-  const example = first === '' ? '' : ` (${shortened(first, REFUSAL_BYTES_SHOWN, 'beginning')})`;
+  const example =
+    first === '' ? '' : ` (${truncateToJsonBytes(first, REFUSAL_BYTES_SHOWN, 'beginning')})`;
   return `has refused an input${example}; correct or remove each refused input, and repeat its command line`;
 };
 
@@ -70,8 +73,8 @@ export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | 
  * A digest of the outcomes of the job's items (stored as `endings`). It does not depend on their
  * order, and is not affected by a run that changes no item.
  */
-export const endingsDigest = async (
-  activity: Activity,
+export const itemOutcomesDigest = async (
+  activity: JobActivity,
   states: readonly ShardState[],
 ): Promise<string> => {
   const { job, state, isCurrent } = activity;
@@ -96,11 +99,11 @@ const hasChanged = async (
 ): Promise<boolean> => {
   const activity = await readActivity(earlier);
   const { kind, position, job, state } = activity;
-  if (goesOn(activity)) return true;
+  if (isJobActive(activity)) return true;
   if (kind === 'missing' || position === read?.position) return false;
   if (hasUnendedMaster(state)) return true;
   const states = job?.hasLedger() === true ? (await job.ledger()).states : [];
-  return (await endingsDigest(activity, states)) !== read?.endings;
+  return (await itemOutcomesDigest(activity, states)) !== read?.endings;
 };
 
 /** How messages refer to the step that the user asked about. */
@@ -144,16 +147,16 @@ export const outdatedSteps = async (
 };
 
 /** Empty if the job has no upstream steps. */
-export const problemsBefore = async (
+export const readUpstreamProblems = async (
   directory: RealDirectory,
   name = THIS_STEP,
 ): Promise<Problem[]> => {
   const outdated = await outdatedSteps(directory, name);
-  if (outdated.length > 0) return distinct(outdated);
+  if (outdated.length > 0) return distinctProblems(outdated);
   return (await readStep(directory))?.end?.problems ?? [];
 };
 
-export const errorOf = (problems: readonly Problem[]): FlockstepError | null => {
+export const upstreamErrorOf = (problems: readonly Problem[]): FlockstepError | null => {
   if (problems.length === 0) return null;
   const code = isUnfinished(problems) ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED';
   return new FlockstepError(code, problems.map(({ text }) => text).join('; '));

@@ -14,10 +14,10 @@ import {
   numberIn,
   valuesOf,
 } from '../../base/records/items/values.ts';
-import { shortened } from '../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import type { Named } from './earlier-results.ts';
 import { PARAMETERS_MAX, type StepItem } from './items.ts';
-import type { Step } from './step.ts';
+import type { ResolvedStep } from './step.ts';
 
 const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
 
@@ -51,12 +51,12 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
 };
 
 export class Product {
-  private readonly step: Step;
+  private readonly step: ResolvedStep;
   /** Null if the upstream jobs are the step's only input. */
   private readonly rows: readonly FoundInput[] | null;
   private readonly names: ItemNames | null;
 
-  constructor(step: Step, rows: readonly FoundInput[] | null) {
+  constructor(step: ResolvedStep, rows: readonly FoundInput[] | null) {
     this.step = step;
     this.rows = rows;
     this.names = step.nameTemplate === undefined ? null : new ItemNames(step.nameTemplate);
@@ -106,7 +106,7 @@ export class Product {
       ...base,
       id: idOf(base.id),
       ...(idWith && { idWith: (values: Parameters) => idOf(idWith(inherited(values))) }),
-      name: shortened(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
+      name: truncateToJsonBytes(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
       // Items with the same origin are treated as versions of one input, so origins must be
       // unambiguous. Quoting distinguishes "a b" + "c" from "a" + "b c".
       origin: joined(base.origin.includes(' ') ? JSON.stringify(base.origin) : base.origin),

@@ -9,7 +9,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { ScanContext } from './following.ts';
 import { storeList } from './lists.ts';
 import { warningsOfEarlierSteps } from './plan-messages.ts';
-import { distinct } from './problems.ts';
+import { distinctProblems } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
 import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
 import { jobsOf, recordOf } from './step.ts';
@@ -29,9 +29,9 @@ const store = async (
   end?: StepEnd,
 ): Promise<void> => {
   if (storage === null) return;
-  const folder = layout.step(storage.epoch, job?.selection ?? 0);
+  const stepPath = layout.step(storage.epoch, job?.selection ?? 0);
   const record = { ...recordOf(step, storage.directory, versions?.with), ...(end && { end }) };
-  await persist(() => storeStep(storage.directory, folder, record));
+  await persist(() => storeStep(storage.directory, stepPath, record));
 };
 
 const conclude = async (
@@ -40,7 +40,7 @@ const conclude = async (
   { read, missing, ...findings }: Findings,
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
-  const problems = distinct([...findings.problems, ...(versions.end?.problems ?? [])]);
+  const problems = distinctProblems([...findings.problems, ...(versions.end?.problems ?? [])]);
   for (const text of await persist(() => warningsOfEarlierSteps(jobsOf(step)))) warn(text);
   const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
   await store(context, versions, {

@@ -38,11 +38,11 @@ import {
   type SharedVersions,
 } from './shared/versions.ts';
 import { allEntries } from './step-inputs.ts';
-import type { OwnDirectories, Step } from './step.ts';
+import type { OwnDirectories, ResolvedStep } from './step.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { followed, isCoordination } from '../reader/locate.ts';
+import { resolveFinalLink, isCoordination } from '../reader/locate.ts';
 import { readStep, type Problem } from '../reader/step-record.ts';
 
 const valuesChecker = (
@@ -98,7 +98,9 @@ const previewOf = async ({
   versions,
 }: Host): Promise<StepPreview> => {
   const isCompared = step.shared.length > 0 && isCoordination(directory);
-  const last = isCompared ? await readStep(openCoordinationForReading(followed(directory))) : null;
+  const last = isCompared
+    ? await readStep(openCoordinationForReading(resolveFinalLink(directory)))
+    : null;
   const changed = step.shared.filter(({ name }) => {
     const [before, now] = [last, versions].map((all) =>
       all?.with?.find((each) => each.name === name),
@@ -222,16 +224,16 @@ class StepInJob implements EnteredStep {
 }
 
 export const stepSource = (
-  step: Step,
+  step: ResolvedStep,
   own: OwnDirectories,
   source: StepCommand,
   log: Log,
   namesFile: NamesFile,
 ): StepSource => {
-  const said = new Set<string>();
+  const warned = new Set<string>();
   const warn = (text: string): void => {
-    if (!said.has(text)) log.warn(DESPITE_QUIET, text);
-    said.add(text);
+    if (!warned.has(text)) log.warn(DESPITE_QUIET, text);
+    warned.add(text);
   };
   const onValues = valuesChecker(source, log, namesFile);
   const host: Host = { ...own, step, source, log, warn, onValues, prepared: new Map() };

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { isCoordination, locateJob } from '../reader/locate.ts';
-import { goesOn, readActivity } from './activity.ts';
+import { isJobActive, readActivity } from './activity.ts';
 import { ancestorsOf } from './step.ts';
 import {
   awaitMark,
@@ -19,7 +19,7 @@ import {
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
-const LOOK_AGAIN_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const SILENT_MS = 2_000;
 
 /**
@@ -35,11 +35,11 @@ const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
   if (!isCoordination(dir)) return true;
   const activity = await readActivity(openCoordinationForReading(dir));
   const isMember = activity.job?.view.members.some((member) => member.pid === pid) === true;
-  return !isMember && !goesOn(activity);
+  return !isMember && !isJobActive(activity);
 };
 
-const awaitBegin = async (run: MarkedRun): Promise<void> => {
-  while (await isStarting(run)) await sleep(LOOK_AGAIN_MS);
+const awaitStart = async (run: MarkedRun): Promise<void> => {
+  while (await isStarting(run)) await sleep(POLL_INTERVAL_MS);
 };
 
 /**
@@ -48,10 +48,10 @@ const awaitBegin = async (run: MarkedRun): Promise<void> => {
  */
 export const awaitStartingRuns = async (
   jobs: readonly string[],
-  say: (text: string) => void,
+  notify: (text: string) => void,
 ): Promise<void> => {
   const announcing = (wait: Promise<void>, text: string): Promise<void> => {
-    const timer = setTimeout(() => say(text), SILENT_MS);
+    const timer = setTimeout(() => notify(text), SILENT_MS);
     return wait.finally(() => clearTimeout(timer));
   };
   for (const other of startedTogether())
@@ -59,12 +59,12 @@ export const awaitStartingRuns = async (
       awaitMark(other),
       `waiting for process ${other.pid}, which may be starting an earlier step`,
     );
-  const earlier = new Set(jobs.map(coordinationOf));
-  for (const dir of [...earlier].filter(isCoordination))
-    for (const { path } of await ancestorsOf(openCoordinationForReading(dir))) earlier.add(path);
-  for (const run of olderRuns().filter(({ dir }) => earlier.has(dir)))
+  const upstream = new Set(jobs.map(coordinationOf));
+  for (const dir of [...upstream].filter(isCoordination))
+    for (const { path } of await ancestorsOf(openCoordinationForReading(dir))) upstream.add(path);
+  for (const run of olderRuns().filter(({ dir }) => upstream.has(dir)))
     await announcing(
-      awaitBegin(run),
+      awaitStart(run),
       `waiting for process ${run.pid} to start its run in ${run.dir}`,
     );
 };

@@ -14,20 +14,20 @@ import { plural } from '../../base/strings/words.ts';
 import { Corrections, type CorrectionSources } from './corrections.ts';
 import { EarlierResults, type Conclusion, type Named } from './earlier-results.ts';
 import {
-  groupsOf,
+  groupResults,
   groupValueOf,
   itemOfGroup,
   itemOfMatch,
   labelsOf,
   parametersOf,
-  valueIn,
-  type Group,
-  type Match,
+  columnValueIn,
+  type ResultGroup,
+  type MatchedResults,
   type StepItem,
 } from './items.ts';
 import { isUnfinished, namesText, problem } from './problems.ts';
 import { numberIn } from '../../base/records/items/values.ts';
-import { follow, type ScanContext } from './following.ts';
+import { followUpstreamJobs, type ScanContext } from './following.ts';
 import { Product } from './product.ts';
 
 export interface ItemSources extends CorrectionSources {
@@ -79,7 +79,7 @@ export class StepScan {
     const rows = isBlocked ? [] : await this.sources.rows();
     yield* rows?.filter(({ kind }) => kind === 'refused') ?? [];
     const product = new Product(step, rows && inputsAmong(rows));
-    for await (const _ of follow(this.earlier, this.context)) {
+    for await (const _ of followUpstreamJobs(this.earlier, this.context)) {
       yield* this.offerNews(product);
       await share.flush?.('all');
     }
@@ -104,7 +104,7 @@ export class StepScan {
 
   private async *offerNews(product: Product): AsyncGenerator<ScanEntry> {
     const { gathers, groupBy } = this.context.step;
-    const matches: Match[] = [];
+    const matches: MatchedResults[] = [];
     for (const { news } of this.earlier) {
       for (const key of news) {
         const match = this.matchOf(key);
@@ -138,10 +138,10 @@ export class StepScan {
   }
 
   /** Null unless each job has exactly one result with this key. */
-  private matchOf(key: string): Match | null {
+  private matchOf(key: string): MatchedResults | null {
     const found = this.earlier.map((each) => each.rowsOf(key));
     const isWhole = found.every((rows) => rows.length === 1 && rows[0]?.output !== null);
-    return isWhole ? (found.map(([row]) => row) as unknown as Match) : null;
+    return isWhole ? (found.map(([row]) => row) as unknown as MatchedResults) : null;
   }
 
   private async conclude(): Promise<StepEnd['read']> {
@@ -158,9 +158,9 @@ export class StepScan {
    * Returns all matches. Also reports results that have no counterpart in another upstream job,
    * unless failed or unfinished items explain that.
    */
-  private async allMatches(): Promise<Match[]> {
+  private async allMatches(): Promise<MatchedResults[]> {
     const explained = new Set(this.missing.map(({ name }) => name));
-    const matches: Match[] = [];
+    const matches: MatchedResults[] = [];
     const unpaired: Named[] = [];
     for (const key of new Set(this.earlier.flatMap(({ keys }) => [...keys]))) {
       const match = this.matchOf(key);
@@ -188,14 +188,14 @@ export class StepScan {
    * groups. A missing item without the grouping column could belong to any group, so it blocks all
    * of them.
    */
-  private completeGroups(matches: Match[]): Group[] {
+  private completeGroups(matches: MatchedResults[]): ResultGroup[] {
     const { groupBy, allowsFailed } = this.context.step;
     const lacking = allowsFailed ? [] : this.missing;
-    const values = new Set(lacking.map(({ parameters }) => valueIn(parameters, groupBy)));
+    const values = new Set(lacking.map(({ parameters }) => columnValueIn(parameters, groupBy)));
     if (isUnfinished(this.problems)) return [];
-    const groups = groupsOf(matches, groupBy, values);
-    const isBlocked = ({ parameters }: Group): boolean =>
-      values.has(undefined) || values.has(valueIn(parameters, groupBy));
+    const groups = groupResults(matches, groupBy, values);
+    const isBlocked = ({ parameters }: ResultGroup): boolean =>
+      values.has(undefined) || values.has(columnValueIn(parameters, groupBy));
     this.missing = groups.filter(isBlocked);
     const names = this.missing.map(({ name }) => name);
     const what =

@@ -11,7 +11,7 @@ import { Selector } from '../../runner/ledger/selection/selector.ts';
 import { enteredJob } from '../../runner/scheduler/input-import.ts';
 import { JobReader } from '../reader/open.ts';
 import { matchInputs, type Matching } from '../reader/states/input-matching.ts';
-import { pathsOf } from '../reader/states/present-line.ts';
+import { jobPathResolver } from '../reader/states/current-command.ts';
 import type { StepRecord } from '../reader/step-record.ts';
 import { readStoredLine } from '../reader/stored-line.ts';
 import { StepScan } from './step-inputs.ts';
@@ -30,7 +30,7 @@ const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
   const line = readStoredLine(job.directory, job.view.epoch)?.line.text;
   if (line === undefined) return () => true;
   const { programs = [] } = (await readAllRevisions(job.ports, job.view.epoch)).at(-1) ?? {};
-  const pathOf = pathsOf(job);
+  const pathOf = jobPathResolver(job);
   const files = programs.flatMap(({ name }) => [
     pathOf(name),
     ...(name.includes('/')

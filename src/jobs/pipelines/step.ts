@@ -53,18 +53,18 @@ export interface Shared {
   readonly job: EarlierJob | null;
 }
 
-export interface Table extends Pick<Shared, 'given' | 'path'> {
+export interface StepTable extends Pick<Shared, 'given' | 'path'> {
   readonly sha256: string;
 }
 
-export interface Step extends Grouping {
-  readonly tables?: readonly Table[];
+export interface ResolvedStep extends Grouping {
+  readonly tables?: readonly StepTable[];
   readonly from: readonly EarlierJob[];
   readonly shared: readonly Shared[];
 }
 
 /** The jobs of `--from`, and then those of `--with`. */
-export const jobsOf = ({ from, shared }: Step): EarlierJob[] => [
+export const jobsOf = ({ from, shared }: ResolvedStep): EarlierJob[] => [
   ...from,
   ...shared.flatMap(({ job }) => job ?? []),
 ];
@@ -80,13 +80,13 @@ export const itemSourcesOf = (record: StepRecord | null): Link[] => {
  * `&` create their directories in any order.
  */
 const START_MS = 3_000;
-const LOOK_AGAIN_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
   new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
 
 /** The step record of the open submission, if there is one, and otherwise that of the last run. */
-export const presentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
+export const readCurrentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
   if (!mayBeStep(directory)) return null;
   const submission = await StoredSubmission.open(directory);
   return submission?.isClosed === false ? submission.step() : readStep(directory);
@@ -108,7 +108,7 @@ export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => 
   ]);
   for (const { names, directory: later } of found.values()) {
     if (later === null) continue;
-    for (const link of (await presentStep(later))?.from ?? []) {
+    for (const link of (await readCurrentStep(later))?.from ?? []) {
       const directory = followLink(later, link);
       const path = directory?.root ?? resolve(realpathSync(later.root), link.relative);
       if (!found.has(path)) found.set(path, { names: [...names, link.name], path, directory });
@@ -124,7 +124,7 @@ const earlierJobAt = (name: string, path: string): EarlierJob => {
 
 const awaitJob = async (name: string): Promise<EarlierJob> => {
   requireUtf8RealPath('--from', name);
-  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
+  for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
     try {
       return earlierJobAt(name, name);
     } catch (error) {
@@ -132,7 +132,7 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
       if (waitedMs >= START_MS)
         throw new FlockstepError('E_EARLIER_GONE', `--from: ${error.message}`);
     }
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 };
 
@@ -197,9 +197,9 @@ const openShared = async (
   for (
     let waitedMs = 0;
     waitedMs < START_MS && (await mayBecomeJob(path));
-    waitedMs += LOOK_AGAIN_MS
+    waitedMs += POLL_INTERVAL_MS
   )
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_INTERVAL_MS);
   const status = statusOfShared(path);
   if (status === null) return refuseUsage(`${option}: there is no such file, directory or job`);
   if (!status.isFile() && !status.isDirectory())
@@ -220,7 +220,10 @@ const openShared = async (
 };
 
 /** `own` has the absolute paths of the step's directories. Throws E_USAGE and E_EARLIER_GONE. */
-export const openStep = async (options: StepOptions, own: OwnDirectories): Promise<Step> => {
+export const openStep = async (
+  options: StepOptions,
+  own: OwnDirectories,
+): Promise<ResolvedStep> => {
   const from: EarlierJob[] = [];
   for (const name of options.from) {
     if (resolve(name) === own.output)
@@ -240,7 +243,7 @@ export const openStep = async (options: StepOptions, own: OwnDirectories): Promi
  * Rebuilds a step from its record, omitting `--with` and its own `:::` or table. Throws
  * E_EARLIER_GONE.
  */
-export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Step => {
+export const stepOfRecord = (directory: RealDirectory, record: StepRecord): ResolvedStep => {
   const from = itemSourcesOf(record).map((link) => {
     const earlier = followLink(directory, link);
     if (earlier === null) throw goneError(link.name);
@@ -261,10 +264,10 @@ export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Step
  * Returns the step to resume when a run has no input options. Null unless the last run in `dir` was
  * a step.
  */
-export const continuedStep = async (dir: string): Promise<Step | null> => {
+export const continuedStep = async (dir: string): Promise<ResolvedStep | null> => {
   if (!isCoordination(dir)) return null;
   const directory = openCoordinationForReading(realpathSync(dir));
-  const record = (await presentStep(directory)) ?? (await readStep(directory));
+  const record = (await readCurrentStep(directory)) ?? (await readStep(directory));
   if (record === null) return null;
   if ((record.with ?? record.multiplies) !== undefined)
     refuseUsage(
@@ -275,7 +278,7 @@ export const continuedStep = async (dir: string): Promise<Step | null> => {
 };
 
 export const recordOf = (
-  step: Step,
+  step: ResolvedStep,
   own: RealDirectory,
   versions: readonly Pick<SharedLink, 'name' | 'version'>[] = [],
 ): StepRecord => {

@@ -13,9 +13,9 @@ import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { FRAME, ROSTER, VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
-import { latestIn } from '../../coordinator/members/rules/register.ts';
+import { parseLatestRecord } from '../../coordinator/members/rules/register.ts';
 import type { AbsentHost } from './rules/why.ts';
-import { incarnationsIn } from './liveness.ts';
+import { listIncarnationFiles } from './liveness.ts';
 
 const VIEWS_MAX = 32;
 const CANDIDATES_MAX = 64;
@@ -70,7 +70,7 @@ const refusalOf = (
 ): AbsentHost | null => {
   const reading = directory.examine(layout.register(incarnation), RECORD_BYTES_MAX);
   if (reading.kind !== 'bytes') return null;
-  const frame = latestIn(reading.bytes, FRAME);
+  const frame = parseLatestRecord(reading.bytes, FRAME);
   if (frame?.ok !== true) return null;
   const { view, failure } = frame.value;
   if (view !== 0 || failure === null || failure.code === 'E_INTERRUPTED') return null;
@@ -102,7 +102,7 @@ const refusedIn = (
 
 const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
   const members = new Set(latest.members.map(({ incarnation }) => incarnation));
-  const arrived = incarnationsIn(directory, layout.roster(latest.run));
+  const arrived = listIncarnationFiles(directory, layout.roster(latest.run));
   const candidates = arrived.filter((name) => !members.has(name));
   if (candidates.length === 0 && latest.cause.kind === 'founded') return [];
   const views = viewsOfRun(directory, latest.view);

@@ -11,8 +11,8 @@
 import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { auditViews, resultFault, ShardAudit, type ShardFiles } from './rules/audit.ts';
-import type { Finding } from '../../base/records/inspection.ts';
+import { auditViews, validateResult, ShardAudit, type ShardFiles } from './rules/audit.ts';
+import type { InspectionFinding } from '../../base/records/inspection.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -39,7 +39,7 @@ import {
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { atOnce, decodeSnapshot } from '../../runner/ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
-import { damagedEndings, isEndingsName } from '../../runner/ledger/endings.ts';
+import { findDamagedCompletions, isCompletionsFileName } from '../../runner/ledger/completions.ts';
 import { auditEvidence } from '../../coordinator/proof/evidence.ts';
 import { auditCoverage, type KeptFiles } from '../../runner/explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
@@ -48,9 +48,9 @@ import { REQUEST_NAME } from '../../runner/steering/log.ts';
 import { PickleAudit } from '../store/pickles.ts';
 import { latestInTables } from '../store/published.ts';
 import { readFreed } from '../store/freed.ts';
-import { attemptKey, type Attempt } from '../store/short-keys.ts';
+import { attemptKey, type AttemptIdentity } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
-import { openAt } from '../../base/async/record-reader.ts';
+import { readRecordOrReason } from '../../base/async/record-reader.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { total, batchesOf } from '../../base/records/collections.ts';
 import { FILES_PER_BATCH, FOLDERS_PER_BATCH, ReadAhead } from '../store/read-ahead.ts';
@@ -70,7 +70,7 @@ export interface AuditSources {
 
 export const RECORD_IS_MISSING = 'is missing, the ledger says done';
 
-export interface ResultFinding extends Finding {
+export interface ResultFinding extends InspectionFinding {
   /** The items whose results are affected. */
   readonly items?: readonly string[];
   /**
@@ -133,8 +133,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
       'E_DIRECTORY',
       `${directory.hostPath(layout.views)} holds no view: nothing was ever started here`,
     );
-  const chain = auditViews(latest, (path) => openAt(directory, path, VIEW));
-  const findings: Finding[] = [...chain.findings];
+  const chain = auditViews(latest, (path) => readRecordOrReason(directory, path, VIEW));
+  const findings: InspectionFinding[] = [...chain.findings];
   const epoch = chain.views.get(latest)?.epoch ?? [...chain.views.values()].at(-1)?.epoch;
   if (epoch === undefined && findings.length === 0)
     throw new FlockstepError(
@@ -157,7 +157,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   const ledger = yield* ledgerOf(directory, epoch, chain.views);
   findings.push(...ledger.findings, ...requestFindings(directory));
   const coverage = auditCoverage(directory, epoch, (path) =>
-    openAt(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
+    readRecordOrReason(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
   );
   findings.push(...(coverage?.findings ?? []));
   const kept = coverage?.contents.keys() ?? [];
@@ -185,12 +185,12 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
  * Checks that the request log has no gaps, and that each entry is intact and records the right
  * position.
  */
-const requestFindings = (directory: Readable): Finding[] => {
+const requestFindings = (directory: Readable): InspectionFinding[] => {
   const last = highestNumber(directory.listFresh(layout.requests) ?? [], REQUEST_NAME);
-  const findings: Finding[] = [];
+  const findings: InspectionFinding[] = [];
   for (let position = last; position > 0; position--) {
     const path = layout.request(position);
-    const record = openAt(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
+    const record = readRecordOrReason(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
     // Report a gap only once, because a stray file name could make it arbitrarily long.
     if (record === null) return [{ path, text: 'is missing' }, ...findings];
     if (typeof record === 'string') findings.unshift({ path, text: record });
@@ -221,7 +221,7 @@ const proofFailuresOf = ({
 const evidenceMemberFindings = (
   records: EvidenceAudit['records'],
   views: ReadonlyMap<number, View>,
-): Finding[] =>
+): InspectionFinding[] =>
   records.flatMap(({ epoch, view, generation, clean, members }) => {
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
     const stated = views.get(view);
@@ -257,11 +257,11 @@ function* ledgerOf(
   directory: SharedDirectory,
   epoch: string,
   views: ReadonlyMap<number, View>,
-): Steps<{ readonly states: Shards; readonly findings: readonly Finding[] }> {
-  const findings: Finding[] = [];
+): Steps<{ readonly states: Shards; readonly findings: readonly InspectionFinding[] }> {
+  const findings: InspectionFinding[] = [];
   const states: ShardState[] = [];
   const path = layout.job(epoch);
-  const job = openAt(directory, path, JOB);
+  const job = readRecordOrReason(directory, path, JOB);
   const shardNames = (directory.listFresh(layout.ledger(epoch)) ?? []).filter(isOwnName);
   if (job === null || typeof job === 'string') {
     // A directory that only `qualify` has used has no job record.
@@ -288,21 +288,24 @@ function* auditedShard(
   views: ReadonlyMap<number, View>,
 ): Steps<Pick<ShardAudit, 'state' | 'findings'>> {
   const { epoch, shard } = empty;
-  const folder = layout.shard(epoch, shard);
-  const foreign: Finding[] = [];
+  const subdirectory = layout.shard(epoch, shard);
+  const foreign: InspectionFinding[] = [];
   const snapshots: number[] = [];
-  const names = (directory.listFresh(folder) ?? []).filter(isOwnName);
+  const names = (directory.listFresh(subdirectory) ?? []).filter(isOwnName);
   for (const name of names) {
     const number = snapshotNumber(name);
     if (number > 0) snapshots.push(number);
-    else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isEndingsName(name))
-      foreign.push({ path: `${folder}/${name}`, text: 'is neither a segment nor a snapshot' });
+    else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isCompletionsFileName(name))
+      foreign.push({
+        path: `${subdirectory}/${name}`,
+        text: 'is neither a segment nor a snapshot',
+      });
   }
   const ahead = new ReadAhead(directory);
   function* transactions(): Generator<string> {
     for (const segment of names.filter((name) => segmentStart(name) > 0))
-      for (const name of directory.listFresh(`${folder}/${segment}`) ?? [])
-        if (TRANSACTION_NAME.test(name)) yield `${folder}/${segment}/${name}`;
+      for (const name of directory.listFresh(`${subdirectory}/${segment}`) ?? [])
+        if (TRANSACTION_NAME.test(name)) yield `${subdirectory}/${segment}/${name}`;
   }
   const prefetch = (): Promise<void> => ahead.load(transactions(), (path) => path);
   const highest = new Map<string, number>();
@@ -319,7 +322,7 @@ function* auditedShard(
     snapshots: snapshots.toSorted((a, b) => a - b),
     restore: (number) => restoredAt(directory, empty, number),
     highest: (segment) => highest.get(segment) ?? highestIn(segment),
-    read: (path) => openAt(ahead, path, TRANSACTION, TRANSACTION_BYTES_MAX),
+    read: (path) => readRecordOrReason(ahead, path, TRANSACTION, TRANSACTION_BYTES_MAX),
   };
   const audited = new ShardAudit(empty, files, views);
   yield prefetch;
@@ -335,7 +338,9 @@ function* auditedShard(
   const named = new Set(audited.findings.map(({ path }) => path));
   // The audit above starts at a snapshot, but `results` also reads older completion records
   // (`endings`), so check those too.
-  const older = damagedEndings(prefetched, { epoch, shard }).filter(({ path }) => !named.has(path));
+  const older = findDamagedCompletions(prefetched, { epoch, shard }).filter(
+    ({ path }) => !named.has(path),
+  );
   return { state: audited.state, findings: [...findings, ...older] };
 }
 
@@ -366,10 +371,10 @@ const existenceIn = (output: Pick<Output, 'listFresh'>): Expected['exists'] => {
   const contents = new Map<string, ReadonlySet<string>>();
   return (sha256: string): boolean => {
     const path = outputLayout.file(sha256);
-    const folder = parentOf(path);
-    let names = contents.get(folder);
+    const subdirectory = parentOf(path);
+    let names = contents.get(subdirectory);
     if (names === undefined)
-      contents.set(folder, (names = new Set(output.listFresh(folder) ?? [])));
+      contents.set(subdirectory, (names = new Set(output.listFresh(subdirectory) ?? [])));
     return names.has(sha256);
   };
 };
@@ -383,15 +388,15 @@ const itemOfRecord = (path: string): string | null => {
 /** Visits the paths in each folder, or the folder's own path if it is no directory. */
 function* visitFolders(
   ahead: ReadAhead,
-  folders: readonly string[],
+  subdirectories: readonly string[],
   visit: (path: string) => void,
 ): Steps<void> {
-  const pathsIn = (folder: string): string[] =>
+  const pathsIn = (subdirectory: string): string[] =>
     ahead
-      .listFresh(folder)
+      .listFresh(subdirectory)
       ?.filter(isOwnName)
-      .map((name) => `${folder}/${name}`) ?? [folder];
-  for (const listed of batchesOf(folders, FOLDERS_PER_BATCH)) {
+      .map((name) => `${subdirectory}/${name}`) ?? [subdirectory];
+  for (const listed of batchesOf(subdirectories, FOLDERS_PER_BATCH)) {
     yield () => ahead.loadListings(listed);
     for (const paths of batchesOf(listed.flatMap(pathsIn), FILES_PER_BATCH)) {
       yield () => ahead.load(paths, (path) => (itemOfRecord(path) === null ? null : path));
@@ -422,16 +427,16 @@ function* resultsOf(
   const exists = existenceIn(ahead);
   const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
   const freed = readFreed(output);
-  const isReplaced = (attempt: Attempt): boolean =>
+  const isReplaced = (attempt: AttemptIdentity): boolean =>
     !isSelectedIn(states, attempt.item) && freed.replaced.has(attemptKey(attempt));
-  const isFreed = (attempt: Attempt): boolean =>
+  const isFreed = (attempt: AttemptIdentity): boolean =>
     freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
   const known = { epoch, states, retired, output, exists, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
     // This row is from an earlier attempt; the item has since ended without a result.
     if (result.token < (stateFor(states, item, result.token)?.grants ?? 0)) continue;
     visible.add(item);
-    for (const text of faultsOf(result, bytes, { ...known, item }))
+    for (const text of checkResult(result, bytes, { ...known, item }))
       findings.push({ path, text, items: [item] });
   }
   yield* visitFolders(ahead, foldersIn(outputLayout.results), (path) => {
@@ -470,7 +475,7 @@ interface Expected {
   readonly exists: (sha256: string) => boolean;
   readonly pickles: PickleAudit;
   /** Whether `gc` has removed the attempt's files. */
-  readonly isFreed: (attempt: Attempt) => boolean;
+  readonly isFreed: (attempt: AttemptIdentity) => boolean;
 }
 
 /**
@@ -486,7 +491,7 @@ const resultFindings = (
   let bytes: Uint8Array | null = null;
   const readFresh: Readable['readFresh'] = (_, maxBytes) =>
     (bytes = ahead.readFresh(path, maxBytes));
-  const result = openAt({ readFresh }, path, RESULT, RESULT_BYTES_MAX);
+  const result = readRecordOrReason({ readFresh }, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
   if (typeof result === 'string') {
     if (stateFor(states, item)?.phase !== 'committing') return [{ path, text: result }];
@@ -497,14 +502,14 @@ const resultFindings = (
     return retired.has(result.epoch)
       ? null
       : [{ path, text: `is a result of epoch ${result.epoch}` }];
-  return faultsOf(result, bytes, known).map((text) => ({ path, text }));
+  return checkResult(result, bytes, known).map((text) => ({ path, text }));
 };
 
-const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
+const checkResult = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
   known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
   const state = stateFor(known.states, known.item, result.token);
-  const fault = resultFault(result, { item: known.item, state, sha256 });
+  const problem = validateResult(result, { item: known.item, state, sha256 });
   const streams = (['stdout', 'stderr'] as const).flatMap((name) => {
     const { file } = result[name];
     return file === undefined ? [] : [{ ...file, name }];
@@ -515,5 +520,5 @@ const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): st
     const size = known.output.sizeOf?.(outputLayout.file(file.sha256)) ?? file.bytes;
     return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];
   });
-  return [...(fault === '' ? [] : [fault]), ...damaged];
+  return [...(problem === '' ? [] : [problem]), ...damaged];
 };

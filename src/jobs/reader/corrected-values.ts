@@ -32,12 +32,17 @@ const BYTES_MAX = 2 ** 29;
 const FILE_NAME = /^([1-9][0-9]{0,14})\.([0-9a-f]{64})$/;
 
 const lastFileOf = ({ directory, epoch }: JobStore, selection: number): StoredFile | undefined => {
-  const folder = layout.correctedValues(epoch, selection);
-  const folders = [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection), folder];
+  const valuesPath = layout.correctedValues(epoch, selection);
+  const directories = [
+    layout.state(epoch),
+    layout.steps(epoch),
+    layout.step(epoch, selection),
+    valuesPath,
+  ];
   // Descend through directory listings, because looking up a missing name would make the client
   // cache its absence.
   let names: readonly string[] = [];
-  for (const [at, each] of folders.entries()) {
+  for (const [at, each] of directories.entries()) {
     if (at > 0 && !names.some((name) => each.endsWith(`/${name}`))) return undefined;
     names = directory.listFresh(each) ?? [];
   }
@@ -47,24 +52,24 @@ const lastFileOf = ({ directory, epoch }: JobStore, selection: number): StoredFi
       const [, number, digest] = FILE_NAME.exec(name) ?? [];
       return digest === undefined
         ? []
-        : [{ path: `${folder}/${name}`, number: Number(number), digest }];
+        : [{ path: `${valuesPath}/${name}`, number: Number(number), digest }];
     })
     .toSorted((a, b) => a.number - b.number)
     .at(-1);
 };
 
-const presentFile = async (store: JobStore): Promise<StoredFile | undefined> =>
+const currentFile = async (store: JobStore): Promise<StoredFile | undefined> =>
   mayBeStep(store.directory)
     ? lastFileOf(store, (await lastSelection(store.directory, store.epoch)).selection)
     : undefined;
 
 /** A digest of the corrected values. Undefined if the last selection has none. */
 export const digestOfCorrected = async (store: JobStore): Promise<string | undefined> =>
-  (await presentFile(store))?.digest;
+  (await currentFile(store))?.digest;
 
 /** Reads the corrected values of the job's last selection. Throws E_RECORD. */
 export const readCorrectedValues = async (store: JobStore): Promise<CorrectedValues> => {
-  const file = await presentFile(store);
+  const file = await currentFile(store);
   if (file === undefined) return new Map();
   const bytes = store.directory.readFresh(file.path, BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== file.digest)
@@ -88,9 +93,9 @@ export const storeCorrectedValues = async (
   const bytes = Buffer.from(JSON.stringify([...values].toSorted(([a], [b]) => (a < b ? -1 : 1))));
   const digest = contentDigest(bytes);
   if (last?.digest === digest) return false;
-  const folder = layout.correctedValues(store.epoch, selection);
-  await store.directory.makeDirectory(folder);
-  const path = `${folder}/${(last?.number ?? 0) + 1}.${digest}`;
+  const valuesPath = layout.correctedValues(store.epoch, selection);
+  await store.directory.makeDirectory(valuesPath);
+  const path = `${valuesPath}/${(last?.number ?? 0) + 1}.${digest}`;
   await store.directory.createOnce(path, bytes, { maxBytes: BYTES_MAX });
   return lastFileOf(store, selection - 1)?.digest !== digest;
 };

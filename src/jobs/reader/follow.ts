@@ -28,7 +28,7 @@ import {
 } from '../../runner/master/overview.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { livenessFromOverview } from './liveness.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { openJob, type JobReader } from './open.ts';
 import { readState, stateFromOverview, type JobState } from './state.ts';
@@ -106,7 +106,7 @@ export class JobFollower {
     return masters.some(({ rank, incarnation, lifecycle, silentMs, isStopped }) => {
       if (isStopped === true) return true;
       const member = view.members[rank];
-      if (lifecycle === null || hasEnded({ lifecycle })) return false;
+      if (lifecycle === null || hasMasterExited({ lifecycle })) return false;
       if (member === undefined || this.job.ports.isMissing(member)) return false;
       const begun = notesOf(job, incarnation).find(({ kind }) => kind === 'begins');
       return Math.max(silentMs ?? 0, this.overviewAgeMs) < (begun?.memberTtlMs ?? 0);
@@ -172,7 +172,7 @@ export class JobFollower {
     this.root ??= new PeerRegister(directory, ports.clock, view.members[0]?.incarnation ?? '');
     pollQuietly(this.root);
     const quietMs = performance.now() - (this.recheckedAtMs ?? this.overviewAtMs);
-    if (hasEnded(this.root.frame) || quietMs > this.recheckMs) await this.recheck();
+    if (hasMasterExited(this.root.frame) || quietMs > this.recheckMs) await this.recheck();
   }
 
   private async recheck(): Promise<void> {

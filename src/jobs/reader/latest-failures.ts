@@ -2,15 +2,15 @@
  * Finds a job's latest failures by searching its ledger backwards. Used when there is no live root
  * master to report them.
  */
-import { type FoundEnding, fetchEnded } from '../../runner/ledger/ended-items.ts';
-import type { Ending } from '../../runner/ledger/endings.ts';
+import { type FoundCompletion, fetchEnded } from '../../runner/ledger/finished-items.ts';
+import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { FLAG } from '../../runner/ledger/rules/pack.ts';
 import type { Overview } from '../../base/records/record-kinds.ts';
 import { displayFailure, displayHost } from '../../runner/scheduler/work-status.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 
-export type Failure = Pick<
+export type LatestFailure = Pick<
   Overview['failures'][number],
   'host' | 'item' | 'name' | 'reason' | 'said' | 'agoMs'
 >;
@@ -34,7 +34,7 @@ const countExpected = ({ items, selection }: ShardState): number => {
   return count;
 };
 
-const failureOf = ({ ending, state }: FoundEnding, nowMs: number): Failure | null => {
+const failureOf = ({ ending, state }: FoundCompletion, nowMs: number): LatestFailure | null => {
   const { item, result } = ending;
   const { startedAt, durationMs, host = '' } = result;
   if (state === null || startedAt === undefined) return null;
@@ -47,10 +47,10 @@ const failuresIn = async (
   { directory }: ReadPorts,
   shard: ShardState,
   nowMs: number,
-): Promise<Failure[]> => {
+): Promise<LatestFailure[]> => {
   const expected = countExpected(shard);
-  const found = new Map<string, Failure>();
-  const isWanted = ({ item }: Ending): boolean => shard.failed.has(item);
+  const found = new Map<string, LatestFailure>();
+  const isWanted = ({ item }: CompletionRecord): boolean => shard.failed.has(item);
   let until = shard.number;
   for (let count = FIRST_TRANSACTIONS; until > 0 && found.size < expected; count *= GROWTH) {
     const after = Math.max(0, until - count);
@@ -75,9 +75,9 @@ const failuresIn = async (
 export const latestFailures = async (
   ports: ReadPorts,
   states: readonly ShardState[],
-): Promise<Failure[]> => {
+): Promise<LatestFailure[]> => {
   const nowMs = ports.clock.wall();
-  const failures: Failure[][] = [];
+  const failures: LatestFailure[][] = [];
   for (const shard of states) failures.push(await failuresIn(ports, shard, nowMs));
   return failures
     .flat()

@@ -10,7 +10,7 @@
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { BEAT_MS_MAX } from '../../coordinator/members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../../coordinator/members/rules/intervals.ts';
 import type { Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import {
   overviewPauseMs,
@@ -26,7 +26,7 @@ import {
   watchUntil,
   type LivenessPorts,
 } from '../../runner/steering/register-watch.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 
 /** With heartbeats at least this frequent, the reader waits for the next one. */
 const FREQUENT_BEAT_MS = 500;
@@ -43,26 +43,27 @@ const ROOT_ALONE_MS = 1_000;
  */
 const SILENT_BEATS = 3;
 
-export const incarnationsIn = (directory: SharedDirectory, path: string): string[] =>
+export const listIncarnationFiles = (directory: SharedDirectory, path: string): string[] =>
   (directory.listFresh(path) ?? [])
     .filter((name) => name.endsWith('.json'))
     .map((name) => name.slice(0, -5))
     .filter(isIncarnation);
 
 export const isAlive = (register: PeerRegister): boolean =>
-  register.hasMoved && !hasEnded(register.frame);
+  register.hasMoved && !hasMasterExited(register.frame);
 
 /**
  * Polls until every register has changed or shows that its master has exited, for at most
  * `limitMs`.
  */
-export const watchForLife = async (
+export const watchForHeartbeats = async (
   registers: readonly PeerRegister[],
   clock: Clock,
   limitMs: number,
 ): Promise<void> => {
   const poll = (): void => registers.forEach(pollQuietly);
-  const isDecided = ({ frame, hasMoved }: PeerRegister): boolean => hasEnded(frame) || hasMoved;
+  const isDecided = ({ frame, hasMoved }: PeerRegister): boolean =>
+    hasMasterExited(frame) || hasMoved;
   poll();
   await watchUntil(clock, poll, () => registers.every(isDecided), limitMs);
 };
@@ -103,7 +104,7 @@ export const isRecentlySeen = ({ members, beatMs }: Overview, rank: number): boo
 /** The liveness of each member according to root's overview. */
 export const livenessFromOverview = ({ overview, ageMs }: SeenOverview): MemberLiveness[] =>
   overview.members.map(({ lifecycle, silentMs }, rank) => ({
-    alive: lifecycle !== '' && !hasEnded({ lifecycle }) && isRecentlySeen(overview, rank),
+    alive: lifecycle !== '' && !hasMasterExited({ lifecycle }) && isRecentlySeen(overview, rank),
     lifecycle: lifecycle === '' ? null : (lifecycle as Frame['lifecycle']),
     silentMs: silentMs + Math.max(0, ageMs ?? 0),
   }));

@@ -18,7 +18,7 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import { purgeError, purgeSeenIn } from '../store/purge.ts';
+import { purgeError, detectPurgeOnce } from '../store/purge.ts';
 
 /** The last component of each path is never a symbolic link. */
 export interface JobDirs {
@@ -56,7 +56,9 @@ export const OUTPUT_DEFAULT = 'flockstep-out';
 export const isCoordination = (path: string): boolean => existsNow(join(path, layout.marker));
 
 export const hasResults = (output: string): boolean =>
-  [outputLayout.results, outputLayout.failures].some((folder) => existsNow(join(output, folder)));
+  [outputLayout.results, outputLayout.failures].some((subdirectory) =>
+    existsNow(join(output, subdirectory)),
+  );
 
 /**
  * Returns the path unchanged if it cannot be resolved. The error is reported later, when it is
@@ -71,7 +73,7 @@ const isLink = (path: string): boolean =>
  * Makes the path absolute, and resolves it if its last component is a symbolic link. Otherwise,
  * links in its parent directories are left unresolved.
  */
-export const followed = (typed: string): string => {
+export const resolveFinalLink = (typed: string): string => {
   const path = resolve(typed);
   return isLink(path) ? realPathOf(path) : path;
 };
@@ -88,11 +90,11 @@ const linkedAt = (path: string, side: 'output' | 'coordination'): string | null 
 
 const outputOf = (dir: string): string | null => {
   const output = basename(dir) === WITHIN_OUTPUT ? dirname(dir) : linkedAt(dir, 'coordination');
-  return output === null ? null : followed(output);
+  return output === null ? null : resolveFinalLink(output);
 };
 
 const locateFromDir = (typed: string): JobDirs => {
-  const dir = followed(typed);
+  const dir = resolveFinalLink(typed);
   // If `.flockstep` is a symbolic link to a moved directory, the output directory is the link's
   // parent.
   return { dir, output: outputOf(dir) ?? outputOf(resolve(typed)), isDirNamed: true };
@@ -110,9 +112,9 @@ const locateFromOutput = (output: string, dir: string): JobDirs => {
 const locateAt = (typed: string): JobDirs | null => {
   // Do this first, to invalidate any negative cache entries for the directory and the links in it.
   if (freshStatus(resolve(typed)) === null) return null;
-  const path = followed(typed);
+  const path = resolveFinalLink(typed);
   for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
-    if (dir !== null && isCoordination(dir)) return locateFromOutput(path, followed(dir));
+    if (dir !== null && isCoordination(dir)) return locateFromOutput(path, resolveFinalLink(dir));
   return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
@@ -166,7 +168,7 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
       { details: { path: denied } },
     );
   const purge = (typed === undefined ? ['.', OUTPUT_DEFAULT] : [typed])
-    .map((path) => purgeSeenIn(coordinationOf(path)))
+    .map((path) => detectPurgeOnce(coordinationOf(path)))
     .find((text) => text !== null);
   if (purge !== undefined) return purgeError(purge);
   if (typed === undefined)
@@ -180,7 +182,7 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
 };
 
 const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDirs => {
-  const own = output === undefined ? {} : { output: followed(output), isDirNamed: false };
+  const own = output === undefined ? {} : { output: resolveFinalLink(output), isDirNamed: false };
   if (dir !== undefined) {
     if (!isCoordination(dir)) throw noJob(dir, '--dir names the coordination directory of a run');
     return { ...locateFromDir(dir), ...own };
@@ -195,7 +197,7 @@ const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDi
  * Discards --dir and --output values from the environment if they refer to a different job than
  * `typed`.
  */
-const beside = (typed: string, named: NamedDirs): NamedDirs => {
+const withoutConflictingVariables = (typed: string, named: NamedDirs): NamedDirs => {
   const { dir, output, inherited = [] } = named;
   const dirs = inherited.length === 0 ? null : locateAt(typed);
   if (dirs === null) return named;
@@ -215,7 +217,7 @@ const beside = (typed: string, named: NamedDirs): NamedDirs => {
 /** The flags in `named` override the operand `typed`. Throws E_DIRECTORY without a job. */
 export const locateJob = (typed: string | undefined, named: NamedDirs = {}): JobDirs => {
   if (typed === undefined) return fromFlags(typed, named);
-  const flags = beside(typed, named);
+  const flags = withoutConflictingVariables(typed, named);
   const dirs = fromFlags(typed, flags);
   if (flags.dir === undefined || isSame(typed, dirs.dir)) return dirs;
   if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
@@ -262,7 +264,7 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
     const denied = deniedAt(resolve(left));
     if (denied !== null)
       named.warn?.(`this user may not access ${denied}, so items without output are missing`);
-    return { dir: null, output: followed(left) };
+    return { dir: null, output: resolveFinalLink(left) };
   }
   refuseUsage('where are its results? Pass --output with the directory');
 };

@@ -3,7 +3,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { isMemberState, type MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
-import { stateFileOf } from '../../base/records/member-state.ts';
+import { parseStateFileName } from '../../base/records/member-state.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import type { JobReader } from './open.ts';
 
@@ -33,7 +33,7 @@ export class MemberStateReader {
 
   private readOnce({ directory, view }: JobReader, ids: ReadonlySet<string> | null): MemberStates {
     const files = (directory.listFresh(layout.memberStates(view.epoch)) ?? [])
-      .flatMap((name) => stateFileOf(name) ?? [])
+      .flatMap((name) => parseStateFileName(name) ?? [])
       .filter(({ id }) => ids?.has(id) !== false);
     const before = this.known;
     this.known = new Map();

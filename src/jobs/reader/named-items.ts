@@ -3,8 +3,8 @@
  * decoding as little of the ledger as possible.
  */
 import { basename } from 'node:path';
-import { fetchEnded } from '../../runner/ledger/ended-items.ts';
-import type { Ending } from '../../runner/ledger/endings.ts';
+import { fetchEnded } from '../../runner/ledger/finished-items.ts';
+import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import {
   maybeMentioning,
   maybeNamed,
@@ -19,7 +19,7 @@ import { nameDigest } from '../../base/records/items/item-key.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import {
   findAmong,
-  fitsQuery,
+  matchesQuery,
   isIdPrefix,
   mentionOf,
   type Searchable,
@@ -27,7 +27,7 @@ import {
 import type { ItemResult } from './results/item-result.ts';
 import { ListingBuilder } from './results/listing.ts';
 import { mayShareName } from './results/duplicate-names.ts';
-import { resultOf } from './results/rows.ts';
+import { buildResultRow } from './results/rows.ts';
 
 type Test = (item: string, known: Searchable) => boolean;
 
@@ -61,7 +61,7 @@ class Search {
   }
 
   async addFitting(queries: readonly string[]): Promise<void> {
-    const test: Test = (item, known) => queries.some((query) => fitsQuery(query, item, known));
+    const test: Test = (item, known) => queries.some((query) => matchesQuery(query, item, known));
     const texts = queries.map(mentionOf);
     for (const shard of this.#states) {
       const { items } = shard;
@@ -101,15 +101,23 @@ class Search {
    */
   async #addDone(shard: ShardState, texts: readonly string[], test: Test): Promise<void> {
     if (shard.items.done.count === 0) return;
-    const query = { mentioning: texts, isWanted: ({ item, result }: Ending) => test(item, result) };
+    const query = {
+      mentioning: texts,
+      isWanted: ({ item, result }: CompletionRecord) => test(item, result),
+    };
     for await (const { ending, state } of fetchEnded(this.#ports.directory, shard, query))
       if (state?.phase === 'done') this.#add(shard, ending.item, state, ending);
   }
 
-  #add({ shard, selection }: ShardState, item: string, state: ItemState, ending?: Ending): void {
+  #add(
+    { shard, selection }: ShardState,
+    item: string,
+    state: ItemState,
+    ending?: CompletionRecord,
+  ): void {
     if (this.rows.has(item)) return;
     const status = hasResult(state) ? 'done' : state.phase === 'failed' ? 'failed' : 'waiting';
-    const row = resultOf(item, { status, path: null, state, ending, selection });
+    const row = buildResultRow(item, { status, path: null, state, ending, selection });
     const watchedNs = state.watchedNs ?? ending?.result.watchedNs ?? null;
     const rank = shard * 2 ** 32 + this.rows.size;
     this.rows.set(item, row);

@@ -6,11 +6,11 @@
  * (file-clock.ts). The job may be running, so the data is not a consistent snapshot and may be
  * stale as soon as it is read.
  */
-import { lastEntry } from '../../runner/explore/log.ts';
+import { readLastCoverageEntry } from '../../runner/explore/log.ts';
 import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { newestRecords, type Iteration } from '../../coordinator/group/iterate/records.ts';
+import { readNewestRecords, type Iteration } from '../../coordinator/group/iterate/records.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ABORT, type Abort, type Evidence, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -24,7 +24,7 @@ import { processFacts } from '../../host/process/process-facts.ts';
 import { realRandom } from '../../host/process/random.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
-import { newestEvidence } from '../../coordinator/proof/evidence.ts';
+import { readNewestEvidence } from '../../coordinator/proof/evidence.ts';
 import { surveyLeases, surveyOf, type LeaseSurvey } from '../../runner/ledger/leases.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { readItem } from '../../runner/ledger/reader.ts';
@@ -38,7 +38,7 @@ import { clockLeadMs } from './file-clock.ts';
 import { checkLiveness, type ViewLiveness } from './liveness.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
-import { purgeError, purgeSeenIn } from '../store/purge.ts';
+import { purgeError, detectPurgeOnce } from '../store/purge.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
 
@@ -137,7 +137,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     this.directory = directory;
     // Commands that write without joining the job, such as `leases release`, must use the same lock
     // type as the masters.
-    const kindInUse = (): LockKind => newestEvidence(directory, view.epoch)?.lock ?? 'flock';
+    const kindInUse = (): LockKind => readNewestEvidence(directory, view.epoch)?.lock ?? 'flock';
     this.ports = { ...ports, locks: locksOfKind(ports.locks, kindInUse) };
     this.#given = ports;
     this.view = view;
@@ -161,7 +161,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   /** An exploration's totals, reread on every call. Null for any other job. */
   async coverage(): Promise<CoverageTotals | null> {
     if (!this.explores()) return null;
-    return (await lastEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
+    return (await readLastCoverageEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
   }
 
   /** The combined effect of the stored requests, reread on every call. */
@@ -176,7 +176,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
 
   /** The newest record of each `iterate` computation, most recently run first. */
   iterations(): Iteration[] {
-    return this.#has('iterations') ? newestRecords(this.directory, this.view.epoch) : [];
+    return this.#has('iterations') ? readNewestRecords(this.directory, this.view.epoch) : [];
   }
 
   hasAdditions(): boolean {
@@ -223,7 +223,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   /** The newest readable record of a lock proof. */
   proof(): Evidence | null {
     this.#step('reading the evidence', layout.evidences(this.view.epoch));
-    return newestEvidence(this.directory, this.view.epoch);
+    return readNewestEvidence(this.directory, this.view.epoch);
   }
 
   /** The failure that ended this view, if any. */
@@ -258,7 +258,7 @@ export const findJob = async (dir: string | RealDirectory): Promise<JobReader | 
 /** Throws E_DIRECTORY unless the job found in `dir` has a ledger. The message names what was `wanted`. */
 export const requireJob = (job: JobReader | null, dir: string, wanted: string): JobReader => {
   if (job?.hasLedger() === true) return job;
-  const purge = purgeSeenIn(dir);
+  const purge = detectPurgeOnce(dir);
   if (purge !== null) throw purgeError(purge);
   const why = job === null ? '' : ': masters have met there, but there is no record of their job';
   throw new FlockstepError('E_DIRECTORY', `${dir} holds no job, so no ${wanted}${why}`);

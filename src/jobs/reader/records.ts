@@ -29,14 +29,14 @@ const writtenAt = (directory: RealDirectory, path: string): number | null =>
 const numbered = <T extends { digest: string; epoch: string }>(
   directory: RealDirectory,
   epoch: string,
-  folder: string,
+  subdirectory: string,
   kind: RecordKind<T>,
 ): Dated<T>[] =>
-  (directory.listFresh(folder) ?? [])
+  (directory.listFresh(subdirectory) ?? [])
     .flatMap((name) => (/^[1-9][0-9]{0,15}\.json$/.test(name) ? [Number.parseInt(name, 10)] : []))
     .toSorted((a, b) => a - b)
     .flatMap((number) => {
-      const path = `${folder}/${number}.json`;
+      const path = `${subdirectory}/${number}.json`;
       const opened = readRecordOnce(directory, path, kind);
       if (!opened.ok || opened.value.epoch !== epoch) return [];
       return [{ record: opened.value, at: writtenAt(directory, path) }];

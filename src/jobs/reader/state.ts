@@ -19,7 +19,7 @@ import { countsOf, publicCounts } from '../../runner/ledger/rules/counts.ts';
 import type { Iteration } from '../../coordinator/group/iterate/records.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
-import { latestFailures, type Failure } from './latest-failures.ts';
+import { latestFailures, type LatestFailure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { readRanks } from './mpi-ranks.ts';
@@ -27,7 +27,7 @@ import type { JobReader } from './open.ts';
 import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
 import { groupBy } from '../../base/records/collections.ts';
 
-export type MasterState = View['members'][number] &
+export type ObservedMaster = View['members'][number] &
   MemberLiveness & {
     /** Number of items that it has leased. */
     readonly held: number;
@@ -47,7 +47,7 @@ export interface JobState extends JobProgress {
   readonly view: View;
   readonly phase: 'running' | 'done' | 'failed' | 'resumable';
   /** The index is the rank. */
-  readonly masters: readonly MasterState[];
+  readonly masters: readonly ObservedMaster[];
   /** What each member's program is doing. Present if the masters are the members of a group. */
   readonly memberStates?: MemberStates;
   /** The last record that `iterate` stored. Absent while members are running. */
@@ -66,7 +66,7 @@ export interface JobState extends JobProgress {
   /** Root's estimate of the remaining time. */
   readonly leftMs: number | null;
   /** The most recent failures, newest last. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly LatestFailure[];
   readonly proof: Evidence | null;
   readonly abort: Pick<Abort, 'view' | 'rank' | 'code' | 'text'> | null;
   /** Age of the overview that `activity`, `leftMs` and `failures` come from; 0 without one. */
@@ -182,7 +182,7 @@ const withMemberStates = (job: JobReader, state: JobState): JobState => {
   if (phase === 'running') return { ...state, memberStates };
   // A group with items counts as interrupted only if every member was killed: a program that loops
   // over items need not finish cleanly, and survivors take over a lost member's items.
-  const wasKilled = ({ incarnation, lifecycle }: MasterState): boolean =>
+  const wasKilled = ({ incarnation, lifecycle }: ObservedMaster): boolean =>
     memberStates.has(incarnation) && lifecycle !== 'left';
   const isInterrupted = items.items === 0 || masters.every(wasKilled);
   return isInterrupted ? { ...state, memberStates, phase: 'resumable', isInterrupted } : state;

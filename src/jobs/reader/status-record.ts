@@ -1,12 +1,12 @@
 /** Renders a job's state as the record of `status --json`, which `status` and `top` also display. */
 import type { Status } from '../../base/records/generated/status.ts';
 import { printable } from '../../base/strings/words.ts';
-import { groupOf, interruptedGroupOf, type Group } from './rules/group.ts';
-import type { JobState, MasterState } from './state.ts';
+import { groupOf, interruptedGroupOf, type GroupStatus } from './rules/group.ts';
+import type { JobState, ObservedMaster } from './state.ts';
 
 const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
 
-const masterOf = (master: MasterState, ageMs: number): Status['masters'][number] => {
+const masterOf = (master: ObservedMaster, ageMs: number): Status['masters'][number] => {
   const { rank, host, pid, incarnation, lifecycle, alive, held, silentMs, activity } = master;
   const identity = { rank, host: printable(host), pid, incarnation, lifecycle, alive, held };
   const known = {
@@ -38,7 +38,7 @@ const proofOf = ({ proof }: JobState): Status['proof'] => {
 };
 
 /** Null unless the masters are the members of a group. */
-export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): Group | null => {
+export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): GroupStatus | null => {
   if (memberStates === undefined) return null;
   if (isInterrupted === true) return interruptedGroupOf(memberStates);
   const observed = masters.map(({ incarnation, host, pid, alive, lifecycle, silentMs }) => {

@@ -8,7 +8,7 @@ import { relative, resolve } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { listNames } from '../../host/fs/read.ts';
+import { listNamesSync } from '../../host/fs/read.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
@@ -25,17 +25,17 @@ export type Problem = StepEnd['problems'][number];
 export type Link = StepRecord['from'][number];
 export type SharedLink = NonNullable<StepRecord['with']>[number];
 
-const lastNumberIn = (directory: RealDirectory, folder: string): number =>
-  highestNumber(directory.listFresh(folder) ?? [], /^[1-9][0-9]{0,14}\.json$/);
+const lastNumberIn = (directory: RealDirectory, recordsPath: string): number =>
+  highestNumber(directory.listFresh(recordsPath) ?? [], /^[1-9][0-9]{0,14}\.json$/);
 
 export const readStepIn = async (
   directory: RealDirectory,
-  folder: string,
+  recordsPath: string,
 ): Promise<StepRecord | null> => {
-  const number = lastNumberIn(directory, folder);
+  const number = lastNumberIn(directory, recordsPath);
   if (number === 0) return null;
   const ports = { directory, clock: new RealClock() };
-  return readRecord(ports, `${folder}/${number}.json`, PIPELINE_STEP);
+  return readRecord(ports, `${recordsPath}/${number}.json`, PIPELINE_STEP);
 };
 
 /**
@@ -44,17 +44,20 @@ export const readStepIn = async (
  */
 export const storeStep = async (
   directory: RealDirectory,
-  folder: string,
+  recordsPath: string,
   step: StepRecord,
   isFirst = step.end === undefined,
 ): Promise<void> => {
   if ((step.with ?? step.nameTemplate ?? step.multiplies) !== undefined)
     await directory.makeDirectory(capabilityMark('sources'));
   await directory.makeDirectory(capabilityMark('pipelines'));
-  await directory.makeDirectory(folder);
+  await directory.makeDirectory(recordsPath);
   const bytes = sealRecord({ schema: PIPELINE_STEP.schema, ...step });
-  for (let number = isFirst ? 1 : lastNumberIn(directory, folder); ; number += 1) {
-    const { outcome } = await directory.createOnce(`${folder}/${Math.max(1, number)}.json`, bytes);
+  for (let number = isFirst ? 1 : lastNumberIn(directory, recordsPath); ; number += 1) {
+    const { outcome } = await directory.createOnce(
+      `${recordsPath}/${Math.max(1, number)}.json`,
+      bytes,
+    );
     if (outcome === 'created' || isFirst) return;
   }
 };
@@ -62,15 +65,15 @@ export const storeStep = async (
 /** Resolves to the record that was stored first, by this master or by another. */
 export const storeFirstStep = async (
   directory: RealDirectory,
-  folder: string,
+  recordsPath: string,
   step: StepRecord,
 ): Promise<StepRecord> => {
-  await storeStep(directory, folder, step, true);
-  return readRecord({ directory, clock: new RealClock() }, `${folder}/1.json`, PIPELINE_STEP);
+  await storeStep(directory, recordsPath, step, true);
+  return readRecord({ directory, clock: new RealClock() }, `${recordsPath}/1.json`, PIPELINE_STEP);
 };
 
 export const mayBeStep = ({ root }: RealDirectory): boolean =>
-  listNames(root)?.includes(capabilityMark('pipelines')) === true;
+  listNamesSync(root)?.includes(capabilityMark('pipelines')) === true;
 
 /** The step record of the job's last selection. Null if that selection was not a pipeline step. */
 export const readStep = async (directory: RealDirectory): Promise<StepRecord | null> => {

@@ -27,8 +27,8 @@ export const readHint = <T extends { digest: string }>(
   return opened?.ok === true ? opened.value : null;
 };
 
-const readIn = (directory: RealDirectory, folder: string): CommandLine | null =>
-  readHint(directory, layout.commandLine(folder), COMMAND_LINE);
+const readIn = (directory: RealDirectory, parent: string): CommandLine | null =>
+  readHint(directory, layout.commandLine(parent), COMMAND_LINE);
 
 /** `submission` is the number of the job's last `submit`, or 0 if there was none. */
 export const readStoredLine = (

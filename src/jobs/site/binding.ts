@@ -9,18 +9,18 @@ import { availableParallelism } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
 import { affinityOf } from '../../host/process/affinity.ts';
 import { locateProgram } from '../../host/process/locate-program.ts';
-import { variablesOf } from '../../host/process/process-group.ts';
+import { readProcessEnvironment } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
 import { LAUNCHERS, type Launched } from './launcher.ts';
 
 const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
 
 /** The affinity of the launcher's process on this host: the nearest ancestor that has no rank. */
-const ofLauncher = (launched: Launched): readonly number[] => {
+const launcherAffinity = (launched: Launched): readonly number[] => {
   if (launched.kind !== 'task' || launched.placement.localSize === null) return [];
   const rank = LAUNCHERS.find(({ name }) => name === launched.placement.launcher)?.rank;
   let pid = process.ppid;
-  while (variablesOf(pid).some((variable) => variable.startsWith(`${rank}=`)))
+  while (readProcessEnvironment(pid).some((variable) => variable.startsWith(`${rank}=`)))
     pid = processState(pid)?.parent ?? 0;
   return affinityOf(pid);
 };
@@ -29,10 +29,12 @@ const ofLauncher = (launched: Launched): readonly number[] => {
  * The total number of CPUs available to this host's masters, assuming that each is bound to the
  * same number.
  */
-export const boundProcessors = (launched: Launched): number => {
+export const boundCpus = (launched: Launched): number => {
   const own = availableParallelism();
   const masters = launched.kind === 'task' ? (launched.placement.localSize ?? 1) : 1;
-  return masters === 1 ? own : Math.max(own, Math.min(own * masters, ofLauncher(launched).length));
+  return masters === 1
+    ? own
+    : Math.max(own, Math.min(own * masters, launcherAffinity(launched).length));
 };
 
 /** Returns a warning if a binding remains that leaves CPUs unused, and otherwise ''. */
@@ -41,12 +43,12 @@ export const undoDefaultBinding = (environment: Environment, launched: Launched)
   const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;
   if (!isVersion4 && environment['PRTE_LAUNCHED'] === undefined) return '';
   if (Object.keys(environment).some((name) => CHOICE.test(name))) return '';
-  const all = ofLauncher(launched);
+  const all = launcherAffinity(launched);
   if (all.length <= availableParallelism()) return '';
   const taskset = isVersion4 ? locateProgram('taskset').file : null;
   if (taskset !== null)
     spawnSync(taskset, ['-a', '-c', '-p', all.join(), `${process.pid}`], { stdio: 'ignore' });
-  const bound = boundProcessors(launched);
+  const bound = boundCpus(launched);
   return bound >= all.length
     ? ''
     : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +

@@ -6,10 +6,10 @@ import { readFileSync } from 'node:fs';
 import type { JobClock } from '../batch/batch-system.ts';
 import { ENCLOSING_JOBS } from '../batch/systems/enclosing.ts';
 import type { Environment } from '../../base/records/environment.ts';
-import { variablesOf } from '../../host/process/process-group.ts';
-import { processState, TICK_MS } from '../../host/process/process-table.ts';
+import { readProcessEnvironment } from '../../host/process/process-group.ts';
+import { processState, PROC_TICK_MS } from '../../host/process/process-table.ts';
 
-export interface JobEnd {
+export interface BatchJobDeadline {
   /** Time left from now. */
   readonly ms: number;
   readonly why: string;
@@ -31,7 +31,7 @@ const secondsIn = (text: string | undefined): number | null =>
  * Null if there is no batch job or its end time is unknown. Also null if that time has passed,
  * which means that the variables were inherited from an old job.
  */
-export const jobEndIn = (environment: Environment, clock: JobClock): JobEnd | null => {
+export const jobEndIn = (environment: Environment, clock: JobClock): BatchJobDeadline | null => {
   for (const system of ENCLOSING_JOBS) {
     const ms = system.timeLeftMs(environment, clock);
     if (ms !== null)
@@ -53,14 +53,14 @@ export const jobEndIn = (environment: Environment, clock: JobClock): JobEnd | nu
 const elapsedMs = (variable: string): number => {
   const uptimeMs = 1000 * Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
   const ofJob = `${variable}=${process.env[variable]}`;
-  let beganMs = uptimeMs;
+  let startedMs = uptimeMs;
   let state = processState(process.pid);
-  while (state !== null && state.pid > 1 && variablesOf(state.pid).includes(ofJob)) {
-    beganMs = state.startTicks * TICK_MS;
+  while (state !== null && state.pid > 1 && readProcessEnvironment(state.pid).includes(ofJob)) {
+    startedMs = state.startTicks * PROC_TICK_MS;
     state = processState(state.parent);
   }
-  return Math.max(0, uptimeMs - beganMs);
+  return Math.max(0, uptimeMs - startedMs);
 };
 
-export const jobEndHere = (environment: Environment): JobEnd | null =>
+export const jobEndHere = (environment: Environment): BatchJobDeadline | null =>
   jobEndIn(environment, { nowUnixMs: Date.now(), elapsedMs });

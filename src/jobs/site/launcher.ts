@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import type { Environment } from '../../base/records/environment.ts';
 import { MASTERS_MAX } from '../../base/records/limits.ts';
 import { isRunId } from '../../base/records/ids.ts';
-import { variablesOf } from '../../host/process/process-group.ts';
+import { readProcessEnvironment } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
 import { outsideRank } from '../../host/process/rank-variables.ts';
 
@@ -354,7 +354,7 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
   const isIn = (variables: readonly string[], name: string): boolean =>
     environment[name] === undefined || variables.includes(`${name}=${environment[name]}`);
   for (let pid = process.ppid; ; pid = processState(pid)?.parent ?? 0) {
-    const variables = variablesOf(pid);
+    const variables = readProcessEnvironment(pid);
     if (!isIn(variables, 'FLOCKSTEP_HOST')) return true;
     if (![...TORCHRUN.when, 'TORCHELASTIC_ERROR_FILE'].every((name) => isIn(variables, name)))
       return false;

@@ -4,7 +4,7 @@
  */
 import type { Environment } from '../../base/records/environment.ts';
 import { condorSlot } from './condor-slot.ts';
-import { memoryLimit } from '../../host/process/control-group.ts';
+import { cgroupMemoryLimit } from '../../host/process/control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { ENCLOSING_JOBS } from '../batch/systems/enclosing.ts';
 
@@ -26,4 +26,4 @@ const available = (): number => {
 };
 
 export const memoryHere = (environment: Environment): number =>
-  Math.min(available(), memoryLimit(), memoryGiven(environment) ?? Infinity);
+  Math.min(available(), cgroupMemoryLimit(), memoryGiven(environment) ?? Infinity);

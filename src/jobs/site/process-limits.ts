@@ -8,14 +8,14 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ownLimit, userTaskLimit } from '../../host/process/task-limits.ts';
 
-export interface Needs {
+export interface PlannedProcesses {
   /** The number of masters to start on this host. */
   readonly masters: number;
   /** The number of workers per master. */
   readonly workers: number;
 }
 
-export interface Limits {
+export interface ProcessLimits {
   /** Infinity: no limit. */
   readonly files: number;
   /** The number of additional processes and threads that this user may start. */
@@ -36,7 +36,10 @@ const THREADS = 12;
 const PROCESSES_OF_MASTER = 3;
 
 /** Returns an error message if a limit is too low, and '' otherwise. */
-export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string => {
+export const validateProcessLimits = (
+  { masters, workers }: PlannedProcesses,
+  limits: ProcessLimits,
+): string => {
   const who =
     masters === 1
       ? `a master with ${plural(workers, 'worker')}`
@@ -56,8 +59,8 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
 };
 
 /** Throws E_LIMIT if a limit is too low. */
-export const checkResources = (needs: Needs): void => {
+export const checkResources = (needs: PlannedProcesses): void => {
   const processes = userTaskLimit()?.free ?? Infinity;
-  const why = whyTooLow(needs, { files: ownLimit('Max open files'), processes });
+  const why = validateProcessLimits(needs, { files: ownLimit('Max open files'), processes });
   if (why !== '') throw new FlockstepError('E_LIMIT', why);
 };

@@ -19,7 +19,7 @@ import { layout } from '../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../base/records/limits.ts';
 import { linesOfTable, type Result } from '../../base/records/result.ts';
 import { readOutcomeFields } from './pickles.ts';
-import { contentsOf } from './contents.ts';
+import { storedContentsOf } from './contents.ts';
 import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
@@ -29,7 +29,7 @@ import { attemptKey, shortKey } from './short-keys.ts';
  */
 export const ENTRIES_PER_LINE = 256;
 
-const WHOLE = 'whole-';
+const INTACT_MARKER_PREFIX = 'whole-';
 const CUT = 'cut/';
 
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
@@ -50,15 +50,15 @@ interface Entry {
 type SearchBasis = Readonly<Record<'attempts' | 'store', string>>;
 
 const markOf = (parts: readonly string[], { attempts, store }: SearchBasis): string =>
-  WHOLE + hash('sha256', JSON.stringify([parts, attempts, store]));
+  INTACT_MARKER_PREFIX + hash('sha256', JSON.stringify([parts, attempts, store]));
 
-export const isMarkedWhole = ({ parts, marks }: IndexFiles, basis: SearchBasis): boolean =>
+export const isMarkedIntact = ({ parts, marks }: IndexFiles, basis: SearchBasis): boolean =>
   marks.includes(markOf(parts, basis));
 
 export class ContentIndex {
   private readonly directory: SharedDirectory;
   private readonly epoch: string;
-  private readonly folder: string;
+  private readonly indexDirectory: string;
   private readonly name = randomBytes(8).toString('hex');
   private readonly unwritten: string[] = [];
   private hasWritten = false;
@@ -66,11 +66,11 @@ export class ContentIndex {
   constructor(directory: SharedDirectory, epoch: string) {
     this.directory = directory;
     this.epoch = epoch;
-    this.folder = layout.contentIndex(epoch);
+    this.indexDirectory = layout.contentIndex(epoch);
   }
 
   async note(record: Result, output: string): Promise<void> {
-    const paths = contentsOf(record, output, await readOutcomeFields(record, output)).map(
+    const paths = storedContentsOf(record, output, await readOutcomeFields(record, output)).map(
       ({ path }) => `${dirname(path)}/${shortKey(basename(path))}`,
     );
     const cutLimit = cutLimitOf(record);
@@ -80,12 +80,12 @@ export class ContentIndex {
   }
 
   private async append(entries: string): Promise<void> {
-    const { directory, folder } = this;
+    const { directory, indexDirectory } = this;
     // Do not recreate the job's directory if `gc` has removed it in the meantime.
     if (directory.listFresh(layout.state(this.epoch)) === null) return;
-    await directory.makeDirectory(folder);
+    await directory.makeDirectory(indexDirectory);
     await directory.append(
-      `${folder}/${this.name}`,
+      `${indexDirectory}/${this.name}`,
       Buffer.from(`${checksumOf(entries)}:${entries}\n`),
     );
     this.hasWritten = true;
@@ -93,10 +93,10 @@ export class ContentIndex {
 
   /** Lists the current index files and markers. */
   list(): IndexFiles {
-    const names = this.directory.listFresh(this.folder) ?? [];
+    const names = this.directory.listFresh(this.indexDirectory) ?? [];
     return {
-      parts: names.filter((name) => !name.startsWith(WHOLE)),
-      marks: names.filter((name) => name.startsWith(WHOLE)),
+      parts: names.filter((name) => !name.startsWith(INTACT_MARKER_PREFIX)),
+      marks: names.filter((name) => name.startsWith(INTACT_MARKER_PREFIX)),
     };
   }
 
@@ -104,14 +104,14 @@ export class ContentIndex {
    * Records that a search found nothing lost. `used` lists the index files that existed when the
    * search started, so the marker is invalid if `discard` has been called since.
    */
-  async markWhole(used: IndexFiles, basis: SearchBasis): Promise<void> {
-    const { directory, folder } = this;
+  async markIntact(used: IndexFiles, basis: SearchBasis): Promise<void> {
+    const { directory, indexDirectory } = this;
     const parts = [...new Set([...used.parts, ...(this.hasWritten ? [this.name] : [])])].sort();
     // A job without an index is so small that each search can read its records.
     if (parts.length === 0) return;
     try {
-      for (const name of used.marks) await directory.remove(`${folder}/${name}`);
-      await directory.append(`${folder}/${markOf(parts, basis)}`, new Uint8Array());
+      for (const name of used.marks) await directory.remove(`${indexDirectory}/${name}`);
+      await directory.append(`${indexDirectory}/${markOf(parts, basis)}`, new Uint8Array());
     } catch (error) {
       ignoreFailure(error);
     }
@@ -119,7 +119,7 @@ export class ContentIndex {
 
   *entries({ parts }: IndexFiles): Generator<Entry> {
     for (const name of parts) {
-      const reading = this.directory.examine(`${this.folder}/${name}`, SNAPSHOT_BYTES_MAX);
+      const reading = this.directory.examine(`${this.indexDirectory}/${name}`, SNAPSHOT_BYTES_MAX);
       for (const line of reading.kind === 'bytes' ? linesOfTable(reading.bytes) : []) {
         const [checksum, entries] = Buffer.from(line).toString('latin1').trimEnd().split(':');
         if (entries === undefined || checksum !== checksumOf(entries)) continue;
@@ -137,7 +137,7 @@ export class ContentIndex {
    * damaged record, because directory listings cannot reveal damage.
    */
   async discard(): Promise<void> {
-    for (const name of this.directory.listFresh(this.folder) ?? [])
-      await this.directory.remove(`${this.folder}/${name}`).catch(ignoreFailure);
+    for (const name of this.directory.listFresh(this.indexDirectory) ?? [])
+      await this.directory.remove(`${this.indexDirectory}/${name}`).catch(ignoreFailure);
   }
 }

@@ -1,5 +1,5 @@
 /** The stored files that belong to a result. */
-import { PYTHON_FOLDER, pickleNameIn } from '../../base/records/items/python-call.ts';
+import { PYTHON_DIRECTORY, pickleNameIn } from '../../base/records/items/python-call.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { Result } from '../../base/records/result.ts';
 import { outcomeFieldsOf } from './pickles.ts';
@@ -18,13 +18,15 @@ const STREAMS = { stdout: 'its standard output', stderr: 'its standard error' } 
 
 /** The file that holds the return value or exception of a Python call. */
 const pickleOf = (name: string | undefined): StoredContent[] =>
-  name === undefined ? [] : [{ path: `${PYTHON_FOLDER}/${name}`, label: 'the file of its value' }];
+  name === undefined
+    ? []
+    : [{ path: `${PYTHON_DIRECTORY}/${name}`, label: 'the file of its value' }];
 
 /**
  * Lists the stored files of a result. For a Python call, pass the parsed last line of its output as
  * `fields` if you already have it, to avoid reading it again.
  */
-export const contentsOf = (
+export const storedContentsOf = (
   record: Result,
   output: string,
   fields = outcomeFieldsOf(record, output),

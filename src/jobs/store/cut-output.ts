@@ -6,7 +6,7 @@ import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { tailOf } from '../../base/records/output-cut.ts';
 import { inlineBytesOf, isCut, type Result } from '../../base/records/result.ts';
 
-export const CUT: Loss = {
+export const TRUNCATED_OUTPUT: Loss = {
   state: 'lost',
   reason: 'its output was cut, and --max-output now keeps more',
 };

@@ -10,8 +10,8 @@ import { freshStatus, isSameFile, modifiedUsOf } from '../../host/fs/file-stamp.
 import { storeError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
-import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
-import { COPIED_BYTES_MAX, digestOfFile } from './file-digests.ts';
+import { DAMAGED_SUFFIX, outputLayout } from '../../base/records/output-layout.ts';
+import { SMALL_CONTENT_BYTES_MAX, digestOfFile } from './file-digests.ts';
 import type { ContentName, Result } from '../../base/records/result.ts';
 
 export const IS_DAMAGED = 'is damaged';
@@ -21,7 +21,7 @@ export const IS_MISSING = 'is missing';
  * Whether the file still has its recorded size and modification time. If so, a caller that only
  * links the file can skip reading it.
  */
-export const hasStamp = (
+export const matchesRecordedStatus = (
   status: BigIntStats,
   { bytes, modifiedUs }: { readonly bytes?: number; readonly modifiedUs?: number | undefined },
 ): boolean => Number(status.size) === bytes && modifiedUsOf(status) === modifiedUs;
@@ -30,14 +30,14 @@ export const hasStamp = (
  * Renames a damaged file. `read` is the file's status when it was read, and is used to check that
  * no run has replaced the file since.
  */
-const setAside = (path: string, read: BigIntStats | null): void => {
+const renameDamaged = (path: string, read: BigIntStats | null): void => {
   // The rename fails if the job belongs to another user. Each reader then has to detect the damage
   // itself.
   unlessFailing(() => {
     // Refresh the directory first. If an export still links to the old file, an NFS client may
     // resolve the name to that file from its cache, while the rename would move the replacement.
     freshStatus(dirname(path));
-    if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_ENDING);
+    if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_SUFFIX);
   });
 };
 
@@ -52,17 +52,17 @@ const WRITTEN_WITHIN_MS = 60_000;
  * include the modification time of these files, so a large file is hashed only if its size is wrong
  * or it was modified after its command ended.
  */
-export const isWholeStream = (output: string, result: Result, file: ContentName): boolean => {
+export const isStreamIntact = (output: string, result: Result, file: ContentName): boolean => {
   const path = join(output, outputLayout.file(file.sha256));
   const status = freshStatus(path);
   if (status === null) return false;
   const latestMs = (result.startedAt ?? 0) + result.durationMs + WRITTEN_WITHIN_MS;
   const isUntouched = Number(status.size) === file.bytes && modifiedUsOf(status) <= latestMs * 1000;
-  if (isUntouched && file.bytes > COPIED_BYTES_MAX) return true;
+  if (isUntouched && file.bytes > SMALL_CONTENT_BYTES_MAX) return true;
   const digest = digestOfFile(path, Number(status.size));
   if (digest === null) return false;
   if (file.sha256.startsWith(digest)) return true;
-  setAside(path, status);
+  renameDamaged(path, status);
   return false;
 };
 
@@ -70,7 +70,7 @@ export const isWholeStream = (output: string, result: Result, file: ContentName)
  * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to a description
  * such as "is damaged". Throws on a file system failure, because the file itself may be intact.
  */
-export const faultOfContent = async (
+export const verifyContent = async (
   path: string,
   digest: string,
   onStatus: (status: BigIntStats) => void = () => undefined,
@@ -84,9 +84,9 @@ export const faultOfContent = async (
 };
 
 /** Applies `verifyContent` to a stored file, and renames the file if it is damaged. */
-export const faultOfFile = async (path: string): Promise<string | null> => {
+export const verifyStoredFile = async (path: string): Promise<string | null> => {
   let read: BigIntStats | null = null;
-  const fault = await faultOfContent(path, basename(path), (status) => (read = status));
-  if (fault === IS_DAMAGED) setAside(path, read);
-  return fault === IS_MISSING && existsSync(path + DAMAGED_ENDING) ? IS_DAMAGED : fault;
+  const problem = await verifyContent(path, basename(path), (status) => (read = status));
+  if (problem === IS_DAMAGED) renameDamaged(path, read);
+  return problem === IS_MISSING && existsSync(path + DAMAGED_SUFFIX) ? IS_DAMAGED : problem;
 };

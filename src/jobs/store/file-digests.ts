@@ -8,7 +8,7 @@ import { withFileSync } from '../../host/fs/descriptors.ts';
  * Files up to this size are copied rather than linked. Users tend to edit small files, and an edit
  * through a link would affect every item that shares the content. Copying small files is cheap.
  */
-export const COPIED_BYTES_MAX = 1024 * 1024;
+export const SMALL_CONTENT_BYTES_MAX = 1024 * 1024;
 
 const CHUNK_BYTES = 1024 * 1024;
 

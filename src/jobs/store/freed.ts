@@ -20,10 +20,10 @@ export type Freed = Readonly<Record<Kind, ShortKeys>>;
  * The part of a freed output that `results` still needs: the last line as displayed, and the
  * untruncated line if it contains fields.
  */
-export type KeptLine = readonly [shown: string, object: string | null];
+export type RetainedLine = readonly [shown: string, object: string | null];
 
-export const freedLine = (kind: Kind, key: string, kept?: KeptLine): string =>
-  kept === undefined ? `${kind} ${key}\n` : `${kind} ${key} ${JSON.stringify(kept)}\n`;
+export const formatFreedLine = (kind: Kind, key: string, retained?: RetainedLine): string =>
+  retained === undefined ? `${kind} ${key}\n` : `${kind} ${key} ${JSON.stringify(retained)}\n`;
 
 export const readFreedLines = (output: Output): string[] =>
   Array.from(
@@ -41,13 +41,13 @@ export const readFreed = (output: Output): Freed => {
 };
 
 /** The last lines of freed output, by the key of the attempt. */
-export const readKeptLines = (output: Output): Map<string, KeptLine> => {
-  const lines = new Map<string, KeptLine>();
+export const readRetainedLines = (output: Output): Map<string, RetainedLine> => {
+  const lines = new Map<string, RetainedLine>();
   for (const line of readFreedLines(output)) {
     const [, key, json = 'null'] = /^files (\w+) (.*)/s.exec(line) ?? [];
-    const kept = parseJson(json);
-    if (key !== undefined && Array.isArray(kept))
-      lines.set(key, [String(kept[0]), typeof kept[1] === 'string' ? kept[1] : null]);
+    const retained = parseJson(json);
+    if (key !== undefined && Array.isArray(retained))
+      lines.set(key, [String(retained[0]), typeof retained[1] === 'string' ? retained[1] : null]);
   }
   return lines;
 };

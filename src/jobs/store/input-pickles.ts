@@ -2,7 +2,11 @@
 import { join } from 'node:path';
 import { readFilePart } from '../../host/fs/read.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { callOf, pickleNameIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import {
+  pythonCallOf,
+  pickleNameIn,
+  PYTHON_DIRECTORY,
+} from '../../base/records/items/python-call.ts';
 
 /**
  * Matches a reference from one pickle to another file: an initializer or a shared array. A function
@@ -18,15 +22,15 @@ type Role = 'function' | 'arguments' | 'initializer' | 'shared array';
 export class InputPickles {
   /** The role of each file found so far, by file name. */
   readonly roles = new Map<string, Role>();
-  private readonly folder: string;
+  private readonly directory: string;
 
   constructor(output: string) {
-    this.folder = join(output, PYTHON_FOLDER);
+    this.directory = join(output, PYTHON_DIRECTORY);
   }
 
   /** Yields the files that the call needs, except those already yielded for another call. */
-  *newIn(input: { readonly parameters?: Parameters | undefined }): Generator<string> {
-    const call = callOf(input);
+  *findNewFiles(input: { readonly parameters?: Parameters | undefined }): Generator<string> {
+    const call = pythonCallOf(input);
     if (call === null) return;
     yield* this.withReferences(call.function, 'function');
     const name = pickleNameIn(call.arguments);
@@ -41,7 +45,8 @@ export class InputPickles {
     yield name;
     if (role === 'shared array') return;
     for (let offset = 0; ; offset += CHUNK_BYTES - OVERLAP_BYTES) {
-      const chunk = readFilePart(join(this.folder, name), offset, CHUNK_BYTES) ?? Buffer.alloc(0);
+      const chunk =
+        readFilePart(join(this.directory, name), offset, CHUNK_BYTES) ?? Buffer.alloc(0);
       yield* this.referencesIn(chunk);
       if (chunk.length < CHUNK_BYTES) return;
     }

@@ -24,14 +24,21 @@ import type { Result } from '../../base/records/result.ts';
 import { ResultRecords } from './records.ts';
 import {
   ENTRIES_PER_LINE,
-  isMarkedWhole,
+  isMarkedIntact,
   type ContentIndex,
   type IndexFiles,
 } from './content-index.ts';
-import { contentsOf } from './contents.ts';
-import { CUT, cutLimitOf } from './cut-output.ts';
-import { FREED, LOST_RECORD, Losses, NEEDED, REPLACED, storedNames } from './lost-results.ts';
-import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
+import { storedContentsOf } from './contents.ts';
+import { TRUNCATED_OUTPUT, cutLimitOf } from './cut-output.ts';
+import {
+  FREED,
+  LOST_RECORD,
+  Losses,
+  NEEDED,
+  REMOVED_AS_REPLACED,
+  storedNames,
+} from './lost-results.ts';
+import { attemptKey, ShortKeys, type AttemptIdentity } from './short-keys.ts';
 import { listStore } from './store-names.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
@@ -77,7 +84,7 @@ class Search {
   readonly #losses: Losses;
   readonly #records: ResultRecords;
   /** The indexed attempts, split into those whose files all appear in the listings and the rest. */
-  readonly #whole = new ShortKeys();
+  readonly #intact = new ShortKeys();
   readonly #lacking = new ShortKeys();
   /**
    * The attempts with truncated output. A run with a higher `--max-output` counts them as lost, so
@@ -94,15 +101,15 @@ class Search {
     this.#records = new ResultRecords(output);
   }
 
-  async sortIndexed(files: IndexFiles): Promise<void> {
+  async classifyIndexed(files: IndexFiles): Promise<void> {
     let count = 0;
     try {
       for (const { key, paths, cutLimit } of this.#job.index.entries(files)) {
         if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
         if (cutLimit !== Infinity) this.#cut.add(key);
-        const isWhole =
+        const isIntact =
           this.#job.streamBytesMax <= cutLimit && paths.every((path) => this.#isListed(path));
-        (isWhole ? this.#whole : this.#lacking).add(key);
+        (isIntact ? this.#intact : this.#lacking).add(key);
       }
     } catch (error) {
       // The remaining records are read individually, so a persistent storage error is reported
@@ -114,33 +121,33 @@ class Search {
   async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
     await this.#records.indexTables();
     const lanes = lanesFor(callsFor(this.#output.root));
-    const doubtful: Attempt[] = [];
-    const judgeDoubtful = async (): Promise<void> => {
+    const doubtful: AttemptIdentity[] = [];
+    const checkDoubtful = async (): Promise<void> => {
       const attempts = doubtful.splice(0);
-      const all = await mapConcurrently(attempts, lanes, (attempt) => this.#judge(attempt));
+      const all = await mapConcurrently(attempts, lanes, (attempt) => this.#checkAttempt(attempt));
       for (const [at, found] of all.entries())
-        if (found !== null) losses.set((attempts[at] as Attempt).item, found);
+        if (found !== null) losses.set((attempts[at] as AttemptIdentity).item, found);
       await yieldIfDue();
     };
     let count = 0;
     for (const [item, { grants, record }] of withProgress('checking results', items.done())) {
       if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
       const attempt = { epoch: this.#job.epoch, item, token: grants };
-      if (record === '' || this.#isPlainlyWhole(attempt)) continue;
-      if (doubtful.push(attempt) === ITEMS_PER_PAUSE) await judgeDoubtful();
+      if (record === '' || this.#isKnownIntact(attempt)) continue;
+      if (doubtful.push(attempt) === ITEMS_PER_PAUSE) await checkDoubtful();
     }
-    await judgeDoubtful();
+    await checkDoubtful();
   }
 
-  #isPlainlyWhole(attempt: Attempt): boolean {
+  #isKnownIntact(attempt: AttemptIdentity): boolean {
     const key = attemptKey(attempt);
     this.isConfirmed &&= !this.#cut.has(key);
     // Errors are ignored here, because the full check of this attempt will hit the same error and
     // handle it.
-    return this.#whole.has(key) && unlessExpectedFailure(() => this.#hasRecord(attempt)) === true;
+    return this.#intact.has(key) && unlessExpectedFailure(() => this.#hasRecord(attempt)) === true;
   }
 
-  async #judge(attempt: Attempt): Promise<Found | null> {
+  async #checkAttempt(attempt: AttemptIdentity): Promise<Found | null> {
     try {
       return await this.#lossOf(attempt);
     } catch (error) {
@@ -153,31 +160,31 @@ class Search {
     }
   }
 
-  async #lossOf(attempt: Attempt): Promise<Found | null> {
+  async #lossOf(attempt: AttemptIdentity): Promise<Found | null> {
     const { index, extendsIndex } = this.#job;
     const { freed } = this.#losses;
     const { token } = attempt;
     const key = attemptKey(attempt);
     const isReplaced = freed.replaced.has(key);
-    if (isReplaced && !this.#hasRecord(attempt)) return { token, loss: REPLACED };
+    if (isReplaced && !this.#hasRecord(attempt)) return { token, loss: REMOVED_AS_REPLACED };
     if (this.#lacking.has(key) && freed.files.has(key) && !isReplaced && this.#hasRecord(attempt))
       return { token, loss: FREED };
     const record = await this.#read(attempt);
-    const loss = this.#losses.ofRecord(record);
+    const loss = this.#losses.checkRecord(record);
     if (record === null) return loss && { token, loss };
     const { root } = this.#output;
-    this.isConfirmed &&= contentsOf(record, root).every(({ path }) => this.#isListed(path));
+    this.isConfirmed &&= storedContentsOf(record, root).every(({ path }) => this.#isListed(path));
     const cutLimit = cutLimitOf(record);
     this.isConfirmed &&= cutLimit === Infinity;
-    const isIndexed = this.#whole.has(key) || this.#lacking.has(key);
+    const isIndexed = this.#intact.has(key) || this.#lacking.has(key);
     // Do not index a lost result. The missing file may have referred to other files, so the entry
     // could be incomplete.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
-    const found = loss ?? (this.#job.streamBytesMax > cutLimit ? CUT : null);
+    const found = loss ?? (this.#job.streamBytesMax > cutLimit ? TRUNCATED_OUTPUT : null);
     return found && { token, loss: found, name: record.name };
   }
 
-  async #read(attempt: Attempt): Promise<Result | null> {
+  async #read(attempt: AttemptIdentity): Promise<Result | null> {
     const [published = null] = await this.#records.readFinished([attempt]);
     // A record that is not at its published location may be in a directory that was not listed,
     // such as `history/`.
@@ -189,7 +196,7 @@ class Search {
     return this.#records.ofFinished(attempt);
   }
 
-  #hasRecord(attempt: Attempt): boolean {
+  #hasRecord(attempt: AttemptIdentity): boolean {
     if (this.#records.linesOf(attempt, 'done').length > 0) return true;
     const path = outputLayout.result(attempt.item);
     return this.#listings.listsRecords ? this.#isListed(path) : this.#losses.isListed(path);
@@ -206,7 +213,7 @@ const fillsIndexLine = (items: FinishedItems): boolean => {
   return false;
 };
 
-const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> => {
+const markNeededAsLost = async (losses: Map<string, Found>, job: Job): Promise<void> => {
   let needed: ShortKeys | undefined;
   for (const [item, found] of losses) {
     if (found.loss !== FREED) continue;
@@ -221,7 +228,7 @@ const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> 
  * truncated or modified also counts as lost, so that `--rerun changed` repairs a whole pipeline.
  * The output directory need not exist.
  */
-export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
+export const findStoreLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
   const losses = new Map<string, Found>();
   for (const [item, { phase, grants: token, reason }] of items.failed())
     if (phase === 'failed' && [NOT_RUN, NOT_COUNTED].some((mark) => reason.startsWith(mark)))
@@ -234,16 +241,16 @@ export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAt
   const folders = new Map<string, ShortKeys>();
   const store = await listStore(
     output.root,
-    (folder, names) => folders.set(folder, storedNames(names)),
+    (directory, names) => folders.set(directory, storedNames(names)),
     listsRecords,
   );
-  if (store !== null && isMarkedWhole(files, { attempts, store })) return losses;
+  if (store !== null && isMarkedIntact(files, { attempts, store })) return losses;
   const search = new Search(job, output, { folders, listsRecords });
-  await search.sortIndexed(files);
+  await search.classifyIndexed(files);
   await search.addLosses(items, losses);
-  await raiseNeeded(losses, job);
-  const isWhole = losses.size === notRun && search.isConfirmed;
-  if (job.extendsIndex && isWhole && store !== null && attempts === items.digest())
-    await job.index.markWhole(files, { attempts, store });
+  await markNeededAsLost(losses, job);
+  const isIntact = losses.size === notRun && search.isConfirmed;
+  if (job.extendsIndex && isIntact && store !== null && attempts === items.digest())
+    await job.index.markIntact(files, { attempts, store });
   return losses;
 };

@@ -8,10 +8,10 @@ import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import type { Loss } from '../../base/ports/store.ts';
 import type { OutcomeFields } from '../../base/records/items/python-call.ts';
-import { DAMAGED_ENDING } from '../../base/records/output-layout.ts';
+import { DAMAGED_SUFFIX } from '../../base/records/output-layout.ts';
 import type { Result } from '../../base/records/result.ts';
-import { contentsOf } from './contents.ts';
-import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
+import { storedContentsOf } from './contents.ts';
+import { attemptKey, ShortKeys, type AttemptIdentity } from './short-keys.ts';
 import { readFreed, type Freed } from './freed.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
@@ -21,7 +21,7 @@ export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing
  * Such a result is shown as freed while its item is not current, and as lost once a run selects the
  * item again.
  */
-export const REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
+export const REMOVED_AS_REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
 export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };
 
@@ -46,37 +46,39 @@ export class Losses {
   }
 
   /** `record` is null if it could not be read. Returns null if nothing is missing. */
-  ofRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
+  checkRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
     if (record === null) return LOST_RECORD;
     // A file may have been stored since its directory was listed.
-    const missing = contentsOf(record, this.output.root, fields).find(
+    const missing = storedContentsOf(record, this.output.root, fields).find(
       ({ path }) => !this.isListed(path) && !this.exists(path),
     );
     if (missing === undefined) return null;
-    const fault = this.exists(missing.path + DAMAGED_ENDING) ? 'damaged' : 'missing';
-    return this.explain(record, `${missing.label} is ${fault}`);
+    const problem = this.exists(missing.path + DAMAGED_SUFFIX) ? 'damaged' : 'missing';
+    return this.explain(record, `${missing.label} is ${problem}`);
   }
 
-  /** Fetches from a server the listings that `ofRecord` would block for. */
+  /** Fetches from a server the listings that `checkRecord` would block for. */
   async prefetch(record: Result | null, fields?: OutcomeFields | null): Promise<void> {
     const prefetcher = this.output.prefetcher();
     if (record === null || prefetcher === null) return;
-    const folders = contentsOf(record, this.output.root, fields).map(({ path }) => dirname(path));
-    for (const folder of new Set(folders))
+    const folders = storedContentsOf(record, this.output.root, fields).map(({ path }) =>
+      dirname(path),
+    );
+    for (const directory of new Set(folders))
       await this.listing.run(async () => {
-        const names = this.listings.has(folder)
+        const names = this.listings.has(directory)
           ? null
-          : await withResultSlot(() => prefetcher.list(folder));
-        if (names !== null) this.listings.set(folder, storedNames(names));
-      }, folder);
+          : await withResultSlot(() => prefetcher.list(directory));
+        if (names !== null) this.listings.set(directory, storedNames(names));
+      }, directory);
   }
 
   /**
    * Classifies an attempt that is missing a file. `reason` is used unless `gc` removed the file.
    */
-  explain(attempt: Attempt, reason: string): Loss {
+  explain(attempt: AttemptIdentity, reason: string): Loss {
     const key = attemptKey(attempt);
-    if (this.freed.replaced.has(key)) return REPLACED;
+    if (this.freed.replaced.has(key)) return REMOVED_AS_REPLACED;
     return this.freed.files.has(key) ? FREED : { state: 'lost', reason };
   }
 
@@ -90,9 +92,9 @@ export class Losses {
 
   /** Whether the path appears in the listing of its directory, which is read on first use. */
   isListed(path: string): boolean {
-    const folder = dirname(path);
-    if (!this.listings.has(folder))
-      this.listings.set(folder, storedNames(this.output.listFresh(folder) ?? []));
-    return this.listings.get(folder)?.has(basename(path)) === true;
+    const directory = dirname(path);
+    if (!this.listings.has(directory))
+      this.listings.set(directory, storedNames(this.output.listFresh(directory) ?? []));
+    return this.listings.get(directory)?.has(basename(path)) === true;
   }
 }

@@ -16,17 +16,17 @@ import { ShortKeys } from './short-keys.ts';
 const OWN_NAME = randomBytes(8).toString('hex');
 
 /** Resolves to false if the job is not writable, for example because it belongs to another user. */
-export const noteNeeded = async (
+export const recordNeeded = async (
   directory: SharedDirectory,
   epoch: string,
   keys: readonly string[],
 ): Promise<boolean> => {
-  const folder = layout.neededResults(epoch);
+  const neededDirectory = layout.neededResults(epoch);
   try {
     // Do not recreate the job's directory if `gc` has removed it in the meantime.
     if (directory.listFresh(layout.state(epoch)) === null) return false;
-    await directory.makeDirectory(folder);
-    await directory.append(`${folder}/${OWN_NAME}`, Buffer.from(`\n${keys.join('\n')}\n`));
+    await directory.makeDirectory(neededDirectory);
+    await directory.append(`${neededDirectory}/${OWN_NAME}`, Buffer.from(`\n${keys.join('\n')}\n`));
     return true;
   } catch (error) {
     if (isExpectedFailure(error)) return false;
@@ -35,12 +35,15 @@ export const noteNeeded = async (
 };
 
 export const readNeeded = async (directory: SharedDirectory, epoch: string): Promise<ShortKeys> => {
-  const folder = layout.neededResults(epoch);
+  const neededDirectory = layout.neededResults(epoch);
   const needed = new ShortKeys();
-  const derived = await listInJob(directory, epoch, dirname(folder));
-  const names = derived?.includes(basename(folder)) === true ? directory.listFresh(folder) : null;
+  const derived = await listInJob(directory, epoch, dirname(neededDirectory));
+  const names =
+    derived?.includes(basename(neededDirectory)) === true
+      ? directory.listFresh(neededDirectory)
+      : null;
   for (const name of names ?? []) {
-    const reading = directory.examine(`${folder}/${name}`, TABLE_BYTES_MAX);
+    const reading = directory.examine(`${neededDirectory}/${name}`, TABLE_BYTES_MAX);
     const text = reading.kind === 'bytes' ? Buffer.from(reading.bytes).toString('latin1') : '';
     for (const [key] of text.matchAll(/^[0-9a-f]{13}$/gm)) needed.add(key);
   }

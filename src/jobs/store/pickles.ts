@@ -2,19 +2,19 @@
 import { basename, join } from 'node:path';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
 import { lastLinesOf, readLastLines } from '../../host/fs/tail.ts';
-import type { Finding } from '../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../base/records/inspection.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import {
-  callOf,
+  pythonCallOf,
   generationIn,
   identityIn,
   OUTCOME_BYTES_MAX,
-  outcomeFieldsIn,
+  parseOutcomeFields,
   pickleNameIn,
-  PYTHON_FOLDER,
+  PYTHON_DIRECTORY,
   type OutcomeFields,
 } from '../../base/records/items/python-call.ts';
-import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
+import { DAMAGED_SUFFIX, outputLayout } from '../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import { digestOfFile } from './file-digests.ts';
 import { InputPickles } from './input-pickles.ts';
@@ -24,12 +24,12 @@ import { InputPickles } from './input-pickles.ts';
  * is not for a call, or the line cannot be read.
  */
 export const outcomeFieldsOf = (record: Result | null, output: string): OutcomeFields | null => {
-  if (record === null || callOf(record) === null) return null;
+  if (record === null || pythonCallOf(record) === null) return null;
   const { file } = record.stdout;
   const lines = file
     ? lastLinesOf(join(output, outputLayout.file(file.sha256)), OUTCOME_BYTES_MAX)
     : inlineBytesOf(record.stdout).toString().trimEnd().split('\n');
-  return outcomeFieldsIn(lines.at(-1) ?? '');
+  return parseOutcomeFields(lines.at(-1) ?? '');
 };
 
 /** Like `outcomeFieldsOf`, but uses blocking I/O only on a local disk. */
@@ -38,9 +38,11 @@ export const readOutcomeFields = async (
   output: string,
 ): Promise<OutcomeFields | null> => {
   const { file } = record.stdout;
-  if (!file || callOf(record) === null) return outcomeFieldsOf(record, output);
+  if (!file || pythonCallOf(record) === null) return outcomeFieldsOf(record, output);
   const path = join(output, outputLayout.file(file.sha256));
-  return outcomeFieldsIn((await readLastLines(path, file.bytes, OUTCOME_BYTES_MAX))?.at(-1) ?? '');
+  return parseOutcomeFields(
+    (await readLastLines(path, file.bytes, OUTCOME_BYTES_MAX))?.at(-1) ?? '',
+  );
 };
 
 /**
@@ -54,16 +56,16 @@ export const packedResultOf = (record: Result | null, output: string): string | 
  * Returns '' if the file is intact, and otherwise describes the problem. The size of a pickle is
  * not recorded, so the whole file is hashed.
  */
-const pickleFault = (path: string): string => {
+const verifyPickle = (path: string): string => {
   const status = freshStatus(path);
   if (status === null)
-    return freshStatus(path + DAMAGED_ENDING) === null ? 'is missing' : 'is damaged';
+    return freshStatus(path + DAMAGED_SUFFIX) === null ? 'is missing' : 'is damaged';
   const digest = digestOfFile(path, Number(status.size));
   if (digest === null) return 'cannot be read';
   return digest === basename(path) ? '' : 'is damaged';
 };
 
-interface Needs {
+interface CallFiles {
   readonly call: string;
   readonly generation: number;
   readonly parameters: ItemState['parameters'];
@@ -80,7 +82,7 @@ export class PickleAudit {
    * Unfinished calls are indexed by item key. Results are indexed by call identity, which stays the
    * same across reruns.
    */
-  private readonly needs = new Map<string, Needs>();
+  private readonly needs = new Map<string, CallFiles>();
 
   constructor(output: string) {
     this.output = output;
@@ -95,7 +97,7 @@ export class PickleAudit {
   }
 
   private note(key: string, item: string, input: ItemState | Result, packed?: string): void {
-    const call = callOf(input);
+    const call = pythonCallOf(input);
     const generation = generationIn(item);
     if (call === null || generation < (this.needs.get(key)?.generation ?? 0)) return;
     const { name, parameters } = input;
@@ -107,19 +109,20 @@ export class PickleAudit {
     });
   }
 
-  findings(): Finding[] {
-    const findings: Finding[] = [];
+  findings(): InspectionFinding[] {
+    const findings: InspectionFinding[] = [];
     const checked = new Set<string>();
     const check = (call: string, role: string, name?: string): void => {
       if (name === undefined || checked.has(name)) return;
       checked.add(name);
-      const path = `${PYTHON_FOLDER}/${name}`;
-      const fault = pickleFault(join(this.output, path));
-      if (fault !== '') findings.push({ path, text: `${fault}: it holds the ${role} of ${call}` });
+      const path = `${PYTHON_DIRECTORY}/${name}`;
+      const problem = verifyPickle(join(this.output, path));
+      if (problem !== '')
+        findings.push({ path, text: `${problem}: it holds the ${role} of ${call}` });
     };
     const inputs = new InputPickles(this.output);
     for (const needs of this.needs.values()) {
-      for (const name of inputs.newIn(needs))
+      for (const name of inputs.findNewFiles(needs))
         check(needs.call, inputs.roles.get(name) as string, name);
       check(needs.call, 'result', needs.result);
     }

@@ -20,24 +20,27 @@ export const isLaterAttempt = (attempt: Attempt, than: Attempt): boolean =>
     : (attempt.startedAt ?? 0) > (than.startedAt ?? 0);
 
 /** Maps each item to the value that `select` returns for its latest attempt. */
-export const latestOf = <Found extends { readonly result: Attempt & Pick<Result, 'item'> }, Kept>(
+export const latestOf = <
+  Found extends { readonly result: Attempt & Pick<Result, 'item'> },
+  Selected,
+>(
   all: Iterable<Found>,
-  keep: (found: Found) => Kept,
-): Map<string, Kept> => {
+  select: (found: Found) => Selected,
+): Map<string, Selected> => {
   const attempts = new Map<string, Attempt>();
-  const latest = new Map<string, Kept>();
+  const latest = new Map<string, Selected>();
   for (const found of all) {
     const { item, epoch, token, startedAt = 0 } = found.result;
     const known = attempts.get(item);
     if (known !== undefined && isLaterAttempt(known, found.result)) continue;
     attempts.set(item, { epoch, token, startedAt });
-    latest.set(item, keep(found));
+    latest.set(item, select(found));
   }
   return latest;
 };
 
 /** Returns null unless the bytes are an intact record. */
-export const resultIn = (bytes: Uint8Array | null): Result | null => {
+export const parseResultOrNull = (bytes: Uint8Array | null): Result | null => {
   const opened = bytes === null ? null : openResult(bytes);
   return opened?.ok === true ? opened.value : null;
 };
@@ -46,7 +49,7 @@ export const resultIn = (bytes: Uint8Array | null): Result | null => {
 export const readResultFile = (
   output: Pick<TableFiles, 'readFresh'>,
   path: string,
-): Result | null => resultIn(output.readFresh(path, RESULT_BYTES_MAX));
+): Result | null => parseResultOrNull(output.readFresh(path, RESULT_BYTES_MAX));
 
 const isRecordPath = (path: string): boolean => /\/[0-9a-f]{64}\.json$/.test(path);
 

@@ -8,21 +8,21 @@ import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { PURGE_REMEDY, readRecordOnce } from '../../base/async/record-reader.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
-import { isToken } from '../../base/records/ids.ts';
+import { isHex256 } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { VIEW } from '../../base/records/record-kinds.ts';
 import { segmentStart } from '../../base/records/segment.ts';
 
-const LOOK_AGAIN_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
-const missingIn = (directory: RealDirectory): string | null => {
+const findMissingPart = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
   // A run creates `selections` after the view and the job record, so both must once have existed.
   // Skip epochs that contain a `views` directory: storage formats 1 to 4 moved the views there when
   // retiring a job.
   const epochs = list(layout.epochs).filter((epoch) => {
-    const names = isToken(epoch) ? list(layout.state(epoch)) : [];
+    const names = isHex256(epoch) ? list(layout.state(epoch)) : [];
     return names.includes('selections') && !names.includes(layout.views);
   });
   if (epochs.length === 0) return null;
@@ -44,9 +44,9 @@ const missingIn = (directory: RealDirectory): string | null => {
  * Describes what is missing from the coordination directory, or returns null. The answer may be
  * based on stale directory listings.
  */
-export const purgeSeenIn = (dir: string): string | null => {
+export const detectPurgeOnce = (dir: string): string | null => {
   // Ignore read errors here. They are reported when the directory is opened.
-  const missing = unlessExpectedFailure(() => missingIn(new RealDirectory(dir)));
+  const missing = unlessExpectedFailure(() => findMissingPart(new RealDirectory(dir)));
   return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
 };
 
@@ -55,19 +55,19 @@ export const purgeSeenIn = (dir: string): string | null => {
  * become visible.
  */
 export const findPurge = async (dir: string): Promise<string | null> => {
-  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
-    const text = purgeSeenIn(dir);
+  for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
+    const text = detectPurgeOnce(dir);
     if (text === null) return null;
     const isLocal = new RealDirectory(dir).keepsOwnTime();
-    if (waitedMs >= (isLocal ? LOOK_AGAIN_MS : VISIBILITY_TIMEOUT_MS)) return text;
-    await sleep(LOOK_AGAIN_MS);
+    if (waitedMs >= (isLocal ? POLL_INTERVAL_MS : VISIBILITY_TIMEOUT_MS)) return text;
+    await sleep(POLL_INTERVAL_MS);
   }
 };
 
 export const purgeError = (text: string): FlockstepError =>
   new FlockstepError('E_DIRECTORY', `${text}; restore it from a backup, or ${PURGE_REMEDY}`);
 
-export const refusePurged = async (dir: string): Promise<void> => {
+export const throwIfPurged = async (dir: string): Promise<void> => {
   const text = await findPurge(dir);
   if (text !== null) throw purgeError(text);
 };

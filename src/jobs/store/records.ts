@@ -17,13 +17,13 @@ import { outputLayout, StageLayout, stageLayouts } from '../../base/records/outp
 import {
   parseInlineResult,
   RESULT_BYTES_MAX,
-  stagedOf,
+  stagedFilesOf,
   type Result,
 } from '../../base/records/result.ts';
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
 import { TableReader } from './table-reader.ts';
 import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
-import { latestOf, readResultFile, resultIn } from './published.ts';
+import { latestOf, readResultFile, parseResultOrNull } from './published.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
@@ -79,7 +79,7 @@ export class ResultRecords {
     const path = this.#output.hostPath(row.path);
     if (callsFor(path).isQuick) return this.of(row);
     await renewDirectoryAsync(dirname(path));
-    return resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
+    return parseResultOrNull(await readWholeFile(path, RESULT_BYTES_MAX));
   }
 
   /** Fetches the files that `of` is about to read. */
@@ -89,8 +89,8 @@ export class ResultRecords {
     const paths = rows.flatMap(({ path }) =>
       path === null || path.endsWith('.jsonl') ? [] : path,
     );
-    await forEachConcurrently(new Set(paths.map(dirname)), lanes, (folder) =>
-      renewDirectoryAsync(this.#output.hostPath(folder)),
+    await forEachConcurrently(new Set(paths.map(dirname)), lanes, (directory) =>
+      renewDirectoryAsync(this.#output.hostPath(directory)),
     );
     await this.ahead.load(paths, (path) => path);
   }
@@ -189,7 +189,7 @@ export class ResultRecords {
 
   async #readPublished(attempt: Attempt, status: Status): Promise<Result | null> {
     for (const line of this.linesOf(attempt, status)) {
-      const record = resultIn(await this.#reader.line(line));
+      const record = parseResultOrNull(await this.#reader.line(line));
       if (record?.item === attempt.item) return record;
     }
     return this.#readFile(attempt, fileOf(attempt, status));
@@ -197,13 +197,15 @@ export class ResultRecords {
 
   async #readFile(attempt: Attempt, file: string): Promise<Result | null> {
     const path = this.#output.hostPath(file);
-    const record = resultIn(await withResultSlot(() => readWholeFile(path, RESULT_BYTES_MAX)));
+    const record = parseResultOrNull(
+      await withResultSlot(() => readWholeFile(path, RESULT_BYTES_MAX)),
+    );
     return isOf(attempt, record) ? record : null;
   }
 
   /** Whether all files that the record refers to are in `files/`. */
   isPublished(record: Result): boolean {
-    return stagedOf(record).every(({ sha256 }) => this.#isVisible(outputLayout.file(sha256)));
+    return stagedFilesOf(record).every(({ sha256 }) => this.#isVisible(outputLayout.file(sha256)));
   }
 
   /**
@@ -214,7 +216,7 @@ export class ResultRecords {
     const published = outputLayout.file(sha256);
     if (this.#isVisible(published)) return this.#output.hostPath(published);
     const staged = stageLayouts(record.epoch).map(
-      (layout) => stagedOf(record, layout).find((file) => file.sha256 === sha256)?.path,
+      (layout) => stagedFilesOf(record, layout).find((file) => file.sha256 === sha256)?.path,
     );
     const paths = [...staged, published].filter((each) => typeof each === 'string');
     const path = paths.find((each) => this.#isVisible(each));
@@ -269,10 +271,10 @@ export class ResultRecords {
 
   /** Listing the directory also clears the NFS client's negative cache entry for the name. */
   #isListed(path: string): boolean {
-    const folder = dirname(path);
-    if (folder === '.') return this.#output.existsNow?.(path) ?? true;
-    const list = (): string[] | null => this.#output.listFresh(folder);
-    const names = list() ?? (this.#isListed(folder) ? list() : null);
-    return names?.includes(path.slice(folder.length + 1)) === true;
+    const directory = dirname(path);
+    if (directory === '.') return this.#output.existsNow?.(path) ?? true;
+    const list = (): string[] | null => this.#output.listFresh(directory);
+    const names = list() ?? (this.#isListed(directory) ? list() : null);
+    return names?.includes(path.slice(directory.length + 1)) === true;
   }
 }

@@ -3,15 +3,15 @@
  */
 import { hash } from 'node:crypto';
 import type { Result } from '../../base/records/result.ts';
-import { firstNot } from '../../base/records/binary-search.ts';
+import { partitionPoint } from '../../base/records/binary-search.ts';
 
 const DIGITS = 13;
 
-export type Attempt = Pick<Result, 'epoch' | 'item' | 'token'>;
+export type AttemptIdentity = Pick<Result, 'epoch' | 'item' | 'token'>;
 
 export const shortKey = (digest: string): string => digest.slice(0, DIGITS);
 
-export const attemptKey = ({ epoch, item, token }: Attempt): string =>
+export const attemptKey = ({ epoch, item, token }: AttemptIdentity): string =>
   shortKey(hash('sha256', `${epoch} ${item} ${token}`));
 
 /** Add all digests before querying the set, because the first `has` after an `add` sorts it. */
@@ -37,7 +37,7 @@ export class ShortKeys {
       this.isSorted = true;
     }
     const wanted = Number.parseInt(shortKey(digest), 16);
-    const index = firstNot(numbers.length, (at) => (numbers[at] as number) < wanted);
+    const index = partitionPoint(numbers.length, (at) => (numbers[at] as number) < wanted);
     return numbers[index] === wanted;
   }
 }

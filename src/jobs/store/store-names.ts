@@ -5,14 +5,14 @@ import { modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { FOLLOWING_FLAGS, isAbsent, withOpened } from '../../host/fs/read.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
 
-const FOLDER_NAME = /^[0-9a-f]{2}$/;
+const DIRECTORY_NAME = /^[0-9a-f]{2}$/;
 
-const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
+const listSorted = (calls: FileCalls, path: string): Promise<string[]> =>
   calls.readdir(path).then(
     (names) => names.sort(),
     (error: unknown) => {
@@ -25,7 +25,7 @@ const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
  * Returns a file's size and modification time. The file is opened because only that forces an NFS
  * client to fetch fresh attributes.
  */
-const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
+const readSizeAndTime = async (calls: FileCalls, path: string): Promise<string> => {
   const status = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat);
   return `${status.size} ${modifiedUsOf(status)}`;
 };
@@ -38,33 +38,33 @@ const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
  */
 export const listStore = async (
   output: string,
-  onFolder: (folder: string, names: readonly string[]) => void = () => undefined,
+  onDirectory: (directory: string, names: readonly string[]) => void = () => undefined,
   listsRecords = true,
 ): Promise<string | null> => {
   const calls = callsFor(output);
   const digestAt = async (path: string): Promise<string> => {
-    if (path.endsWith('.jsonl')) return stampOf(calls, `${output}/${path}`);
-    const names = await namesIn(calls, `${output}/${path}`);
-    onFolder(path, names);
+    if (path.endsWith('.jsonl')) return readSizeAndTime(calls, `${output}/${path}`);
+    const names = await listSorted(calls, `${output}/${path}`);
+    onDirectory(path, names);
     return hash('sha256', names.join('/'));
   };
-  const below = async (folder: string): Promise<string[]> =>
-    (await namesIn(calls, `${output}/${folder}`))
-      .filter((name) => FOLDER_NAME.test(name) || isTableName(name))
-      .map((name) => `${folder}/${name}`);
-  let isWhole = true;
+  const below = async (directory: string): Promise<string[]> =>
+    (await listSorted(calls, `${output}/${directory}`))
+      .filter((name) => DIRECTORY_NAME.test(name) || isTableName(name))
+      .map((name) => `${directory}/${name}`);
+  let isComplete = true;
   const noteFailure = (error: unknown): [] => {
     ignoreFailure(error);
-    isWhole = false;
+    isComplete = false;
     return [];
   };
   const tops = listsRecords ? [outputLayout.results, outputLayout.files] : [outputLayout.files];
-  const found = await Promise.all(tops.map((folder) => below(folder).catch(noteFailure)));
-  const paths = [PYTHON_FOLDER, ...found.flat()];
+  const found = await Promise.all(tops.map((directory) => below(directory).catch(noteFailure)));
+  const paths = [PYTHON_DIRECTORY, ...found.flat()];
   const digests: unknown[] = [];
   await forEachConcurrently(paths, lanesFor(calls), async (path, at) => {
     digests[at] = await digestAt(path).catch(noteFailure);
     await yieldIfDue();
   });
-  return isWhole ? hash('sha256', JSON.stringify([paths, digests])) : null;
+  return isComplete ? hash('sha256', JSON.stringify([paths, digests])) : null;
 };

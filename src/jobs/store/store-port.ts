@@ -4,7 +4,7 @@ import type { StorePort } from '../../base/ports/store.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { LogPorts } from '../../runner/steering/log.ts';
 import { ContentIndex } from './content-index.ts';
-import { findLosses } from './loss-search.ts';
+import { findStoreLosses } from './loss-search.ts';
 import { readNeeded } from './needed.ts';
 import { endRemoval } from './removal-fence.ts';
 
@@ -18,7 +18,7 @@ export const realStore = (
   { extendsIndex = false, streamBytesMax = 0 } = {},
 ): StorePort => ({
   findLosses: (epoch, items) =>
-    findLosses(items, {
+    findStoreLosses(items, {
       output,
       epoch,
       index: new ContentIndex(directory, epoch),

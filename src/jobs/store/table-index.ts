@@ -47,12 +47,12 @@ const highOf = (item: string): number => Number.parseInt(item.slice(5, 13), 16);
 const lowOf = (item: string): number => Number.parseInt(item.slice(-8), 16);
 const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;
 
-const tablesIn = (files: TableFiles, folder: string, epoch: string | null): string[] =>
-  (listEvenIfNew(files, folder) ?? [])
+const listTables = (files: TableFiles, directory: string, epoch: string | null): string[] =>
+  (listEvenIfNew(files, directory) ?? [])
     .filter((name) => isTableName(name, epoch))
-    .map((name) => `${folder}/${name}`);
+    .map((name) => `${directory}/${name}`);
 
-const partOf = (files: TableFiles, path: string, offset: number, length: number): Buffer => {
+const readChunk = (files: TableFiles, path: string, offset: number, length: number): Buffer => {
   const bytes =
     (files.readPart === undefined
       ? files.readFresh(path, TABLE_BYTES_MAX)?.subarray(offset, offset + length)
@@ -61,9 +61,9 @@ const partOf = (files: TableFiles, path: string, offset: number, length: number)
 };
 
 /** Yields a table in chunks of complete lines, starting at byte offset `start`. */
-function* partsFrom(files: TableFiles, path: string, start: number): Generator<Buffer> {
+function* readLineChunks(files: TableFiles, path: string, start: number): Generator<Buffer> {
   for (let [offset, wanted] = [start, WINDOW_BYTES]; ;) {
-    const part = partOf(files, path, offset, wanted);
+    const part = readChunk(files, path, offset, wanted);
     const end = part.lastIndexOf('\n') + 1;
     yield part.subarray(0, end);
     if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
@@ -93,10 +93,10 @@ export interface TabledResult {
 export function* readTables(
   files: TableFiles,
   epoch: string | null,
-  folder: 'results' | 'failures' = 'results',
+  directory: 'results' | 'failures' = 'results',
 ): Generator<TabledResult> {
-  for (const path of tablesIn(files, outputLayout[folder], epoch))
-    for (const part of partsFrom(files, path, 0))
+  for (const path of listTables(files, outputLayout[directory], epoch))
+    for (const part of readLineChunks(files, path, 0))
       for (const bytes of linesOfTable(part)) {
         const opened = openResult(bytes);
         if (opened.ok && opened.value.epoch === (epoch ?? opened.value.epoch))
@@ -129,7 +129,7 @@ export interface PartReader {
 
 export class TableIndex {
   readonly #files: TableFiles;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #tables: Table[] = [];
   readonly #pages: Uint32Array[] = [];
   /** The last line of each bucket, plus 1. */
@@ -137,9 +137,9 @@ export class TableIndex {
   #lines = 0;
   #isExpired = true;
 
-  constructor(files: TableFiles, folder: string) {
+  constructor(files: TableFiles, directory: string) {
     this.#files = files;
-    this.#folder = folder;
+    this.#directory = directory;
   }
 
   /** Whether there were no tables at the last update. */
@@ -186,7 +186,7 @@ export class TableIndex {
 
   #list(): void {
     const known = new Set(this.#tables.map(({ path }) => path));
-    for (const path of tablesIn(this.#files, this.#folder, null)) {
+    for (const path of listTables(this.#files, this.#directory, null)) {
       if (known.has(path)) continue;
       const window = { offset: 0, bytes: Buffer.alloc(0) };
       this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, newFrom: 0, window });
@@ -222,7 +222,7 @@ export class TableIndex {
 
   #scan(table: Table): void {
     table.newFrom = table.indexedBytes;
-    for (const part of partsFrom(this.#files, table.path, table.indexedBytes))
+    for (const part of readLineChunks(this.#files, table.path, table.indexedBytes))
       this.#addAll(table, part);
   }
 
@@ -263,7 +263,7 @@ export class TableIndex {
       // Commands finish out of order, so the next requested line is often slightly before this one.
       const from = Math.max(offset >= table.newFrom ? table.newFrom : 0, offset - WINDOW_BYTES / 2);
       const bytes = offset - from + Math.max(length, WINDOW_BYTES);
-      window = { offset: from, bytes: partOf(this.#files, table.path, from, bytes) };
+      window = { offset: from, bytes: readChunk(this.#files, table.path, from, bytes) };
     }
     if (length <= WINDOW_BYTES) table.window = window;
     const start = offset - window.offset;

@@ -11,11 +11,11 @@ import { BoundedMap } from '../../base/async/bounded-map.ts';
 const BLOCK_BYTES = 64 * 1024;
 /** Each read extends this far into the next block, to cover a line that crosses the boundary. */
 const OVERLAP_BYTES = 4 * 1024;
-const BLOCKS_KEPT = 64;
+const CACHED_BLOCKS_MAX = 64;
 
 export class TableReader implements PartReader {
   readonly #output: Pick<SharedDirectory, 'hostPath'>;
-  readonly #blocks = new BoundedMap<Promise<Buffer>>(BLOCKS_KEPT);
+  readonly #blocks = new BoundedMap<Promise<Buffer>>(CACHED_BLOCKS_MAX);
 
   constructor(output: Pick<SharedDirectory, 'hostPath'>) {
     this.#output = output;
@@ -36,7 +36,7 @@ export class TableReader implements PartReader {
   }
 
   #block(path: string, offset: number): Promise<Buffer> {
-    return this.#blocks.remembered(`${offset} ${path}`, () =>
+    return this.#blocks.getOrCompute(`${offset} ${path}`, () =>
       this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES),
     );
   }

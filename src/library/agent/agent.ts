@@ -31,7 +31,7 @@ import type { MasterEvent, MasterOutcome } from '../../coordinator/members/event
 import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
 import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';
 import { Group } from '../../coordinator/group/group.ts';
-import { Served } from '../../coordinator/group/served.ts';
+import { ServedProcedures } from '../../coordinator/group/served.ts';
 import { OpenMaps } from './open-maps.ts';
 import {
   AGENT_VERSION,
@@ -46,9 +46,13 @@ import {
 import { OpenRequests } from './open-requests.ts';
 import { ClientPool } from './pool.ts';
 import { deferred, limitTo } from '../../base/async/queues.ts';
-import { bytesOf, type WriteFile } from './completion.ts';
-import { whyInexact } from '../../coordinator/wire/exact-json.ts';
-import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
+import { decodeTextOrBase64, type WriteFile } from './completion.ts';
+import { validateJsonNumbers } from '../../coordinator/wire/exact-json.ts';
+import {
+  OperationWait,
+  ignoreRequestFailure,
+  type FailureReason,
+} from '../../coordinator/wire/wait.ts';
 import { describeLock } from '../../base/records/lock-names.ts';
 import { within } from '../../base/async/waiting.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
@@ -108,9 +112,9 @@ const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): vo
  * other members are waiting for are converted to failures instead: a response fails the call, and a
  * contribution fails the collective or `iterate` round.
  */
-const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
+const checkNumbers = (request: AgentRequest, line: string): AgentRequest => {
   const hasData = ['call', 'respond', 'exchange', 'iterate', 'send'].includes(request.type);
-  const why = hasData ? whyInexact(line) : '';
+  const why = hasData ? validateJsonNumbers(line) : '';
   if (why === '') return request;
   if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
   if (request.type === 'iterate')
@@ -127,16 +131,20 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
   return { type: 'refused', id, code, text, ...(reason !== undefined && { reason }) };
 };
 
-const waitOf = (request: OpenRequest, clock: Clock): Wait => {
+const waitOf = (request: OpenRequest, clock: Clock): OperationWait => {
   const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
   // Calls enforce their own deadline, so that a timeout can report whether the call was sent.
-  if (request.type === 'call') return new Wait(request.type, clock, undefined);
+  if (request.type === 'call') return new OperationWait(request.type, clock, undefined);
   if (request.type === 'lock') {
     // A deadline of 0 means "try once", which still has to wait for the root master's reply.
     const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
-    return new Wait(`the request for ${describeLock(request.name)}`, clock, limitMs);
+    return new OperationWait(`the request for ${describeLock(request.name)}`, clock, limitMs);
   }
-  return new Wait(request.type === 'exchange' ? request.kind : request.type, clock, deadlineMs);
+  return new OperationWait(
+    request.type === 'exchange' ? request.kind : request.type,
+    clock,
+    deadlineMs,
+  );
 };
 
 export class Agent {
@@ -148,7 +156,7 @@ export class Agent {
   private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
   private readonly maps: OpenMaps;
-  private readonly served: Served;
+  private readonly served: ServedProcedures;
   /** Null until the master has joined the group. */
   private group: Group | null = null;
   private readonly joined = deferred<Group>();
@@ -183,7 +191,7 @@ export class Agent {
     const { clock, outages, send, workers, writeFile } = this.world;
     this.pool = new ClientPool({ size: workers, clock, outages, send, writeFile });
     this.maps = new OpenMaps(this.pool, send);
-    this.served = new Served(send);
+    this.served = new ServedProcedures(send);
     this.ended = this.ending.promise;
   }
 
@@ -203,7 +211,7 @@ export class Agent {
     if (!parsed.ok) return this.refuseLine(parsed.reason, line ?? head);
     const { request } = parsed;
     try {
-      this.dispatch(checkedNumbers(request, line ?? ''), line?.length ?? 0);
+      this.dispatch(checkNumbers(request, line ?? ''), line?.length ?? 0);
     } catch (error) {
       if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
       if ('id' in request && !this.openRequests.has(request.id))
@@ -286,7 +294,7 @@ export class Agent {
         if (request.kind === 'now') this.now.abort('asked to stop now');
         return;
       default:
-        return this.begin(request, characters);
+        return this.startRequest(request, characters);
     }
   }
 
@@ -437,7 +445,7 @@ export class Agent {
 
   // --- Requests that are answered asynchronously ---
 
-  private begin(request: OpenRequest, characters: number): void {
+  private startRequest(request: OpenRequest, characters: number): void {
     const { id } = request;
     if (this.openRequests.has(id)) refuseUsage(`id ${id} is in use`);
     const refusal = this.openRequests.refusalOf(request.type);
@@ -453,7 +461,7 @@ export class Agent {
     );
   }
 
-  private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
+  private async answer(request: OpenRequest, wait: OperationWait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     const group = this.group ?? (await this.joined.promise);
@@ -472,7 +480,7 @@ export class Agent {
   private async receiveMessages(
     group: Group,
     request: AgentRequestOf<'receive'>,
-    wait: Wait,
+    wait: OperationWait,
   ): Promise<AgentMessage> {
     for (let left = request.count ?? 1; ; left -= 1) {
       const message = (await group.answer(request, wait)) as AgentMessageOf<'received'>;
@@ -494,7 +502,7 @@ export class Agent {
     const given = [content, contentBase64, path].filter((each) => each !== undefined);
     if (given.length !== 1)
       refuseUsage('publish needs exactly one of content, contentBase64 and path');
-    const bytes = bytesOf(content, contentBase64);
+    const bytes = decodeTextOrBase64(content, contentBase64);
     await this.openCalls();
     const brought = await this.pool.bring({
       name,
@@ -577,8 +585,8 @@ export class Agent {
         refused: reason,
       } as const;
       this.group
-        ?.answer(round, new Wait(round.kind, this.world.clock, undefined))
-        .catch(ignoreRefusal);
+        ?.answer(round, new OperationWait(round.kind, this.world.clock, undefined))
+        .catch(ignoreRequestFailure);
     }
     this.badLines += 1;
     if (this.badLines < BAD_LINES_MAX) return;

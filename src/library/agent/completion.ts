@@ -11,10 +11,10 @@ import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 /** Writes a file at a path on this host, creating its parent directories. */
 export type WriteFile = (path: string, bytes: Uint8Array) => void;
 
-export const bytesOf = (text = '', base64?: string): Buffer =>
+export const decodeTextOrBase64 = (text = '', base64?: string): Buffer =>
   base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
 
-export const digestOf = (bytes: Uint8Array): StreamDigest => ({
+export const streamDigestOf = (bytes: Uint8Array): StreamDigest => ({
   bytes: bytes.length,
   sha256: contentDigest(bytes),
   truncated: bytes.length > STDOUT_KEPT_BYTES,
@@ -51,7 +51,7 @@ export const resultOfCompletion = (
   write: WriteFile,
 ): Partial<CommandResult> => {
   const { exitStatus = 0, failed } = completion;
-  const stdout = bytesOf(completion.stdout, completion.stdoutBase64);
+  const stdout = decodeTextOrBase64(completion.stdout, completion.stdoutBase64);
   const reason = withoutMiddle(failed ?? '', REASON_CHARACTERS_MAX);
   // The ledger stores a failure reason as one short line, so a longer reason, such as a traceback,
   // is also saved as standard error.
@@ -59,8 +59,8 @@ export const resultOfCompletion = (
   const stderr = Buffer.from(completion.stderr ?? details ?? '');
   return {
     exitStatus,
-    stdout: digestOf(stdout),
-    stderr: digestOf(stderr),
+    stdout: streamDigestOf(stdout),
+    stderr: streamDigestOf(stderr),
     stdoutBase64: stdout.toString('base64', 0, STDOUT_KEPT_BYTES),
     stderrBase64: stderr.toString('base64', 0, STDOUT_KEPT_BYTES),
     stdoutTailBase64: stdout.subarray(-RESULT_TAIL_BYTES).toString('base64'),

@@ -6,7 +6,7 @@
  * instead. A `publish` always completes on its own, so too many of those just pause input.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import type { Wait } from '../../coordinator/wire/wait.ts';
+import type { OperationWait } from '../../coordinator/wire/wait.ts';
 
 export const OPEN_REQUESTS_MAX = 100_000;
 /**
@@ -24,7 +24,7 @@ class Load {
 }
 
 interface OpenRequest {
-  readonly wait: Wait;
+  readonly wait: OperationWait;
   readonly load: Load | null;
   readonly characters: number;
 }
@@ -55,7 +55,7 @@ export class OpenRequests {
     );
   }
 
-  add({ id, type }: { id: number; type: string }, wait: Wait, characters: number): void {
+  add({ id, type }: { id: number; type: string }, wait: OperationWait, characters: number): void {
     const load = this.loadOf(type);
     this.requests.set(id, { wait, load, characters });
     if (load === null) return;

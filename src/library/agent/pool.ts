@@ -19,8 +19,8 @@ import { deferred } from '../../base/async/queues.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type {
   Assignment,
-  Brought,
-  BroughtInput,
+  SubmitInputOutcome,
+  SubmittedInput,
   CommandResult,
   Settlement,
   ShutdownOutcome,
@@ -28,13 +28,13 @@ import type {
   WorkerPool,
 } from '../../base/ports/workers.ts';
 import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
-import { digestOf, resultOfCompletion, type WriteFile } from './completion.ts';
+import { streamDigestOf, resultOfCompletion, type WriteFile } from './completion.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
 import { sleepExcludingOutages } from '../../base/async/waiting.ts';
 
 type Lease = Pick<Assignment, 'item' | 'token'>;
 /** How an attempt ended. */
-type Ending = Partial<CommandResult>;
+type AttemptOutcome = Partial<CommandResult>;
 
 interface Held {
   readonly worker: number;
@@ -181,7 +181,7 @@ export class ClientPool implements WorkerPool {
     this.hold = hold;
   }
 
-  bring(input: BroughtInput): Promise<Brought> {
+  bring(input: SubmittedInput): Promise<SubmitInputOutcome> {
     const bring = this.events?.bring;
     invariant(bring !== undefined, 'a master takes inputs from its pool');
     return bring(input);
@@ -300,13 +300,13 @@ export class ClientPool implements WorkerPool {
     throw new FlockstepError('E_LEASE', `item ${item} is not held under token ${token}`);
   }
 
-  private end(held: Held, how: Ending): void {
+  private end(held: Held, how: AttemptOutcome): void {
     if (!this.held.delete(held)) return;
     const { worker } = held;
     held.timer.abort();
     if (this.held.size === 0) this.emptied.notifyAll();
     this.unclaimed.push(worker);
-    const nothing = digestOf(EMPTY);
+    const nothing = streamDigestOf(EMPTY);
     this.events?.result({
       worker,
       item: held.assignment.item,
@@ -323,12 +323,17 @@ export class ClientPool implements WorkerPool {
     });
   }
 
-  private async revokeAfter(held: Held, delayMs: number, why: string, how: Ending): Promise<void> {
+  private async revokeAfter(
+    held: Held,
+    delayMs: number,
+    why: string,
+    how: AttemptOutcome,
+  ): Promise<void> {
     await sleepExcludingOutages(this.options, delayMs, held.timer.signal);
     if (this.held.has(held)) this.revoke(held, why, how);
   }
 
-  private revoke(held: Held, reason: string, how: Ending): void {
+  private revoke(held: Held, reason: string, how: AttemptOutcome): void {
     const { item, token } = held.assignment;
     this.options.send({ type: 'revoked', item, token, reason });
     this.end(held, how);

@@ -7,7 +7,7 @@ import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Log } from '../../base/ports/log.ts';
 import { graceWithin } from '../../runner/master/rules/deadline.ts';
-import { timeText } from '../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
@@ -15,13 +15,13 @@ import { SpareHost } from '../../host/workers/host-process.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { programFiles, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
-import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
+import { readCurrentPrograms } from '../../runner/changes/attempt-dependencies.ts';
 import { callDeadlineMs } from '../../host/fs/hangs/deadline.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
-import { besideScripts } from '../../host/workers/command/neighbours.ts';
+import { listFilesBesideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { openJobPorts } from './host.ts';
@@ -44,7 +44,7 @@ const killGraceOf = (
   if (fittingMs < killGraceMs)
     log.warn(
       {},
-      `--shutdown-grace is too long for the time limit: commands get ${timeText(fittingMs)} after TERM`,
+      `--shutdown-grace is too long for the time limit: commands get ${formatCompactDuration(fittingMs)} after TERM`,
     );
   return { killGraceMs: fittingMs };
 };
@@ -69,13 +69,16 @@ const dependencyPorts = (
       ),
   });
   const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
-  const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
+  const port = {
+    ...found,
+    besideScripts: async () => listFilesBesideScripts(await findPrograms(), named),
+  };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
     // Omit programs that come from the setup. The setup may finish before or after the job records
     // this version of the command (its revision), so those programs are recorded only with each
     // attempt.
-    programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
+    programs: async () => (await readCurrentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
       changed = environment;
       port.forget();

@@ -3,18 +3,18 @@
  * inputs and the job's own directories.
  */
 import { outputLayout } from '../../base/records/output-layout.ts';
-import type { Kept, Protected } from '../../host/inputs/paths/clean-paths.ts';
+import type { ProtectedPath, Protected } from '../../host/inputs/paths/clean-paths.ts';
 import { DeclaredOutputs } from '../../host/inputs/paths/declared-outputs.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { StepHostOptions } from '../options/host-options.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 
-const keptOf = (
+const protectedPathsOf = (
   { input, values, step }: StepHostOptions,
   { shared = {} }: MasterOptions,
   { directory, output }: OwnDirectories,
-): Kept[] => {
+): ProtectedPath[] => {
   const inputs = [...[input ?? []].flat(), ...(values ? filesOf(values) : [])];
   const stores = [
     directory,
@@ -31,7 +31,7 @@ const keptOf = (
 };
 
 /** Undefined without `--makes`. */
-export const declaredOutputsOf = (
+export const createDeclaredOutputs = (
   host: StepHostOptions,
   options: MasterOptions,
   directories: OwnDirectories,
@@ -41,7 +41,7 @@ export const declaredOutputsOf = (
   if (options.clean !== true) return new DeclaredOutputs(options, null);
   const { input, include = [], exclude = [] } = host;
   return new DeclaredOutputs(options, {
-    paths: keptOf(host, options, directories),
+    paths: protectedPathsOf(host, options, directories),
     inputs: { roots: [input ?? []].flat(), include, exclude },
     earlierResultAt,
   });

@@ -29,7 +29,7 @@ export type GivenQualificationOptions = Optional<QualificationOptions>;
  */
 export type GivenControl = Optional<MasterControl>;
 
-const given = <T>(options: Optional<T>): Partial<T> =>
+const withoutUndefined = <T>(options: Optional<T>): Partial<T> =>
   Object.fromEntries(
     Object.entries(options).filter(([, value]) => value !== undefined),
   ) as Partial<T>;
@@ -44,7 +44,7 @@ export const masterOptionsOf = ({
     memoryCapacityBytes: memoryHere(process.env),
   }),
   ...(options.workdir !== undefined && { here: process.cwd() }),
-  ...given<MasterOptions>(options),
+  ...withoutUndefined<MasterOptions>(options),
   command: options.command,
   // A program in JavaScript may pass null.
   outputBytesMax: options.outputBytesMax ?? MASTER_DEFAULTS.outputBytesMax,
@@ -56,14 +56,14 @@ export const qualificationOptionsOf = (
   ...MEMBERSHIP_DEFAULTS,
   renewals: 0,
   lock: 'flock',
-  ...given<QualificationOptions>(options),
+  ...withoutUndefined<QualificationOptions>(options),
 });
 
 /**
  * Wraps a user's callback, so that a TypeError or similar error from it is reported as an ordinary
  * failure rather than as a bug in flockstep.
  */
-const foreign =
+const wrapUserCallback =
   <T>(callback: (value: T) => void) =>
   (value: T): void => {
     try {
@@ -81,9 +81,9 @@ export const controlOf = (control: GivenControl): MasterControl => {
   return {
     drain: never,
     now: never,
-    ...given<MasterControl>(control),
-    onEvent: onEvent ? foreign(onEvent) : () => {},
-    ...(onCounters && { onCounters: foreign(onCounters) }),
-    ...(onRan && { onRan: foreign(onRan) }),
+    ...withoutUndefined<MasterControl>(control),
+    onEvent: onEvent ? wrapUserCallback(onEvent) : () => {},
+    ...(onCounters && { onCounters: wrapUserCallback(onCounters) }),
+    ...(onRan && { onRan: wrapUserCallback(onRan) }),
   };
 };

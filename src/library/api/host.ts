@@ -11,7 +11,7 @@ import { readClusterKey } from '../../host/fs/cluster-key.ts';
 import { RealCorpus, type CorpusOptions } from '../../host/inputs/corpus.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { loadFlock } from '../../host/fs/locks/flock.ts';
-import { inputSources } from '../../host/inputs/files/source.ts';
+import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { directoryIdentity, isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
@@ -20,10 +20,10 @@ import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { mountOf } from '../../host/fs/mount/mount.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
-import { probeFailure } from '../../host/fs/mount/probes.ts';
+import { runLocalProbes } from '../../host/fs/mount/probes.ts';
 import { requireLinux } from '../../host/process/platform.ts';
 import { realRandom } from '../../host/process/random.ts';
-import { whyNoRoom } from '../../host/fs/mount/free-space.ts';
+import { findSpaceShortage } from '../../host/fs/mount/free-space.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
 import { usesDirectory, usesId } from '../../base/template/expansion.ts';
@@ -44,8 +44,8 @@ import type { WorkerPool } from '../../base/ports/workers.ts';
 import { requireUtf8, requireUtf8Path, requireUtf8RealPath } from '../../host/process/raw-bytes.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
-import { declaredOutputsOf } from './declared-outputs.ts';
-import { refusePurged } from '../../jobs/store/purge.ts';
+import { createDeclaredOutputs } from './declared-outputs.ts';
+import { throwIfPurged } from '../../jobs/store/purge.ts';
 import { ContentIndex } from '../../jobs/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
 import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
@@ -117,7 +117,7 @@ const controlPorts = (
     }),
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,
-    lacksRoom: () => whyNoRoom(dir),
+    lacksRoom: () => findSpaceShortage(dir),
     isMissing: isMissingHere,
     ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
@@ -126,7 +126,7 @@ const controlPorts = (
       // Start the child process that makes lock calls now, so that it is ready when the local
       // probes finish.
       locks.warmUp();
-      return probeFailure({
+      return runLocalProbes({
         stateRoot: dir,
         publicationRoot: output,
         locks,
@@ -215,7 +215,7 @@ export const fileCorpusOptions = async (
   const { directory, output } = directoriesOf(host);
   forgetRenewedNames();
   await renewDirectoryAsync(dirname(output));
-  if ((options.rank ?? 0) === 0) await refusePurged(directory);
+  if ((options.rank ?? 0) === 0) await throwIfPurged(directory);
   const remark = (text: string): void => log.info(FOR_PEOPLE, text);
   if (host.watch === true && usesDirectory(options))
     log.warn(
@@ -226,7 +226,7 @@ export const fileCorpusOptions = async (
   return {
     directory,
     output,
-    input: inputSources(host.input, host.nullSeparated, host.copies),
+    input: parseInputSources(host.input, host.nullSeparated, host.copies),
     patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },
     inputOptions: inputOptionsDigest(host),
     isNull: host.nullSeparated ?? false,
@@ -236,7 +236,7 @@ export const fileCorpusOptions = async (
     itemBytesMax: host.maxItemBytes,
     needsDigest: usesId(options),
     declared: declarationsOf(options),
-    outputs: declaredOutputsOf(host, options, { directory, output }),
+    outputs: createDeclaredOutputs(host, options, { directory, output }),
     rehash: host.rehash,
     progress: (text) => log.info(PROGRESS, text),
     results: host.results ?? 'files',
@@ -256,7 +256,7 @@ export const fileCorpusOptions = async (
 const corpusPorts = (
   options: Omit<CorpusOptions, 'epoch'>,
   ports: ControlPorts,
-  drawIncarnation: () => string,
+  generateIncarnation: () => string,
 ): { corpusOf: MasterPorts['corpus']; nextIncarnation: () => string } => {
   const justWritten = ports.directory.hostPath(layout.registers);
   let { incarnation } = ports;
@@ -282,7 +282,7 @@ const corpusPorts = (
     },
     nextIncarnation: () => {
       skipsPipes = wasOpened;
-      incarnation = drawIncarnation();
+      incarnation = generateIncarnation();
       return incarnation;
     },
   };

@@ -125,7 +125,7 @@ type RequiredName = 'dir' | 'output';
 export interface JoinOptions<P = Procedures>
   extends MemberOptions<P>, Pick<Values, RequiredName>, Partial<Omit<Values, RequiredName>> {}
 
-export const flagsOf = (options: JoinOptions<unknown>): Flags => {
+export const agentFlagsOf = (options: JoinOptions<unknown>): Flags => {
   const flags: Flags = {};
   for (const [name, toFlags] of Object.entries(OPTIONS) as [keyof Values, Option<unknown>][])
     Object.assign(flags, toFlags(options[name], flags));

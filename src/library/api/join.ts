@@ -23,7 +23,7 @@ import {
 } from '../../base/errors/errors.ts';
 import { Child } from '../../host/process/child.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
-import { flagsOf, warnOfUnknownOptions, type JoinOptions } from './join-options.ts';
+import { agentFlagsOf, warnOfUnknownOptions, type JoinOptions } from './join-options.ts';
 import { onProgramExit, relayStopSignals } from './program-exit.ts';
 import { packageFile } from '../../host/process/package-files.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
@@ -45,7 +45,7 @@ const STDERR_CHARACTERS_MAX = 2000;
  */
 const V8_THREADS = '--v8-pool-size=2';
 
-const IDLE_LOOK_MS = 100;
+const IDLE_POLL_MS = 100;
 
 const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   size === undefined &&
@@ -93,7 +93,7 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
 };
 
 const specOf = (options: JoinOptions<unknown>): JobSpec => {
-  const flags = flagsOf(options) as JobFlags;
+  const flags = agentFlagsOf(options) as JobFlags;
   const join = flags.join ?? (options.size === undefined && !isPlacedByLauncher(options));
   return { flags: { ...flags, join }, operands: [] };
 };
@@ -148,16 +148,16 @@ class ProcessChannel implements AgentChannel {
   }
 
   onProgramIdle(awaitsAgent: () => boolean, listener: () => void): void {
-    const look = (): void => {
+    const checkIdle = (): void => {
       // The timer keeps the event loop alive, so that the agent's messages are still read.
-      if (awaitsAgent()) return void setTimeout(() => {}, IDLE_LOOK_MS);
-      process.off('beforeExit', look);
+      if (awaitsAgent()) return void setTimeout(() => {}, IDLE_POLL_MS);
+      process.off('beforeExit', checkIdle);
       this.child.keepAlive(true);
       listener();
     };
     this.child.keepAlive(false);
-    process.on('beforeExit', look);
-    void this.child.ended.then(() => process.off('beforeExit', look));
+    process.on('beforeExit', checkIdle);
+    void this.child.ended.then(() => process.off('beforeExit', checkIdle));
   }
 
   readonly mainProgram = readMainProgram;

@@ -13,11 +13,11 @@ import { emptyShard, type ShardState } from '../../runner/ledger/rules/ledger.ts
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
-import { enteredJob, knownTo, newItemOf } from '../../runner/scheduler/input-import.ts';
+import { enteredJob, knownInputsLookup, newItemOf } from '../../runner/scheduler/input-import.ts';
 import { readLogEnd } from '../../runner/steering/log.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { corpusOptions } from './master.ts';
-import { copyJob, selectRequested, storedJob, type StoredJob } from './preview.ts';
+import { copyJob, selectRequested, findStoredJob, type StoredJob } from './preview.ts';
 
 export interface ListedCopy {
   /** Null if the output directory holds no job yet. */
@@ -44,7 +44,7 @@ export const listInCopy = async (
     isLocal: true,
     ...(!hashesLargeFiles && { hashedBytesMax: SLOW_READ_BYTES }),
   };
-  const stored = await storedJob(sources.directory, host.log ?? silentLog);
+  const stored = await findStoredJob(sources.directory, host.log ?? silentLog);
   const epoch = stored?.job.epoch ?? '';
   const { states, corpus, next } = stored
     ? await copyJob(stored, sources)
@@ -68,7 +68,7 @@ export const listInCopy = async (
   }
   const inputs: FoundInput[] = [];
   const take = (input: FoundInput): void => void inputs.push(input);
-  const refused = await scanInputs(corpus, take, knownTo(selector, selector.count));
+  const refused = await scanInputs(corpus, take, knownInputsLookup(selector, selector.count));
   await selector.add(inputs.map(newItemOf));
   const { problems = [] } = (await sources.step?.previewed()) ?? {};
   return {

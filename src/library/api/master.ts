@@ -22,7 +22,7 @@ import type { MasterOptions } from '../../runner/master/options.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import {
   type Procedure,
-  procedureOf,
+  compileProcedure,
   type ProcedureSpec,
   loadSchemaCompiler,
 } from '../../coordinator/rpc/index.ts';
@@ -35,12 +35,12 @@ import {
 import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
 import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
 import { earlierResultFinder } from '../../jobs/pipelines/declared-outputs.ts';
-import { declaredOutputsOf } from './declared-outputs.ts';
+import { createDeclaredOutputs } from './declared-outputs.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
-import { continuedStep, jobsOf, openStep, type Step } from '../../jobs/pipelines/step.ts';
-import { checkedValues, listsOf, tablesOf } from './values.ts';
+import { continuedStep, jobsOf, openStep, type ResolvedStep } from '../../jobs/pipelines/step.ts';
+import { openCheckedValues, hashInputLists, hashValueFiles } from './values.ts';
 import { markReading } from '../../host/process/start-marks.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
@@ -49,26 +49,26 @@ import { realPathOf } from '../../host/fs/paths.ts';
  * Opens the job as a pipeline step. Returns null unless --from, --with or --name applies. A run
  * without input options uses the upstream jobs of the previous run.
  */
-export const stepOf = async (
+export const resolvePipelineStep = async (
   host: StepHostOptions,
   options: MasterOptions,
-): Promise<Step | null> => {
+): Promise<ResolvedStep | null> => {
   const own = directoriesOf(host);
-  const say = (text: string): void => host.log?.info(FOR_PEOPLE, text);
+  const report = (text: string): void => host.log?.info(FOR_PEOPLE, text);
   if (host.step !== undefined) {
     const shared = (host.step.shared ?? []).map(({ given }) => given);
     const paths = [
       ...host.step.from,
       ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
     ];
-    if (paths.length > 0) await awaitStartingRuns(paths, say);
-    return { ...(await openStep(host.step, own)), tables: await tablesOf(host) };
+    if (paths.length > 0) await awaitStartingRuns(paths, report);
+    return { ...(await openStep(host.step, own)), tables: await hashValueFiles(host) };
   }
   const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
   if (step !== null)
     await awaitStartingRuns(
       step.from.map(({ output }) => output),
-      say,
+      report,
     );
   return step;
 };
@@ -83,19 +83,19 @@ export const corpusOptions = async (
 ): Promise<Omit<CorpusOptions, 'epoch'>> => {
   const files = await fileCorpusOptions(host, options);
   const { log = silentLog } = host;
-  const step = await stepOf(host, options);
+  const step = await resolvePipelineStep(host, options);
   if (step !== null)
     markReading(
       realPathOf(directoriesOf(host).directory),
       jobsOf(step).map(({ directory }) => directory.root),
     );
-  const lists = await listsOf(host, options, { step, directory: files.directory });
-  const values = await checkedValues(host, options, step);
+  const lists = await hashInputLists(host, options, { step, directory: files.directory });
+  const values = await openCheckedValues(host, options, step);
   return {
     ...files,
     ...(step && {
       step: stepSource(step, directoriesOf(host), options, log, namesFile),
-      outputs: declaredOutputsOf(host, options, files, earlierResultFinder(step)),
+      outputs: createDeclaredOutputs(host, options, files, earlierResultFinder(step)),
     }),
     values,
     lists,
@@ -168,7 +168,7 @@ export const openHost = async (
  * ```
  */
 export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =>
-  procedureOf(spec, await loadSchemaCompiler());
+  compileProcedure(spec, await loadSchemaCompiler());
 
 /**
  * Runs `flockstep master` inside this process, with the options that `openHost` was given. The program

@@ -19,11 +19,14 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
-const AS_BEFORE =
+const LITERAL_GROUPS_WARNING =
   'the command gets ::: and the values after it as arguments, as in an earlier run of this job; ' +
   'to run it once for each value, use a different --output';
 
-const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promise<boolean> => {
+const hasRunWithLiteralGroups = async (
+  { operands, values }: Parsed,
+  given?: string,
+): Promise<boolean> => {
   const { placeholder, workdir } = values;
   const whole = commandIdentity({ command: operands, placeholder, workdir });
   const { sha256 } = revisionRequest(whole, [], null);
@@ -51,15 +54,15 @@ const wrapsParallel = async (word: string): Promise<boolean> => {
  * Pass the job's coordination directory as `dir` if the command line is a stored one, whose paths
  * may be relative to another working directory.
  */
-export const withMeaningOfGroups = async (
+export const resolveValueGroups = async (
   parsed: Parsed,
   dir?: string,
 ): Promise<{ parsed: Parsed; warnings: string[] }> => {
   const { command, combinations } = splitOperands(parsed);
   const isOpen = parsed.command.takesCommand === true && combinations.length > 0;
   if (!isOpen || !mayLeaveGroups(parsed)) return { parsed, warnings: [] };
-  if (await hasRunWhole(parsed, dir))
-    return { parsed: { ...parsed, leavesGroups: true }, warnings: [AS_BEFORE] };
+  if (await hasRunWithLiteralGroups(parsed, dir))
+    return { parsed: { ...parsed, leavesGroups: true }, warnings: [LITERAL_GROUPS_WARNING] };
   // The script is either the first word, or the second after an interpreter.
   for (const word of command.slice(0, 2))
     if (await wrapsParallel(word).catch(onFailure(false))) {

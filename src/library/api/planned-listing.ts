@@ -10,13 +10,13 @@ import { PlanReader, planIn, type JobPlan } from '../../jobs/pipelines/job-plan.
 import { JobReader } from '../../jobs/reader/open.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { listsRetained, type ListOptions } from '../../jobs/reader/results/job-listing.ts';
-import { Listing } from '../../jobs/reader/results/listing.ts';
+import { ResultListing } from '../../jobs/reader/results/listing.ts';
 import { AWAITS_NEW_CONTENT } from '../../jobs/reader/results/retained.ts';
-import { mayBeOutdated } from '../../jobs/reader/states/present-line.ts';
+import { mayBeOutdated } from '../../jobs/reader/states/current-command.ts';
 import { hasCalls } from '../../jobs/reader/states/python-files.ts';
 import { mayBeStep, readStep } from '../../jobs/reader/step-record.ts';
-import { ContentIndex, isMarkedWhole } from '../../jobs/store/content-index.ts';
-import { REPLACED } from '../../jobs/store/lost-results.ts';
+import { ContentIndex, isMarkedIntact } from '../../jobs/store/content-index.ts';
+import { REMOVED_AS_REPLACED } from '../../jobs/store/lost-results.ts';
 import { listStore } from '../../jobs/store/store-names.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
@@ -36,14 +36,14 @@ const INDEXED_ITEMS_MIN = 20_000;
 const isKnownUpToDate = async (
   job: JobReader,
   output: string,
-  { parts }: Listing,
+  { parts }: ResultListing,
 ): Promise<boolean> => {
   const attempts = parts.retained === undefined ? parts.digests?.attempts : undefined;
   if (attempts === undefined || (await readsOtherJobs(job))) return false;
   const files = new ContentIndex(job.directory, job.view.epoch).list();
   if (files.marks.length === 0 || hasCalls(output) || (await mayBeOutdated(job))) return false;
   const store = await listStore(resolve(output));
-  return store !== null && isMarkedWhole(files, { attempts, store });
+  return store !== null && isMarkedIntact(files, { attempts, store });
 };
 
 const readsOtherJobs = async ({ directory }: JobReader): Promise<boolean> => {
@@ -59,8 +59,8 @@ const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
   if (state === 'up-to-date') return plan.undone.has(row.item) ? withoutState(row) : row;
   if (state === undefined || state === 'waiting' || state === 'failed') return row;
   const stateReason = reasonsText(reasons);
-  if (!row.current && plan.facts.losses.get(row.item)?.loss === REPLACED)
-    return { ...row, state: 'freed', stateReason: REPLACED.reason };
+  if (!row.current && plan.facts.losses.get(row.item)?.loss === REMOVED_AS_REPLACED)
+    return { ...row, state: 'freed', stateReason: REMOVED_AS_REPLACED.reason };
   return { ...row, state: state === 'edited' ? 'lost' : state, stateReason };
 };
 
@@ -68,7 +68,7 @@ const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
  * Applies the plan to a listing. An input that was reverted to an earlier version is listed with
  * that version's result.
  */
-export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
+export const listingWithPlan = (listing: ResultListing, plan: JobPlan): ResultListing => {
   const { facts, undone, values } = plan;
   if (!mayHaveChanges(facts) && undone.size + values.size === 0) return listing;
   const [returning, leaving] = [new Set(plan.returning), new Set<string>()];
@@ -96,18 +96,18 @@ export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
     if (returning.has(item)) return { ...withoutState(row), current: true, superseded: false };
     return leaving.has(item) ? { ...row, current: false, superseded: true } : withState(row, plan);
   };
-  return new Listing({ ...listing.parts, samples: undefined, revise });
+  return new ResultListing({ ...listing.parts, samples: undefined, revise });
 };
 
 export interface PlannedListing {
-  readonly listing: Listing;
+  readonly listing: ResultListing;
   /** Null if the job has no records, or no listed result can be outdated. */
   readonly plan: JobPlan | null;
 }
 
 export const readPlannedListing = async (
   job: JobReader | null,
-  list: (options: ListOptions) => Promise<Listing>,
+  list: (options: ListOptions) => Promise<ResultListing>,
   options: ListOptions,
 ): Promise<PlannedListing> => {
   const { output, failedOnly } = options;

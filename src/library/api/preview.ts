@@ -17,7 +17,7 @@ import {
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
 import { countInScope, isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
-import { noticesOfPlan, type Notice } from '../../runner/plan/notices.ts';
+import { buildPlanNotices, type PlanNotice } from '../../runner/plan/notices.ts';
 import { planItem, type PlanFacts } from '../../runner/plan/plan.ts';
 import { reasonsText } from '../../runner/plan/reasons.ts';
 import { findPredecessors } from '../../runner/plan/versions.ts';
@@ -28,23 +28,28 @@ import type { FoundInput, InputPort, ListedValues, TimeMarks } from '../../base/
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
-import { contentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
+import { itemContentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
 import { numberIn } from '../../base/records/items/values.ts';
-import { followed, isCoordination } from '../../jobs/reader/locate.ts';
+import { resolveFinalLink, isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
-import { BATCH, enteredJob, knownTo, newItemOf } from '../../runner/scheduler/input-import.ts';
+import {
+  IMPORT_BATCH_SIZE,
+  enteredJob,
+  knownInputsLookup,
+  newItemOf,
+} from '../../runner/scheduler/input-import.ts';
 import { readJob, warnOfUnusedIdentity } from '../../runner/ledger/selection/job-record.ts';
 import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { readLedger } from '../../runner/ledger/reader.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { LedgerPorts } from '../../runner/ledger/types.ts';
-import { selectKept } from '../../runner/steering/add.ts';
-import { additionsOf } from '../../runner/steering/additions.ts';
+import { selectReused } from '../../runner/steering/add.ts';
+import { readAdditionsOfRun } from '../../runner/steering/additions.ts';
 import { applyRequests } from '../../runner/steering/apply.ts';
 import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
@@ -52,7 +57,7 @@ import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-states.ts';
-import type { Doubts } from '../../runner/ledger/rules/rerun-verdict.ts';
+import type { Doubts } from '../../runner/ledger/rules/rerun-decision.ts';
 import {
   checkContinued,
   lastSelection,
@@ -63,18 +68,21 @@ import { checkCommand } from '../../host/workers/command/check.ts';
 import { programsOf, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
-import { rerunVerdicts } from '../../runner/changes/rules/finished.ts';
+import { mergeRerunDecisions } from '../../runner/changes/rules/finished.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import type { RealCorpus } from '../../host/inputs/corpus.ts';
 import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
-import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
+import { evaluateResults, type ResultsEvaluation } from '../../runner/changes/evaluation.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { timeMarksOf } from '../../runner/changes/path-notices.ts';
-import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
-import { abandonedRevision, keptResults } from '../../runner/ledger/selection/abandoned-rerun.ts';
+import { commandLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
+import {
+  findAbandonedRevision,
+  countUnreplacedResults,
+} from '../../runner/ledger/selection/abandoned-rerun.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
@@ -96,7 +104,7 @@ export interface RunPreview extends Preview {
     /**
      * Notices about outdated results, which the run would either keep or replace with a new item.
      */
-    readonly notices: readonly Notice[];
+    readonly notices: readonly PlanNotice[];
     /** The number of failed items that affect the exit status. */
     readonly failures: number;
     readonly doubts: Doubts;
@@ -131,8 +139,8 @@ export interface StoredJob {
   readonly view: number;
 }
 
-export const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
-  const found = isCoordination(root) ? await findJob(followed(root)) : null;
+export const findStoredJob = async (root: string, log: Log): Promise<StoredJob | null> => {
+  const found = isCoordination(root) ? await findJob(resolveFinalLink(root)) : null;
   if (found?.hasLedger() !== true) return null;
   const { ports, view } = found;
   return { ports: { ...ports, log }, job: await readJob(ports, view.epoch), view: view.view };
@@ -179,9 +187,9 @@ const selectInputs = async (
   const take = async (input: FoundInput): Promise<void> => {
     batch.push(newItemOf(input));
     if (listed.length < namesMax && corpus.valuesOf) listed.push(corpus.valuesOf(input));
-    if (batch.length === BATCH) await select(batch.splice(0));
+    if (batch.length === IMPORT_BATCH_SIZE) await select(batch.splice(0));
   };
-  const refused = await scanInputs(corpus, take, knownTo(selector, selector.count));
+  const refused = await scanInputs(corpus, take, knownInputsLookup(selector, selector.count));
   await select(batch);
   return { done, failed, refused, oldest, listed };
 };
@@ -201,13 +209,13 @@ const firstPending = (
     for (const item of pending) {
       const state = items.get(item) as ItemState;
       if (isInScope(scope, state)) found.push({ item, ...state });
-      if (found.length > count + BATCH) found = firstOf(found);
+      if (found.length > count + IMPORT_BATCH_SIZE) found = firstOf(found);
     }
   return firstOf(found);
 };
 
 const describePending = async (
-  { states, owners }: JudgedJob,
+  { states, owners }: EvaluatedJob,
   {
     corpus,
     facts,
@@ -224,7 +232,7 @@ const describePending = async (
     options.scope,
   );
   for (const item of pending.slice(0, count)) {
-    const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
+    const values = await commandValuesOf(corpus, { ...item, id: itemContentOf(item) }, output);
     if (values === null) continue;
     const refusal = await planned.addShown(values, owners.conflictsOf(item));
     const { reasons } = planItem(item.item, reopened.get(item.item) ?? item, facts);
@@ -233,12 +241,12 @@ const describePending = async (
     first.push({ ...values, reason, ...(refusal && { refusal }) });
   }
   for (const item of pending.slice(count))
-    await planned.addOther({ ...item, id: contentOf(item) }, owners.conflictsOf(item));
+    await planned.addOther({ ...item, id: itemContentOf(item) }, owners.conflictsOf(item));
   return { first, planned, toRun: countInScope(options.scope, states, 'pending') };
 };
 
 /** Warns about options that conflict with the stored job. */
-const warnOfOtherJob = (job: Job, options: MasterOptions, log: Log): void => {
+const warnOfConflictingOptions = (job: Job, options: MasterOptions, log: Log): void => {
   warnOfUnusedIdentity(job, options.oncePerContent, log);
   for (const name of ['epoch', 'shards'] as const)
     if (options[name] !== null && options[name] !== job[name])
@@ -267,9 +275,12 @@ export const selectRequested = async (
 ): Promise<void> => {
   const unpublished = { results: {}, onCancelled: () => Promise.resolve() };
   await applyRequests({ ports, run, selector, selectsDone: true, ...unpublished }, end);
-  for await (const { items, kept } of additionsOf(ports, run, { end, until: end.position })) {
+  for await (const { items, kept } of readAdditionsOfRun(ports, run, {
+    end,
+    until: end.position,
+  })) {
     await selector.add(items);
-    if (kept !== undefined) await selectKept(selector, kept);
+    if (kept !== undefined) await selectReused(selector, kept);
   }
   if (options.explore !== undefined)
     for await (const entry of entriesOf(ports, run.epoch))
@@ -283,20 +294,20 @@ interface PreviewedRun {
 }
 
 /** A job whose results have been compared with the present command line. */
-export interface JudgedJob {
+export interface EvaluatedJob {
   readonly ports: LedgerPorts;
   readonly epoch: string;
   readonly states: readonly ShardState[];
-  readonly judgement: Judgement;
+  readonly judgement: ResultsEvaluation;
   readonly owners: DeclaredOwners;
 }
 
 /** Finds the results that are outdated or lost. */
-export const judgeJob = async (
-  { ports, epoch, states }: Omit<JudgedJob, 'judgement' | 'owners'>,
+export const evaluateJob = async (
+  { ports, epoch, states }: Omit<EvaluatedJob, 'judgement' | 'owners'>,
   host: HostOptions,
   options: MasterOptions,
-): Promise<JudgedJob> => {
+): Promise<EvaluatedJob> => {
   const { command, rerun = null } = options;
   const programs = [
     ...(await programsOf(command, options.workdir)),
@@ -308,23 +319,23 @@ export const judgeJob = async (
     rerun,
     declarationsOf(options),
   );
-  const judgement = await judgeResults(ports, states, {
+  const judgement = await evaluateResults(ports, states, {
     epoch,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison().port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade,
-    limits: lineLimitsOf(options),
+    limits: commandLimitsOf(options),
   });
   const context = { ports, revisions: judgement.revisions, faultOfMade, absolute: resolve };
   const owners = new DeclaredOwners({ ...context, readStates: async () => states });
   return { ports, epoch, states, judgement, owners };
 };
 
-const warnOfAbandonedRerun = async (job: JudgedJob): Promise<void> => {
+const warnOfAbandonedRerun = async (job: EvaluatedJob): Promise<void> => {
   const { ports, epoch, states, judgement } = job;
-  const revision = await abandonedRevision(ports, epoch, judgement.revisions);
-  const text = revision === null ? null : keptResults(states, revision).text;
+  const revision = await findAbandonedRevision(ports, epoch, judgement.revisions);
+  const text = revision === null ? null : countUnreplacedResults(states, revision).text;
   if (text !== null) ports.log.warn({}, text);
 };
 
@@ -346,7 +357,7 @@ export const copyJob = async (
  * Collects the data needed to determine each item's state. The job's inputs must already be listed.
  */
 export const planFactsOf = async (
-  { ports, states, judgement }: JudgedJob,
+  { ports, states, judgement }: EvaluatedJob,
   shared: readonly string[] = [],
 ): Promise<PlanFacts> => ({
   ...judgement,
@@ -356,7 +367,7 @@ export const planFactsOf = async (
 });
 
 const describePlan = async (
-  { ports }: JudgedJob,
+  { ports }: EvaluatedJob,
   facts: PlanFacts,
   { options, host }: PreviewedRun,
 ): Promise<Pick<NonNullable<RunPreview['job']>, 'notices' | 'failures' | 'doubts'>> => {
@@ -365,7 +376,7 @@ const describePlan = async (
   const mayName = !feedback && explore === undefined && host.watch !== true;
   const isRequested = rerun === 'all' && scope === undefined;
   return {
-    notices: isRequested ? [] : await noticesOfPlan(ports, facts, { mayName }),
+    notices: isRequested ? [] : await buildPlanNotices(ports, facts, { mayName }),
     failures: countInScope(scope, states, 'failed'),
     doubts: doubtsIn(states, verdicts),
   };
@@ -380,7 +391,7 @@ const previewInJob = async (
   const { ports, job, view } = stored;
   const { epoch } = job;
   const { inputs, options } = line;
-  warnOfOtherJob(job, options, ports.log);
+  warnOfConflictingOptions(job, options, ports.log);
   const { states, corpus, next } = await copyJob(stored, inputs);
   const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
   const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
@@ -389,9 +400,9 @@ const previewInJob = async (
   const selection = last?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback, scope } = options;
   const restoresResults = last === null && restoreRetained(states).size > 0;
-  const judged = await judgeJob({ ports, epoch, states }, line.host, options);
-  const { judgement } = judged;
-  const verdicts = rerun === 'changed' ? rerunVerdicts(judgement) : undefined;
+  const evaluated = await evaluateJob({ ports, epoch, states }, line.host, options);
+  const { judgement } = evaluated;
+  const verdicts = rerun === 'changed' ? mergeRerunDecisions(judgement) : undefined;
   const rule = { outdated: judgement.outdated, verdicts, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
@@ -413,17 +424,17 @@ const previewInJob = async (
   const reopened = new Map<string, ItemState>();
   const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reopened);
   if (last !== null && retryFailed) await selector.retryFailed();
-  if (last === null) await warnOfAbandonedRerun(judged);
+  if (last === null) await warnOfAbandonedRerun(evaluated);
   if (onOpen !== undefined) reportOpen(states, onOpen, scope);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const refusesAlike = last !== null || hasRefused === refused.length > 0;
   const hasSameItems = oldest >= before.selection && items === before.items;
   const { changed } = (await inputs.step?.previewed()) ?? {};
-  const facts = await planFactsOf({ ...judged, states: storedStates() }, changed);
+  const facts = await planFactsOf({ ...evaluated, states: storedStates() }, changed);
   return {
     items,
-    ...(await describePending(judged, { corpus, facts, reopened }, line, count)),
+    ...(await describePending(evaluated, { corpus, facts, reopened }, line, count)),
     refused,
     job: {
       counts: countsOf(states),
@@ -431,7 +442,7 @@ const previewInJob = async (
       restoresResults,
       ...named,
       timeMarks,
-      ...(await describePlan(judged, facts, line)),
+      ...(await describePlan(evaluated, facts, line)),
       paths: judgement.paths,
       view,
       request: end.position,
@@ -457,7 +468,7 @@ export const previewHost = async (
     ...(options.feedback ? {} : { hashedBytesMax: SLOW_READ_BYTES }),
   };
   checkCommand(options, searchPathOf(host));
-  const stored = await storedJob(inputs.directory, host.log ?? silentLog);
+  const stored = await findStoredJob(inputs.directory, host.log ?? silentLog);
   const found = await (stored === null
     ? preview(inputs, count, onOpen, options.scope)
     : previewInJob(stored, { inputs, options, host }, count, onOpen));

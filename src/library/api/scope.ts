@@ -6,7 +6,7 @@ import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { itemsMatching, refuseUnmatched } from '../../jobs/reader/results/item-patterns.ts';
 import type { Searchable } from '../../jobs/reader/results/item-query.ts';
-import { visitEnded } from '../../runner/ledger/ended-items.ts';
+import { visitFinishedItems } from '../../runner/ledger/finished-items.ts';
 import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { inputIdentity, type InputFacts } from '../../runner/plan/versions.ts';
@@ -32,9 +32,13 @@ const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> 
     else if (!isComplete) candidates.set(item, { ...input, isAwaited: true });
   };
   if (stored !== null)
-    await visitEnded(stored.ports, copy.storedStates, ({ ending: { item, result }, state }) => {
-      if (state?.phase === 'done') add(item, result, state);
-    });
+    await visitFinishedItems(
+      stored.ports,
+      copy.storedStates,
+      ({ ending: { item, result }, state }) => {
+        if (state?.phase === 'done') add(item, result, state);
+      },
+    );
   for (const { items } of selector.states)
     for (const [item, state] of items)
       if (state.phase !== 'done' && state.phase !== 'withdrawn') add(item, state, state);
@@ -61,7 +65,7 @@ const fileLookup = ({ inputs, corpus, selector }: ListedCopy): ((path: string) =
  * Adds the set of items that `--only` matches to the settings. This reads the input lists, so they
  * must not be pipes. Throws E_USAGE if a name matches no item.
  */
-export const withScope = async (settings: Settings): Promise<Settings> => {
+export const resolveOnlyScope = async (settings: Settings): Promise<Settings> => {
   const { only, master } = settings;
   if (only === undefined) return settings;
   const copy = await listInCopy({ ...settings, log: silentLog }, master, {

@@ -15,7 +15,7 @@ import { realPathOf } from '../../host/fs/paths.ts';
 import type { Lists, ValuesReading } from '../../host/inputs/stored-lists.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { filesOf, type Placeholders } from '../../host/inputs/values/load.ts';
-import type { Loaded } from '../../host/inputs/values/loaded.ts';
+import type { LoadedValues } from '../../host/inputs/values/loaded.ts';
 import { Values } from '../../host/inputs/values/value-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { HostOptions } from '../options/host-options.ts';
@@ -23,19 +23,22 @@ import { silentLog, FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { checkColumns } from '../../jobs/pipelines/columns.ts';
 import { allEntries, inputsAmong } from '../../jobs/pipelines/step-inputs.ts';
-import type { Step, Table } from '../../jobs/pipelines/step.ts';
+import type { ResolvedStep, StepTable } from '../../jobs/pipelines/step.ts';
 
-const placeholdersOf = (options: MasterOptions, step: Step | null): Required<Placeholders> => ({
+const placeholdersOf = (
+  options: MasterOptions,
+  step: ResolvedStep | null,
+): Required<Placeholders> => ({
   command: textsWithColumns(options),
   shared: Object.keys(options.shared ?? {}),
   hasOtherColumns: isResident(options.command) || (step?.from.length ?? 0) > 0,
 });
 
 /** Returns null if the job has no values. Throws E_USAGE if they are invalid. */
-export const checkedValues = async (
+export const openCheckedValues = async (
   { values: spec = null, copies, watch, log = silentLog }: HostOptions,
   options: MasterOptions,
-  step: Step | null,
+  step: ResolvedStep | null,
 ): Promise<Values | null> => {
   const used = namesUsedBy(options);
   const common = {
@@ -47,7 +50,7 @@ export const checkedValues = async (
   const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
   const hasResults = step !== null && step.from.length > 0;
   const onColumns = (
-    { columns, added = [] }: Pick<Loaded, 'columns' | 'added'>,
+    { columns, added = [] }: Pick<LoadedValues, 'columns' | 'added'>,
     areNew: boolean,
   ): void => {
     const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
@@ -87,8 +90,11 @@ const TABLES_MAX = 256;
 /**
  * Returns the regular files among `files`, each with the digest of the content that this run reads.
  */
-const digestsOf = async (files: readonly string[], copies?: Copies): Promise<Table[]> => {
-  const tables: Table[] = [];
+const hashRegularFiles = async (
+  files: readonly string[],
+  copies?: Copies,
+): Promise<StepTable[]> => {
+  const tables: StepTable[] = [];
   for (const given of files.slice(0, TABLES_MAX)) {
     if (given === '-' || cachedStatus(given)?.isFile() !== true) continue;
     const found =
@@ -100,24 +106,24 @@ const digestsOf = async (files: readonly string[], copies?: Copies): Promise<Tab
 };
 
 /** The regular files that the values come from. */
-export const tablesOf = ({ values, copies }: HostOptions): Promise<Table[]> =>
-  digestsOf(values ? filesOf(values) : [], copies);
+export const hashValueFiles = ({ values, copies }: HostOptions): Promise<StepTable[]> =>
+  hashRegularFiles(values ? filesOf(values) : [], copies);
 
 /**
  * Returns the paths and digests of the run's input lists. Call this before the values are read, so
  * that an edit between the two steps is later detected as a change.
  */
-export const listsOf = async (
+export const hashInputLists = async (
   host: HostOptions,
   options: MasterOptions,
-  { step, directory }: { readonly step: Step | null; readonly directory: string },
+  { step, directory }: { readonly step: ResolvedStep | null; readonly directory: string },
 ): Promise<Lists | undefined> => {
   const { input, values: spec, copies } = host;
   const ofPaths = [input ?? []]
     .flat()
     .map((path) => (path === '-' ? path : relative('.', path) || '.'));
-  const tables = step?.tables ?? (await tablesOf(host));
-  const found = [...tables, ...(await digestsOf(ofPaths, copies))].slice(0, TABLES_MAX);
+  const tables = step?.tables ?? (await hashValueFiles(host));
+  const found = [...tables, ...(await hashRegularFiles(ofPaths, copies))].slice(0, TABLES_MAX);
   if (found.length === 0) return undefined;
   const root = realPathOf(directory);
   const files = found.map(({ path, ...file }) => ({ ...file, relative: relative(root, path) }));

@@ -22,11 +22,11 @@ import { LockClient, type HeldLock } from './locks.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-import { Membership } from './membership.ts';
+import { ObservedMembership } from './membership.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
 import { Transfer } from '../../coordinator/wire/values/transfer.ts';
-import { ignoreRefusal, type WaitOptions } from '../../coordinator/wire/wait.ts';
+import { ignoreRequestFailure, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 const EVENTS = [
   'waiting',
@@ -131,7 +131,7 @@ export class Cluster<P = any> {
   generation: string | null = null;
   /** Resolves when this member stops. It rejects if the agent dies. */
   readonly ended: Promise<ClusterEnd>;
-  private readonly membership = new Membership();
+  private readonly membership = new ObservedMembership();
   private readonly channel: AgentChannel;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
@@ -589,7 +589,7 @@ export class Cluster<P = any> {
     this.abandon('its member was disposed of while it held the item');
     this.group.leave({ finished: false });
     await this.ended.catch((error: unknown) => {
-      ignoreRefusal(error);
+      ignoreRequestFailure(error);
       this.warnIfUnreported();
     });
   }
@@ -685,7 +685,7 @@ export class Cluster<P = any> {
     const claimant = this.claimants.shift();
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;
-    void item.release().catch(ignoreRefusal);
+    void item.release().catch(ignoreRequestFailure);
   }
 
   private endClaims(why: string): void {
@@ -751,7 +751,7 @@ export class Cluster<P = any> {
   private abandon(failure: string | Error | null, exitStatus?: number): void {
     if (failure === null)
       this.lines.send({ type: 'leave', ...(exitStatus === 0 && { finished: false }) });
-    else for (const item of this.items.values()) item.fail(failure).catch(ignoreRefusal);
+    else for (const item of this.items.values()) item.fail(failure).catch(ignoreRequestFailure);
   }
 
   private channelEnded(error: FlockstepError): void {

@@ -39,14 +39,14 @@ type Wrapped = { readonly json: unknown } | { readonly base64: string };
 /** Byte arrays up to this size are small enough to send inline as base64. */
 const PLAIN_BYTES_MAX = 23 * 1024;
 
-const wrapped = (data: unknown): Wrapped => {
+const wrapData = (data: unknown): Wrapped => {
   if (!types.isUint8Array(data) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
   const base64 = Buffer.from(data).toString('base64');
   return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
 };
 
 /** Also accepts unwrapped data, which clients in other languages may send. */
-const unwrapped = (data: unknown): unknown => {
+const unwrapData = (data: unknown): unknown => {
   if (typeof data !== 'object' || data === null) return data;
   if ('json' in data) return data.json;
   if (!('base64' in data) || typeof data.base64 !== 'string') return data;
@@ -107,7 +107,7 @@ export class Communicator {
     if (typeof to === 'number' && this.members[to] === undefined)
       refuseUsage(`send: ${noSuchRank(to, this.size)}`);
     const receiver = typeof to === 'string' ? { member: to } : { to };
-    await this.client.send({ ...receiver, tag, view: this.view }, wrapped(data), options);
+    await this.client.send({ ...receiver, tag, view: this.view }, wrapData(data), options);
   }
 
   /**
@@ -130,7 +130,7 @@ export class Communicator {
       options,
     );
     const { from, sender, tag, data } = message;
-    return Object.defineProperty({ from, tag, data: unwrapped(data) as Data }, 'sender', {
+    return Object.defineProperty({ from, tag, data: unwrapData(data) as Data }, 'sender', {
       value: sender,
     });
   }

@@ -10,14 +10,14 @@ import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
-import { orAbort, type Lines, type Question } from './lines.ts';
+import { orAbort, type Lines, type AgentQuestion } from './lines.ts';
 import {
   VIEW_STATUS,
   type AgentMessage,
   type AgentMessageOf,
   type AgentRequestOf,
 } from '../../coordinator/wire/messages.ts';
-import type { Membership } from './membership.ts';
+import type { ObservedMembership } from './membership.ts';
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from '../../coordinator/wire/reasons.ts';
 import {
@@ -31,10 +31,10 @@ import {
   reduce,
   reduceInIsolation,
   reducerDigest,
-  sharedResult,
+  prepareSharedResult,
   type Reducer,
 } from '../../coordinator/wire/values/reduction.ts';
-import { ignoreRefusal, type WaitOptions } from '../../coordinator/wire/wait.ts';
+import { ignoreRequestFailure, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 export interface Collective {
   readonly kind: string;
@@ -52,7 +52,8 @@ export interface Collective {
 
 type Share = NonNullable<AgentRequestOf<'read'>['result']>;
 
-export const shareOf = ({ json, packed }: LineValue): Share => ({ payload: json, packed }) as Share;
+export const toPayloadFields = ({ json, packed }: LineValue): Share =>
+  ({ payload: json, packed }) as Share;
 
 /**
  * Extracts all members' values from the agent's answer. A file that this member wrote is replaced
@@ -89,7 +90,7 @@ export class GroupClient {
   recovery = 0;
   private readonly lines: Lines;
   private readonly transfer: Transfer;
-  private readonly membership: Membership;
+  private readonly membership: ObservedMembership;
   /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
   private lastTurn: Promise<void> | null = null;
   /**
@@ -98,7 +99,7 @@ export class GroupClient {
    */
   private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
-  constructor(lines: Lines, transfer: Transfer, membership: Membership) {
+  constructor(lines: Lines, transfer: Transfer, membership: ObservedMembership) {
     this.lines = lines;
     this.transfer = transfer;
     this.membership = membership;
@@ -127,8 +128,8 @@ export class GroupClient {
       const reduced = reduceInIsolation(await readAll(), reducer);
       if (reduced !== null) {
         read.ok = true;
-        const shared = await sharedResult(reduced.result, this.transfer);
-        if (shared !== null) read.result = shareOf(shared);
+        const shared = await prepareSharedResult(reduced.result, this.transfer);
+        if (shared !== null) read.result = toPayloadFields(shared);
         return reduced.result;
       }
       values = await readAll();
@@ -144,12 +145,18 @@ export class GroupClient {
     const { kind, root } = fields;
     const { collectives: toldView } = this.notifiedViews;
     const view = this.membership.seenView;
-    const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
+    const head: Exchange = {
+      type: 'exchange',
+      kind,
+      ...toPayloadFields({ json: null }),
+      view,
+      toldView,
+    };
     // Report a local failure to the agent. Otherwise, this member's next collective would be
     // matched with the other members' current one.
     const refuse = (cause: unknown): void => {
       const refused = withoutMiddle(messageOf(cause), REASON_CHARACTERS_MAX);
-      this.lines.ask({ ...head, refused }).catch(ignoreRefusal);
+      this.lines.ask({ ...head, refused }).catch(ignoreRequestFailure);
     };
     let given: ReturnType<typeof contribution>;
     let outgoing: Outgoing[];
@@ -169,12 +176,12 @@ export class GroupClient {
     let sent: readonly LineValue[] = [];
     const send = (...values: LineValue[]): Promise<AgentMessage> => {
       sent = values;
-      const shares = values.map(shareOf);
+      const shares = values.map(toPayloadFields);
       const question = { ...head, ...fields, ...('value' in given ? shares[0] : { shares }) };
       return this.lines.begin(question, options, site);
     };
     const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
-    const message = await this.noteView(orAbort(answer, options), true);
+    const message = await this.trackViewChange(orAbort(answer, options), true);
     const exchanged = message as AgentMessageOf<'exchanged'>;
     return { ...exchanged, values: valuesOf(exchanged, sent) };
   }
@@ -209,24 +216,25 @@ export class GroupClient {
   ): Promise<void> {
     options.signal?.throwIfAborted();
     const outgoing = this.transfer.prepare(data, INLINE_BYTES_MAX, 1);
-    const questionOf = (value: LineValue): Question =>
-      ({ type: 'send', ...head, data: value.json, packed: value.packed }) as Question;
+    const questionOf = (value: LineValue): AgentQuestion =>
+      ({ type: 'send', ...head, data: value.json, packed: value.packed }) as AgentQuestion;
     await this.ask(questionOf, options, [outgoing]);
   }
 
   async receive(
-    question: Question,
+    question: AgentQuestion,
     options: WaitOptions,
   ): Promise<Pick<AgentMessageOf<'received'>, 'from' | 'sender' | 'tag'> & { data: unknown }> {
     options.signal?.throwIfAborted();
-    const answer = await this.noteView(orAbort(this.lines.ask(question, options), options));
+    const answer = await this.trackViewChange(orAbort(this.lines.ask(question, options), options));
     const { from, sender, tag, data: json, packed, receipt } = answer as AgentMessageOf<'received'>;
     const [data] = await this.read([{ json, packed }], receipt);
     return { from, sender, tag, data };
   }
 
-  async probe(question: Question): Promise<AgentMessageOf<'probed'>['message']> {
-    return ((await this.noteView(this.lines.ask(question))) as AgentMessageOf<'probed'>).message;
+  async probe(question: AgentQuestion): Promise<AgentMessageOf<'probed'>['message']> {
+    return ((await this.trackViewChange(this.lines.ask(question))) as AgentMessageOf<'probed'>)
+      .message;
   }
 
   async call(
@@ -239,7 +247,7 @@ export class GroupClient {
     const head = { type: 'call', peer, procedure, guarded, toldView: this.notifiedViews.ranks };
     const site = new CallSite();
     const value = await this.transfer.prepareObject(args === undefined ? {} : args)();
-    const question = { ...head, arguments: value.json, packed: value.packed } as Question;
+    const question = { ...head, arguments: value.json, packed: value.packed } as AgentQuestion;
     const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
     if (status === VIEW_STATUS) this.notifiedViews.ranks = this.membership.current.view;
@@ -256,14 +264,14 @@ export class GroupClient {
   }
 
   private ask(
-    questionOf: (...values: LineValue[]) => Question,
+    questionOf: (...values: LineValue[]) => AgentQuestion,
     options: WaitOptions,
     outgoing: readonly Outgoing[] = [],
   ): Promise<AgentMessage> {
     const site = new CallSite();
     const send = (...values: LineValue[]): Promise<AgentMessage> =>
       this.lines.begin(questionOf(...values), options, site);
-    return this.noteView(orAbort(this.sendInOrder({ outgoing, send }), options));
+    return this.trackViewChange(orAbort(this.sendInOrder({ outgoing, send }), options));
   }
 
   /**
@@ -297,7 +305,7 @@ export class GroupClient {
    * Awaits an answer. If it fails with the reason `view`, records that the program has been
    * notified of the membership change.
    */
-  private async noteView<T>(answer: Promise<T>, isCollective = false): Promise<T> {
+  private async trackViewChange<T>(answer: Promise<T>, isCollective = false): Promise<T> {
     try {
       return await answer;
     } catch (error) {

@@ -10,7 +10,7 @@ import {
   knownCode,
   refuseUsage,
 } from '../../base/errors/errors.ts';
-import { shareOf, type GroupClient } from './group-client.ts';
+import { toPayloadFields, type GroupClient } from './group-client.ts';
 import type { MapHistory } from './map/identity.ts';
 import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
@@ -19,7 +19,7 @@ import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { isPlain, pack, unpack } from '../../coordinator/wire/values/pack.ts';
 import type { LineValue, Transfer } from '../../coordinator/wire/values/transfer.ts';
-import { handled } from './round-communicator.ts';
+import { markHandled } from './round-communicator.ts';
 import { isError } from '../../base/errors/is-error.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
@@ -169,7 +169,7 @@ export class IterationClient {
    * round-communicator.ts.
    */
   guard<T>(operation: Promise<T>): Promise<T> {
-    return this.round === null ? operation : handled(operation);
+    return this.round === null ? operation : markHandled(operation);
   }
 
   async run<State>(
@@ -181,7 +181,11 @@ export class IterationClient {
     if (this.isRunning) refuseUsage('iterate: this member is already running iterate');
     this.isRunning = true;
     try {
-      return await this.follow(Buffer.concat(packAs('the first state', first)), step, options);
+      return await this.followInstructions(
+        Buffer.concat(packAs('the first state', first)),
+        step,
+        options,
+      );
     } finally {
       this.isRunning = false;
       this.shared = null;
@@ -192,7 +196,7 @@ export class IterationClient {
    * Executes the agent's instructions until the computation ends. The state is decoded afresh for
    * each attempt at a round, so a step may mutate it.
    */
-  private async follow<State>(
+  private async followInstructions<State>(
     first: Uint8Array,
     step: Step<State>,
     { until, version = null, compareCode = true, storeIntervalMs = 0 }: IterateOptions<State>,
@@ -237,7 +241,7 @@ export class IterationClient {
           continue;
         }
         if (instruction.action === 'send') {
-          report = shareOf(await this.writeState(unpack(held)));
+          report = toPayloadFields(await this.writeState(unpack(held)));
           continue;
         }
         held = instruction.isHeld === true ? returned : first;
@@ -259,7 +263,7 @@ export class IterationClient {
 
   private async shareState(state: unknown): Promise<Report> {
     this.shared = await this.writeState(state);
-    return shareOf(this.shared);
+    return toPayloadFields(this.shared);
   }
 
   /**

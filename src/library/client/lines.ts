@@ -34,7 +34,7 @@ import { exactJson } from '../../coordinator/wire/exact-json.ts';
 type WithId = Extract<AgentRequest, { id: number }>;
 type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** A request that expects an answer, before `ask` has assigned its id. */
-export type Question = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
+export type AgentQuestion = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
 
 /** The error in the agent's final `ended` message, or null if there is none. */
 export const errorOfEnd = ({
@@ -102,7 +102,7 @@ export class Lines {
   send(request: AgentRequest, refused: ((error: Error) => void) | null = null): () => void {
     let text: string;
     try {
-      text = checkedText(request);
+      text = serializeRequest(request);
     } catch (error) {
       if (refused === null || !isFlockstepError(error)) throw error;
       refused(error);
@@ -142,7 +142,7 @@ export class Lines {
    * Sends a request and awaits its answer. An abort only sends `cancel`: the answer still decides
    * the outcome.
    */
-  async ask(question: Question, options: WaitOptions = {}): Promise<AgentMessage> {
+  async ask(question: AgentQuestion, options: WaitOptions = {}): Promise<AgentMessage> {
     return this.begin(question, options);
   }
 
@@ -151,7 +151,7 @@ export class Lines {
    * is sent.
    */
   begin(
-    question: Question,
+    question: AgentQuestion,
     { signal, deadlineMs }: WaitOptions = {},
     site = new CallSite(),
   ): Promise<AgentMessage> {
@@ -159,7 +159,7 @@ export class Lines {
     const id = this.lastId;
     const hasDeadline = deadlineMs !== undefined && deadlineMs !== Infinity;
     const deadline = hasDeadline ? { deadlineMs: Math.ceil(deadlineMs) } : {};
-    const text = checkedText({ ...question, ...deadline, id } as AgentRequest);
+    const text = serializeRequest({ ...question, ...deadline, id } as AgentRequest);
     const answer = deferred<AgentMessage>();
     const cancel = (): void => void this.send({ type: 'cancel', id });
     this.questions.set(id, answer);
@@ -245,7 +245,7 @@ export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): P
 };
 
 /** Validates a request before it is sent, because the agent ends after too many invalid lines. */
-const checkedText = (request: AgentRequest): string => {
+const serializeRequest = (request: AgentRequest): string => {
   const text = exactJson(request);
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     refuseUsage(`${request.type}: longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`);

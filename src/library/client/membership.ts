@@ -10,7 +10,7 @@ export interface Ranks {
   readonly members: readonly string[];
 }
 
-export class Membership {
+export class ObservedMembership {
   /** For internal use. Reading this field does not affect `seenView`. */
   current: Ranks = { view: 0, rank: 0, size: 1, members: [] };
   private viewOfRank: number | null = null;

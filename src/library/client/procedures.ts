@@ -165,13 +165,13 @@ type Request = AgentMessageOf<'request'>;
 type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
 
 /** Throws E_USAGE unless the value is plain JSON, which is all that the call journal can store. */
-const plainJson = (what: string, value: unknown): unknown => {
+const requirePlainJson = (what: string, value: unknown): unknown => {
   const { json, marks } = partsOf(value);
-  const unfit = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
-  if (unfit !== undefined)
+  const unsupported = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
+  if (unsupported !== undefined)
     refuseUsage(
       `the ${what} of a procedure is stored as JSON, and cannot have typed arrays, NaN, infinities ` +
-        `or a bigint: ${describePath(unfit.path)} is one`,
+        `or a bigint: ${describePath(unsupported.path)} is one`,
     );
   return json;
 };
@@ -182,7 +182,7 @@ const run = async (procedure: Procedures[string], request: Request, args: object
     const state = 'state' in request ? request.state : structuredClone(procedure.initialState);
     const { outcome, effect } = procedure.decide(state, args, { from, mark });
     if ((effect ?? null) === null) return { outcome };
-    return { outcome, state: plainJson('state', procedure.reduce(state, effect)) };
+    return { outcome, state: requirePlainJson('state', procedure.reduce(state, effect)) };
   }
   if (procedure.effect !== 'marked')
     return { outcome: { ok: true, result: await procedure.run(args, from, caller) } };
@@ -192,7 +192,9 @@ const run = async (procedure: Procedures[string], request: Request, args: object
     return { outcome: { ok: true, result: {} } };
   }
   const { outcome, effect } = await procedure.prepare(args, { from, mark });
-  return (effect ?? null) === null ? { outcome } : { outcome, effect: plainJson('effect', effect) };
+  return (effect ?? null) === null
+    ? { outcome }
+    : { outcome, effect: requirePlainJson('effect', effect) };
 };
 
 /** Runs the procedure of a request, and responds. Never rejects. */

@@ -11,20 +11,20 @@ import type { WaitOptions } from '../../coordinator/wire/wait.ts';
  * await A. If another member's death fails both, A is never awaited, and its unhandled rejection
  * would kill this member too.
  */
-export const handled = <T>(operation: Promise<T>): Promise<T> => {
+export const markHandled = <T>(operation: Promise<T>): Promise<T> => {
   operation.catch(handledElsewhere);
   return operation;
 };
 
 export class RoundCommunicator extends Communicator {
   override send(...args: Parameters<Communicator['send']>): Promise<void> {
-    return handled(super.send(...args));
+    return markHandled(super.send(...args));
   }
 
   override receive<Data = unknown>(
     filter?: MessageFilter,
     options?: WaitOptions,
   ): Promise<ReceivedMessage<Data>> {
-    return handled(super.receive<Data>(filter, options));
+    return markHandled(super.receive<Data>(filter, options));
   }
 }

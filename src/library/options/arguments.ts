@@ -59,12 +59,12 @@ const spellingsOf = (name: FlagName): Option[] => {
 
 /** Converts Commander's message into a one-line usage error. */
 const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
-  const said = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+  const original = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
   // For combined short options such as `-kX`, Commander reports only the unknown part.
-  const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(said)) || [];
+  const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(original)) || [];
   const command = COMMANDS.find(({ name }) => name === commandNamed(words));
   const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
-  const message = hint === null ? said : `unknown option '${typed}': ${hint}`;
+  const message = hint === null ? original : `unknown option '${typed}': ${hint}`;
   return new FlockstepError('E_USAGE', message, { cause: error });
 };
 
@@ -86,7 +86,7 @@ export const commandNamed = (words: readonly string[]): string | undefined => {
 };
 
 /** Throws E_USAGE if the command line does not parse. */
-export const splitLine = (words: readonly string[], warn?: (text: string) => void): Line => {
+export const splitCommandLine = (words: readonly string[], warn?: (text: string) => void): Line => {
   let result: Line | null = null;
   if (words[0] === 'help') words = ['--help', ...words.slice(1)];
   const program = quietCommand('flockstep')
@@ -133,6 +133,6 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
 
 /** Parses the arguments that follow the subcommand's name. Throws E_USAGE if they are invalid. */
 export const fromArguments = (command: string, words: readonly string[]): JobSpec => {
-  const line = splitLine([command, ...words]);
+  const line = splitCommandLine([command, ...words]);
   return line.kind === 'command' ? line.spec : refuseUsage('flags must not include --help');
 };

@@ -3,7 +3,7 @@
  * accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
  */
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
-import { CARRIER_OPTIONS } from '../../coordinator/members/rules/carrier.ts';
+import { CARRIER_OPTIONS } from '../../coordinator/members/rules/write-mode.ts';
 import {
   CLUSTER_TIMEOUT_MS_MAX,
   HEARTBEAT_MS,
@@ -23,7 +23,7 @@ import {
   fraction,
   fileExtension,
   integer,
-  memoryLimit,
+  memoryLimitValue,
   limit,
   path,
   PATH_NAME,
@@ -251,7 +251,7 @@ const EXPLORATION = {
     { fallback: '1' },
   ),
   'memory-limit': flag(
-    memoryLimit(),
+    memoryLimitValue(),
     'kill the executor or the --coverage build if it exceeds this resident memory, or none; outside an ' +
       'exploration, see --memory-per-item ' +
       '(default: 2G for the --coverage build, none for the executor)',
@@ -778,14 +778,14 @@ export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }
 );
 
 /** An agent runs no commands, so it takes none of these groups. */
-const OF_COMMANDS = { ...PARAMETERS, ...PIPELINES, ...EXPLORATION };
+const COMMAND_ONLY_FLAGS = { ...PARAMETERS, ...PIPELINES, ...EXPLORATION };
 
 export const AGENT_FLAGS = JOB_FLAGS.filter(
-  (name) => !(name in OF_COMMANDS) && FLAGS[name].notForAgent !== true,
+  (name) => !(name in COMMAND_ONLY_FLAGS) && FLAGS[name].notForAgent !== true,
 );
 
 /** Sorts flags into their groups for help, without hidden flags and empty groups. */
-export const groupsOf = (names: readonly FlagName[]): readonly FlagGroup[] =>
+export const groupFlags = (names: readonly FlagName[]): readonly FlagGroup[] =>
   [
     ...JOB_FLAG_GROUPS,
     group('masters', 'Starting masters', PLACEMENT),

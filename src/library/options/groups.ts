@@ -1,6 +1,6 @@
 /** Splits the operands of a command line into the command and the groups of values after `:::`. */
 import { refuseUsage } from '../../base/errors/errors.ts';
-import { beginOfSources, type ValueSource } from '../../base/records/items/combinations.ts';
+import { indexOfSourceMarker, type ValueSource } from '../../base/records/items/combinations.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
@@ -23,7 +23,7 @@ export const mayLeaveGroups = ({ values }: Parsed): boolean =>
  * as arguments.
  */
 export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
-  const at = beginOfSources(parsed.operands);
+  const at = indexOfSourceMarker(parsed.operands);
   return (
     at >= 0 &&
     mayLeaveGroups(parsed) &&
@@ -35,7 +35,7 @@ export const splitOperands = (
   parsed: Parsed,
 ): { command: readonly string[]; combinations: readonly string[] } => {
   const { operands, command } = parsed;
-  const at = beginOfSources(operands);
+  const at = indexOfSourceMarker(operands);
   return at < 0 ||
     command.name === 'agent' ||
     parsed.leavesGroups === true ||

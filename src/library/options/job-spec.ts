@@ -25,7 +25,7 @@ export const textsOf = (flags: JobFlags, name: FlagName): string[] => {
   return typeof given === 'boolean' ? [] : [given].flat().map(String);
 };
 
-export const namesOf = (flags: JobFlags): FlagName[] =>
+export const flagNamesOf = (flags: JobFlags): FlagName[] =>
   (Object.keys(flags) as FlagName[]).filter(
     (name) => flags[name] === true || textsOf(flags, name).length > 0,
   );
@@ -36,7 +36,7 @@ export const pickFlags = (flags: JobFlags, names: readonly FlagName[]): JobFlags
 
 /** Merges two sets of flags, as if `second` followed `first` on one command line. */
 export const joinFlags = (first: JobFlags, second: JobFlags): JobFlags => {
-  const joined = namesOf(second).map((name) => [
+  const joined = flagNamesOf(second).map((name) => [
     name,
     second[name] === true || [...textsOf(first, name), ...textsOf(second, name)],
   ]);
@@ -44,7 +44,7 @@ export const joinFlags = (first: JobFlags, second: JobFlags): JobFlags => {
 };
 
 export const flagArguments = (flags: JobFlags): string[] =>
-  namesOf(flags).flatMap((name) =>
+  flagNamesOf(flags).flatMap((name) =>
     flags[name] === true ? `--${name}` : textsOf(flags, name).map((text) => `--${name}=${text}`),
   );
 

@@ -4,7 +4,7 @@ import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
 /** Returns the values of `--only`. Throws E_USAGE if it cannot be used with the other flags. */
-export const onlyOf = (parsed: Parsed): { readonly only?: readonly string[] } => {
+export const parseOnlyOption = (parsed: Parsed): { readonly only?: readonly string[] } => {
   const { values, command } = parsed;
   if (values.only === undefined) return {};
   if (values.rerun === undefined && values['retry-failed'] !== true && values.touch !== true)

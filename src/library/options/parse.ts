@@ -11,9 +11,9 @@ import { COMMANDS, type CommandSpec } from './table.ts';
 import { readSwitch } from './values.ts';
 import { requireUtf8 } from '../../host/process/raw-bytes.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { splitLine, type HelpOrVersion } from './arguments.ts';
+import { splitCommandLine, type HelpOrVersion } from './arguments.ts';
 import { hintForValue } from './parallel-options.ts';
-import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
+import { flagNamesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
 import { printable } from '../../base/strings/words.ts';
 
 /** Matches a leading `~` or `~user` that refers to a home directory. */
@@ -85,7 +85,7 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
  * path is left unchanged if such a directory already exists. Throws E_USAGE for `~user`, naming the
  * flag or variable given in `source`.
  */
-const withHome = (path: string, source: string, environment: Environment): string => {
+const expandHome = (path: string, source: string, environment: Environment): string => {
   const [start] = HOME.exec(path) ?? [];
   if (start === undefined || existsSync(start)) return path;
   if (start !== '~')
@@ -99,7 +99,7 @@ const withHome = (path: string, source: string, environment: Environment): strin
  * Expands `~` in a path flag. The expanded text is saved in `flags`, so that other masters and
  * stored command lines use the same path.
  */
-const expanded = (
+const expandFlagValue = (
   name: FlagName,
   source: string,
   raw: string,
@@ -108,7 +108,7 @@ const expanded = (
   const { value }: FlagSpec = FLAGS[name];
   if (value?.beforePath === undefined) return raw;
   const [before = ''] = value.beforePath.exec(raw) ?? [];
-  return before + withHome(raw.slice(before.length), source, environment);
+  return before + expandHome(raw.slice(before.length), source, environment);
 };
 
 /**
@@ -130,7 +130,7 @@ const readFlags = (
 ): Omit<Parsed, 'command' | 'operands'> => {
   const values: Partial<Record<FlagName, unknown>> = {};
   const flags = new Map<FlagName, boolean | string[]>();
-  const typed = new Set(namesOf(line));
+  const typed = new Set(flagNamesOf(line));
   const repeated = new Set<FlagName>();
   for (const name of command.flags) {
     const spec: FlagSpec = FLAGS[name];
@@ -139,14 +139,16 @@ const readFlags = (
       values[name] = true;
       flags.set(name, true);
     } else if (typed.has(name)) {
-      const all = textsOf(line, name).map((text) => expanded(name, `--${name}`, text, environment));
+      const all = textsOf(line, name).map((text) =>
+        expandFlagValue(name, `--${name}`, text, environment),
+      );
       const texts = spec.many === true ? all : all.slice(-1);
       const read = texts.map((text) => readValue(name, `--${name}`, text));
       values[name] = read.length === 1 ? read[0] : read;
       flags.set(name, texts);
       if (spec.many !== true && new Set(all).size > 1) repeated.add(name);
     } else if (variable !== undefined) {
-      const text = expanded(name, environmentName(name), variable, environment);
+      const text = expandFlagValue(name, environmentName(name), variable, environment);
       values[name] = readValue(name, environmentName(name), text);
       flags.set(name, spec.value === null ? values[name] === true : [text]);
     } else if (spec.fallback !== undefined) values[name] = spec.value?.read(spec.fallback);
@@ -180,7 +182,7 @@ export const parse = (
   environment: Environment,
   warn?: (text: string) => void,
 ): Parse => {
-  const line = splitLine(words, warn);
+  const line = splitCommandLine(words, warn);
   if (line.kind !== 'command') return line;
   return { kind: 'command', parsed: readSpec(line.name, line.spec, environment) };
 };

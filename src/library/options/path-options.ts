@@ -1,7 +1,7 @@
 /** Builds the master options for `--makes`, `--clean` and `{rel}`. */
 import { relative, resolve } from 'node:path';
-import { parseMakes, slotsIn } from '../../base/template/template.ts';
-import { isWithin } from '../../host/inputs/files/origins.ts';
+import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
+import { isWithinDirectory } from '../../host/inputs/files/origins.ts';
 import { inputPrefixesOf } from '../../host/inputs/files/source.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -29,10 +29,16 @@ const checkDeclaration = (
 ): void => {
   const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
   if (text.length > HOST_PATH_BYTES_MAX) refuseUsage('--makes: the path is too long');
-  if (slotsIn(parseMakes({ placeholder, makes: [text] })).some(({ word }) => word === 'scratch'))
+  if (
+    placeholdersIn(parseMakes({ placeholder, makes: [text] })).some(
+      ({ word }) => word === 'scratch',
+    )
+  )
     refuse('{scratch} is removed after the command');
   const stores = [outputLayout.results, outputLayout.files].map((it) => `${context.output}/${it}`);
-  const own = [context.dir, ...stores].find((it) => isWithin(resolve(context.directory, text), it));
+  const own = [context.dir, ...stores].find((it) =>
+    isWithinDirectory(resolve(context.directory, text), it),
+  );
   if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
 };
 
@@ -40,7 +46,7 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
   if (makes.length === 0)
     refuseUsage('--clean removes the paths of --makes, and the command line has none');
   const common = makes.find(
-    (text) => slotsIn(parseMakes({ placeholder, makes: [text] })).length === 0,
+    (text) => placeholdersIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );
   if (common !== undefined)
     refuseUsage(`--clean cannot be used with --makes ${common}, which has no placeholder`);
@@ -52,7 +58,7 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
  */
 const spelledFrom = (here: string, typed: string): string => {
   const path = resolve(here, typed);
-  return isWithin(path, here) ? relative(here, path) || '.' : path;
+  return isWithinDirectory(path, here) ? relative(here, path) || '.' : path;
 };
 
 /** Throws E_USAGE if `--makes` or `--clean` is used incorrectly. */

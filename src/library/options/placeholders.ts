@@ -1,6 +1,6 @@
 /** Warns about placeholders in the command that do not match the input options. */
 import { foreignPlaceholders } from '../../base/template/foreign-placeholders.ts';
-import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { leavesGroupsToCommand, splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
 
@@ -17,7 +17,8 @@ export const placeholderWarnings = (parsed: Parsed): string[] => {
   const left = leavesGroupsToCommand(parsed) ? [LEFT_TO_COMMAND] : [];
   if (values.placeholder !== undefined) return left;
   const { command, combinations } = splitOperands(parsed);
-  const count = sourcesOf(combinations).length + (values['each-line'] === undefined ? 0 : 1);
+  const count =
+    parseValueSources(combinations).length + (values['each-line'] === undefined ? 0 : 1);
   const hasFile = values.input !== undefined;
   // With --table, --from or --header, the number of columns is not known yet, so positional
   // placeholders are checked later.

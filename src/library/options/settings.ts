@@ -8,10 +8,10 @@ import { storedCopies } from '../../jobs/batch/stored-inputs.ts';
 import type { HostOptions, StepHostOptions } from './host-options.ts';
 import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
 import type { TableOptions } from '../../host/inputs/values/table.ts';
-import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
-import { onlyOf } from './only.ts';
+import { parseOnlyOption } from './only.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, plainValue } from './values.ts';
@@ -58,7 +58,7 @@ export interface Settings extends StepHostOptions {
   readonly combinations: readonly string[];
 }
 
-export interface HostFacts {
+export interface SettingsContext {
   readonly directory: string;
   readonly processors: number;
   /** Random hex digits for the run id of masters that are started here. */
@@ -124,7 +124,7 @@ export const membershipOfMaster = (values: FlagValues, launched: Launched): Memb
   return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
 };
 
-const membershipOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Membership => {
+const membershipOfRun = (parsed: Parsed, launched: Launched, host: SettingsContext): Membership => {
   const { values, given } = parsed;
   if (launched.kind === 'refused' && !given.has('masters'))
     return refuseUsage(launched.reason('--masters'));
@@ -209,7 +209,7 @@ const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): Valu
   if (combinations.length === 0 && lines !== undefined && !hasHeader)
     return { kind: 'lines', file: fileOf(lines), endsWithNul };
   const words = lines === undefined ? combinations : ['::::', lines, ...combinations];
-  const sources = sourcesOf(words).map(({ from, ...source }) => ({
+  const sources = parseValueSources(words).map(({ from, ...source }) => ({
     ...source,
     from: 'file' in from ? { file: fileOf(from.file) } : from,
   }));
@@ -307,7 +307,7 @@ const masterOptionsOf = (
   parsed: Parsed,
   words: readonly string[],
   membership: Membership,
-  host: HostFacts,
+  host: SettingsContext,
 ): MasterOptions => {
   const { values, command } = parsed;
   const isAgent = command.name === 'agent';
@@ -371,7 +371,7 @@ const checkAgentInputs = (inputs: readonly string[]): void => {
     refuseUsage('--input - is not allowed: standard input is reserved for the client');
 };
 
-export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
+export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsContext): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';
   const membership = isRun
@@ -413,7 +413,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
       (values.join !== true && membership.size === membership.localMasters),
     values: items.values,
     ...(step && { step }),
-    ...onlyOf(parsed),
+    ...parseOnlyOption(parsed),
     ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
     output,
     dir,

@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { accepts } from '../../base/records/items/accepted-ends.ts';
-import { beginOfSources } from '../../base/records/items/combinations.ts';
+import { indexOfSourceMarker } from '../../base/records/items/combinations.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
@@ -29,7 +29,7 @@ export const isExploring = ({ command, given, values }: Parsed): boolean =>
 const readsLines = (values: FlagValues, { areDirectories, operands }: Line): boolean =>
   areDirectories.includes(false) ||
   values['each-line'] !== undefined ||
-  operands.some((word) => word.startsWith('::::') && beginOfSources([word]) === 0);
+  operands.some((word) => word.startsWith('::::') && indexOfSourceMarker([word]) === 0);
 
 /**
  * Whether any items are files: from --input, produced by a command (feedback or exploration), or
@@ -57,7 +57,7 @@ const RULES: readonly Rule[] = [
     flags: ['header'],
     why: 'without ::: or --each-line',
     holds: (values, { operands }) =>
-      values['each-line'] === undefined && beginOfSources(operands) < 0,
+      values['each-line'] === undefined && indexOfSourceMarker(operands) < 0,
   },
   { flags: ['rehash'], why: 'without --input', holds: ({ input }) => input === undefined },
   {
@@ -156,7 +156,7 @@ const mayBeDirectory = (path: string): boolean =>
  * Returns one warning per reason. With --quiet, returns only the warning that --progress has no
  * effect.
  */
-export const unusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
+export const findUnusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
   const { values, typed, repeated } = parsed;
   const areDirectories = [values.input ?? []].flat().map((it) => it !== '-' && isDirectory(it));
   const line = { ...parsed, areDirectories };

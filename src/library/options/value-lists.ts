@@ -9,7 +9,7 @@ const VALUES_MAX = 16;
 
 const isBare = (word: string): boolean => /^[0-9.]+$/.test(word);
 
-const listOf = <T>(text: string, read: (word: string) => T | undefined): T[] | undefined => {
+const parseList = <T>(text: string, read: (word: string) => T | undefined): T[] | undefined => {
   const values = text.split(',').map((word) => read(word.trim()));
   return values.every((value) => value !== undefined) ? values : undefined;
 };
@@ -18,7 +18,7 @@ const listOf = <T>(text: string, read: (word: string) => T | undefined): T[] | u
  * Parses a list of amounts, rejecting text whose comma may be a decimal separator. "1,5G" is always
  * rejected. With `needsUnits`, so is "1,5", which a spreadsheet may have written.
  */
-const amountsIn = (
+const parseAmounts = (
   text: string,
   kind: ValueKind<number>,
   needsUnits: boolean,
@@ -26,7 +26,7 @@ const amountsIn = (
   const words = text.split(',').map((word) => word.trim());
   const counted = words.filter((word) => word !== '0' || word === words[0]);
   const isClear = !counted.some(isBare) || (!needsUnits && words.every(isBare));
-  return isClear && words.length <= VALUES_MAX ? listOf(text, kind.read) : undefined;
+  return isClear && words.length <= VALUES_MAX ? parseList(text, kind.read) : undefined;
 };
 
 /** 0 means no limit, so it counts as larger than any other value. */
@@ -42,7 +42,7 @@ export const orGrowing = (
   accepts: `${kind.accepts}, or a list of increasing values such as ${example}`,
   read: (text) => {
     if (!text.includes(',')) return kind.read(text);
-    const values = amountsIn(text, kind, needsUnits);
+    const values = parseAmounts(text, kind, needsUnits);
     return values !== undefined && isGrowing(values) ? values : undefined;
   },
 });
@@ -50,14 +50,14 @@ export const orGrowing = (
 export const delays = (kind: ValueKind<number>): ValueKind<readonly number[]> => ({
   placeholder: kind.placeholder,
   accepts: `${kind.accepts}, or a list such as 10s,5m`,
-  read: (text) => amountsIn(text, kind, false),
+  read: (text) => parseAmounts(text, kind, false),
 });
 
 export const causes = (): ValueKind<readonly (number | FailureCause)[]> => ({
   placeholder: 'LIST',
   accepts: `a list of exit statuses from 1 to 255 and of ${FAILURE_CAUSES.join(', ')}, such as 75,signal`,
   read: (text) =>
-    listOf(
+    parseList(
       text,
       (word) => FAILURE_CAUSES.find((cause) => cause === word) ?? integer('N', 1, 255).read(word),
     ),

@@ -6,7 +6,7 @@
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
-import { isRunId, isToken } from '../../base/records/ids.ts';
+import { isRunId, isHex256 } from '../../base/records/ids.ts';
 
 export interface ValueKind<T> {
   readonly placeholder: string;
@@ -77,7 +77,7 @@ const CLOCK_TIMES = [
   /^()()(\d{1,6}):([0-5]?\d)$/,
 ];
 
-const secondsIn = (value: string): number | undefined => {
+const parseSeconds = (value: string): number | undefined => {
   const [, number, unit = ''] = /^([0-9]{1,8}(?:\.[0-9]{1,3})?)([smhd]?)$/.exec(value) ?? [];
   if (number !== undefined) return Number(number) * (SECONDS_OF[unit] ?? 1);
   const clock = CLOCK_TIMES.map((form) => form.exec(value)).find((match) => match !== null);
@@ -94,7 +94,7 @@ export const seconds = (min: number, max: number): ValueKind<number> => ({
   placeholder: 'S',
   accepts: `seconds from ${min} to ${max}, also as 30s, 10m, 2h, 1d or 1:30:00`,
   range: `${min} to ${max}`,
-  read: (value) => inRange(Math.round((secondsIn(value) ?? NaN) * 1000), min * 1000, max * 1000),
+  read: (value) => inRange(Math.round((parseSeconds(value) ?? NaN) * 1000), min * 1000, max * 1000),
 });
 
 export const YEAR_SECONDS = 365 * 86_400;
@@ -151,29 +151,29 @@ export const bareMemoryNotice = (source: string, value: string): string | null =
 /** A limit below this would end any program before it has read its input. */
 const MEMORY_BYTES_MIN = 2 ** 24;
 
-export const memoryLimit = (): ValueKind<number | 'none'> => ({
+export const memoryLimitValue = (): ValueKind<number | 'none'> => ({
   placeholder: 'SIZE',
   accepts: 'a size from 16M to 1T, such as 500M or 4G, or none',
   read: (value) =>
     value === 'none' ? value : inRange(bytes().read(value) ?? NaN, MEMORY_BYTES_MIN, BYTES_MAX),
 });
 
-export interface Column {
+export interface ColumnReference {
   readonly column: string;
 }
 
 /** One value, or a list of values for an item's successive attempts. */
 export type Amount = number | readonly number[];
 
-export const isColumn = (value: Amount | Column | undefined): value is Column =>
+export const isColumn = (value: Amount | ColumnReference | undefined): value is ColumnReference =>
   typeof value === 'object' && 'column' in value;
 
 /** The values of a flag; none if it names a column. */
-export const plainValues = (value: Amount | Column | undefined): number[] =>
+export const plainValues = (value: Amount | ColumnReference | undefined): number[] =>
   value === undefined || isColumn(value) ? [] : [value].flat();
 
 /** The first value of a flag, unless it names a column. */
-export const plainValue = (value: Amount | Column | undefined): number | undefined =>
+export const plainValue = (value: Amount | ColumnReference | undefined): number | undefined =>
   plainValues(value)[0];
 
 /**
@@ -182,7 +182,7 @@ export const plainValue = (value: Amount | Column | undefined): number | undefin
 export const orColumn = <T extends Amount>(
   kind: ValueKind<T>,
   cell = kind,
-): ValueKind<T | Column> => ({
+): ValueKind<T | ColumnReference> => ({
   ...kind,
   cell,
   accepts: `${kind.accepts}, or a {column}`,
@@ -215,7 +215,7 @@ export const runId = (): ValueKind<string> => ({
 export const epoch = (): ValueKind<string> => ({
   placeholder: 'E',
   accepts: '64 lowercase hexadecimal characters',
-  read: (value) => (isToken(value) ? value : undefined),
+  read: (value) => (isHex256(value) ? value : undefined),
 });
 
 export const exitList = (): ValueKind<AcceptedEnds> => ({

@@ -6,7 +6,7 @@ import { isAbsolute, resolve } from 'node:path';
 import { shellLine } from '../../base/template/expansion.ts';
 import { scriptsIn } from '../../base/template/shell/invocation.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
@@ -14,7 +14,7 @@ import type { Parsed } from './parse.ts';
 const isFileHere = (word: string): boolean =>
   !isAbsolute(word) && namesFile(word) && !namesFile(`${word}/`);
 
-const ofArguments = (command: readonly string[]): string[] => {
+const argumentWarnings = (command: readonly string[]): string[] => {
   const word = command.slice(1).find(isFileHere);
   if (word === undefined) return [];
   const shown = shellLine([word]);
@@ -24,7 +24,7 @@ const ofArguments = (command: readonly string[]): string[] => {
 };
 
 /** Inside a shell script, `$PWD` is already the --workdir, so suggest `--with` instead. */
-const ofScripts = (command: readonly string[], shared: readonly string[]): string[] => {
+const scriptWarnings = (command: readonly string[], shared: readonly string[]): string[] => {
   const words = scriptsIn(command).flatMap(
     ({ index }) => command[index]?.replaceAll(/>+\s*\S+/g, ' ').split(/[\s;&|<()]+/) ?? [],
   );
@@ -45,8 +45,8 @@ const ofScripts = (command: readonly string[], shared: readonly string[]): strin
 };
 
 /** A value such as `data` reaches the command unchanged, whereas `data/` is made absolute. */
-const ofValues = (combinations: readonly string[], hasHeader: boolean): string[] => {
-  const value = sourcesOf(combinations)
+const valueWarnings = (combinations: readonly string[], hasHeader: boolean): string[] => {
+  const value = parseValueSources(combinations)
     .flatMap(({ from }) => ('words' in from ? from.words.slice(hasHeader ? 1 : 0) : []))
     .find((each) => /^[^/]+$/.test(each) && namesFile(`${each}/`));
   if (value === undefined) return [];
@@ -59,7 +59,7 @@ const ofValues = (combinations: readonly string[], hasHeader: boolean): string[]
  * Such a path is treated as a log shared by all items, so no item would fail for not creating it,
  * and the mistake would go unnoticed.
  */
-const ofDeclared = (makes: readonly string[], workdir: string, mark: string): string[] => {
+const makesWarnings = (makes: readonly string[], workdir: string, mark: string): string[] => {
   const path = makes.find(
     (each) =>
       !each.includes(mark) &&
@@ -80,9 +80,9 @@ export const workdirWarnings = (parsed: Parsed): string[] => {
   const { command, combinations } = splitOperands(parsed);
   const isTemporary = /^\{(?:out|scratch)\}/.test(workdir);
   return [
-    ...ofArguments(command),
-    ...ofScripts(command, [parsed.values.with ?? []].flat()),
-    ...(isTemporary ? ofValues(combinations, header !== undefined) : []),
-    ...ofDeclared([makes].flat(), workdir, placeholder),
+    ...argumentWarnings(command),
+    ...scriptWarnings(command, [parsed.values.with ?? []].flat()),
+    ...(isTemporary ? valueWarnings(combinations, header !== undefined) : []),
+    ...makesWarnings([makes].flat(), workdir, placeholder),
   ];
 };

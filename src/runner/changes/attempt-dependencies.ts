@@ -12,13 +12,13 @@ import type { ConflictOf, InputPort, DependenciesPort } from '../../base/ports/i
 import {
   ABSENT_PROGRAM,
   SETUP_PROGRAM,
-  UNKNOWN_VERSION,
+  CHANGED_PROGRAM_DIGEST,
   type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import { mayBeDoubted, type Need } from './verdicts.ts';
+import { mayBeDoubted, type RequiredMarker } from './rerun-decisions.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
-import { contentOf } from '../ledger/rules/requests.ts';
+import { itemContentOf } from '../ledger/rules/requests.ts';
 
 export interface DependenciesContext {
   readonly port: DependenciesPort;
@@ -28,7 +28,7 @@ export interface DependenciesContext {
    * Writes a durable marker for later runs, indicating that some attempts have recorded
    * dependencies, or paths that may be in doubt.
    */
-  readonly mark: (kind: Need) => Promise<void>;
+  readonly mark: (kind: RequiredMarker) => Promise<void>;
   /** Checks whether an existing `--makes` path holds another item's result. */
   readonly conflictOf?: (lease: Lease, isOver: () => boolean) => ConflictOf;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
@@ -47,17 +47,17 @@ export type DependenciesAtEnd = (
   hasFailed?: boolean,
 ) => Promise<AttemptDependencies>;
 
-const LOOK_MS = 100;
+const PROGRAM_CHECK_INTERVAL_MS = 100;
 const INPUTS_NAMED_MAX = 3;
 
 export class DependencyRecorder {
   private readonly context: RecorderContext;
   private readonly dependencies: DependenciesContext;
-  private lookedAtMs = -Infinity;
+  private checkedAtMs = -Infinity;
   /** The attempts that have ended since the last check of the programs, and wait for the next one. */
-  private waiting: ((looked: Promise<void>) => void)[] = [];
-  private isLookDue = false;
-  private readonly marked: Partial<Record<Need, Promise<void>>> = {};
+  private waiting: ((checked: Promise<void>) => void)[] = [];
+  private isCheckScheduled = false;
+  private readonly marked: Partial<Record<RequiredMarker, Promise<void>>> = {};
   private readonly reportedPrograms = new Set<string>();
   /** The program digests seen by the first command after `--setup`. */
   private afterSetup: readonly Program[] | undefined;
@@ -76,14 +76,14 @@ export class DependencyRecorder {
   ): Promise<DependenciesAtEnd> {
     const { clock, corpus } = this.context;
     const { port } = this.dependencies;
-    if (clock.now() - this.lookedAtMs >= LOOK_MS) this.look();
+    if (clock.now() - this.checkedAtMs >= PROGRAM_CHECK_INTERVAL_MS) this.checkPrograms();
     const programsRun = await port.beginCommand();
-    const item = { ...lease, id: contentOf(lease), path: opened.path };
+    const item = { ...lease, id: itemContentOf(lease), path: opened.path };
     const named = await port.beginFiles(item, editedOutput);
     return async (mayWait, hasFailed = false) => {
       named?.end();
       const inputCheck = corpus.hasChanged?.(opened);
-      await this.nextLook(mayWait);
+      await this.waitForProgramCheck(mayWait);
       const paths = (await named?.paths(hasFailed)) ?? [];
       // A failed attempt stores `paths` even if it is empty. Otherwise it would look like a record
       // from before `--makes` existed, in which every value counts as a missing path.
@@ -104,29 +104,29 @@ export class DependencyRecorder {
     };
   }
 
-  private mark(kind: Need): Promise<void> {
+  private mark(kind: RequiredMarker): Promise<void> {
     return (this.marked[kind] ??= this.dependencies.mark(kind));
   }
 
-  private look(): void {
-    this.lookedAtMs = this.context.clock.now();
-    const looked = this.dependencies.port.look();
-    for (const resume of this.waiting.splice(0)) resume(looked);
+  private checkPrograms(): void {
+    this.checkedAtMs = this.context.clock.now();
+    const checked = this.dependencies.port.look();
+    for (const resume of this.waiting.splice(0)) resume(checked);
   }
 
-  private nextLook(mayWait: boolean): Promise<void> {
+  private waitForProgramCheck(mayWait: boolean): Promise<void> {
     const { clock } = this.context;
-    const looked = new Promise<void>((resolve) => this.waiting.push(resolve));
-    const waitMs = this.lookedAtMs + LOOK_MS - clock.now();
-    if (!mayWait || waitMs <= 0) this.look();
-    else if (!this.isLookDue) {
-      this.isLookDue = true;
+    const checked = new Promise<void>((resolve) => this.waiting.push(resolve));
+    const waitMs = this.checkedAtMs + PROGRAM_CHECK_INTERVAL_MS - clock.now();
+    if (!mayWait || waitMs <= 0) this.checkPrograms();
+    else if (!this.isCheckScheduled) {
+      this.isCheckScheduled = true;
       void clock.sleep(waitMs).then(() => {
-        this.isLookDue = false;
-        if (this.waiting.length > 0) this.look();
+        this.isCheckScheduled = false;
+        if (this.waiting.length > 0) this.checkPrograms();
       });
     }
-    return looked;
+    return checked;
   }
 
   private differing(run: readonly Program[]): Program[] {
@@ -136,7 +136,7 @@ export class DependencyRecorder {
     const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
       this.afterSetup ??= run.filter(
-        ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== UNKNOWN_VERSION,
+        ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== CHANGED_PROGRAM_DIGEST,
       );
     const others = run.filter(({ name, sha256 }) => {
       const digest = recorded.find((program) => program.name === name)?.sha256;
@@ -167,8 +167,8 @@ export class DependencyRecorder {
 }
 
 /** The programs as they are now, without those that cannot be read. */
-export const presentPrograms = async (port: DependenciesPort): Promise<Program[]> => {
+export const readCurrentPrograms = async (port: DependenciesPort): Promise<Program[]> => {
   await port.look();
   const programsRun = await port.beginCommand();
-  return (await programsRun()).filter(({ sha256 }) => sha256 !== UNKNOWN_VERSION);
+  return (await programsRun()).filter(({ sha256 }) => sha256 !== CHANGED_PROGRAM_DIGEST);
 };

@@ -10,15 +10,15 @@ import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { DECLARED_OUTPUT } from '../../base/records/generated/declared-output.ts';
 import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../base/records/output-key.ts';
-import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
+import { declaredByAttempts, currentDeclarations } from '../../base/template/declared-paths.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { FoundEnding } from '../ledger/ended-items.ts';
-import type { Ending } from '../ledger/endings.ts';
+import type { FoundCompletion } from '../ledger/finished-items.ts';
+import type { CompletionRecord } from '../ledger/completions.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { OutputWriters, type WriterSources } from './output-writers.ts';
-import { visitEndings } from './verdicts.ts';
-import type { FaultOfMade } from '../../base/ports/inputs.ts';
+import { visitCompletions } from './rerun-decisions.ts';
+import type { CheckDeclaredPath } from '../../base/ports/inputs.ts';
 import type { Loss, LostAttempts } from '../../base/ports/store.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
@@ -26,10 +26,10 @@ import { forEachConcurrently } from '../../base/async/concurrency.ts';
 /** How many results are checked concurrently. */
 const BATCH = 32;
 
-type Ports = Parameters<typeof visitEndings>[0];
+type Ports = Parameters<typeof visitCompletions>[0];
 
-interface Judged extends WriterSources {
-  readonly faultOf: FaultOfMade;
+interface CheckerContext extends WriterSources {
+  readonly faultOf: CheckDeclaredPath;
   /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
   readonly isExpandable: boolean;
   /**
@@ -39,16 +39,16 @@ interface Judged extends WriterSources {
   readonly declarationAfter: (revision: number, template: string) => string;
 }
 
-const FAULT_TEXTS = {
+const LOSS_MESSAGES = {
   missing: 'is missing',
   edited: 'has changed',
   'other-version': 'was written for another version of the input',
   overwritten: 'was written again since',
 };
 
-const lossAt = (path: string, fault: keyof typeof FAULT_TEXTS): Loss => ({
+const lossAt = (path: string, fault: keyof typeof LOSS_MESSAGES): Loss => ({
   state: 'lost',
-  reason: `${escapeRawBytes(path)} ${FAULT_TEXTS[fault]}`,
+  reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[fault]}`,
   ...((fault === 'edited' || fault === 'other-version') && { change: fault }),
 });
 
@@ -56,7 +56,7 @@ const lossAt = (path: string, fault: keyof typeof FAULT_TEXTS): Loss => ({
  * Merges the losses of one item. The most serious determines `change`, and thus whether the user
  * may accept the output as it is.
  */
-const combined = (losses: readonly Loss[]): Loss => {
+const mergeLosses = (losses: readonly Loss[]): Loss => {
   const changes = losses.map(({ change }) => change);
   const change = changes.includes('other-version') ? 'other-version' : 'edited';
   return {
@@ -66,17 +66,17 @@ const combined = (losses: readonly Loss[]): Loss => {
   };
 };
 
-class Judge {
-  private readonly job: Judged;
+class DeclaredPathChecker {
+  private readonly job: CheckerContext;
   private readonly writers: OutputWriters;
 
-  constructor(job: Judged) {
+  constructor(job: CheckerContext) {
     this.job = job;
     this.writers = new OutputWriters(job);
   }
 
   /** Checks the attempt's output for one `--makes` template. Returns null if it is not lost. */
-  async lossOf(ending: Ending, revision: number, template: string): Promise<Loss | null> {
+  async lossOf(ending: CompletionRecord, revision: number, template: string): Promise<Loss | null> {
     const { item, result } = ending;
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
@@ -109,7 +109,10 @@ class Judge {
    * files in it. The directory must still be compared, because the attempt has no other record of
    * the inputs inside it.
    */
-  async changeOfNarrowed(ending: Ending, templates: readonly string[]): Promise<Loss | null> {
+  async checkNarrowedDeclaration(
+    ending: CompletionRecord,
+    templates: readonly string[],
+  ): Promise<Loss | null> {
     const { item, result } = ending;
     for (const made of result.made ?? []) {
       if (templates.includes(made.template)) continue;
@@ -122,7 +125,11 @@ class Judge {
     return null;
   }
 
-  private async explain(path: string, fault: 'missing' | 'changed', ending: Ending): Promise<Loss> {
+  private async explain(
+    path: string,
+    fault: 'missing' | 'changed',
+    ending: CompletionRecord,
+  ): Promise<Loss> {
     return lossAt(
       path,
       fault === 'missing' ? fault : await this.writers.causeOfChange(path, ending),
@@ -134,7 +141,7 @@ export interface DeclaredSearch {
   readonly epoch: string;
   /** All revisions of the job. The last one has the current declarations. */
   readonly revisions: readonly RevisionRequest[];
-  readonly faultOf: FaultOfMade;
+  readonly faultOf: CheckDeclaredPath;
   /** Resolves a path from the directory in which the job runs. */
   readonly absolute: (name: string) => string;
   /**
@@ -159,11 +166,11 @@ export const withDeclaredLosses = async (
     until = states.map(({ number }) => number),
   }: DeclaredSearch,
 ): Promise<LostAttempts> => {
-  const [declared, declaredBy] = [presentDeclarations(revisions), declaredByAttempts(revisions)];
+  const [declared, declaredBy] = [currentDeclarations(revisions), declaredByAttempts(revisions)];
   if (declared === undefined || declaredBy === null) return stored;
-  const visit = (each: Parameters<typeof visitEndings>[3]): Promise<void> =>
-    visitEndings(ports, states, until, each);
-  const judge = new Judge({
+  const visit = (each: Parameters<typeof visitCompletions>[3]): Promise<void> =>
+    visitCompletions(ports, states, until, each);
+  const checker = new DeclaredPathChecker({
     visit,
     declaredBy,
     faultOf,
@@ -183,17 +190,17 @@ export const withDeclaredLosses = async (
     },
   });
   const losses = new Map(stored);
-  const check = async ({ ending, state }: FoundEnding): Promise<void> => {
+  const check = async ({ ending, state }: FoundCompletion): Promise<void> => {
     const { item, token, result } = ending;
-    const checked = [await judge.changeOfNarrowed(ending, declared.makes)];
+    const checked = [await checker.checkNarrowedDeclaration(ending, declared.makes)];
     for (const template of declared.makes)
-      checked.push(await judge.lossOf(ending, state?.round ?? 0, template));
+      checked.push(await checker.lossOf(ending, state?.round ?? 0, template));
     const found = checked.filter((loss) => loss !== null);
     if (found.length === 0) return;
     const freed = stored.get(item)?.loss ?? [];
-    losses.set(item, { token, name: result.name, loss: combined(found.concat(freed)) });
+    losses.set(item, { token, name: result.name, loss: mergeLosses(found.concat(freed)) });
   };
-  const batch: FoundEnding[] = [];
+  const batch: FoundCompletion[] = [];
   await visit(async (found) => {
     const { ending, state } = found;
     if (state?.phase !== 'done' || stored.get(ending.item)?.loss.state === 'lost') return;

@@ -3,13 +3,13 @@
  * host/inputs/paths/path-owners.ts checks the items of one run against each other before any
  * starts, but cannot account for earlier runs or for the final value of `{#}`.
  */
-import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
+import type { ConflictOf, CheckDeclaredPath } from '../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
-import { pathsUpFrom, tidy } from '../../base/strings/paths.ts';
+import { pathsUpFrom, tidyPath } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
-import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
@@ -42,7 +42,7 @@ interface LastAttempt {
 export interface OwnersContext {
   readonly ports: Pick<LedgerPorts, 'directory' | 'clock'>;
   readonly revisions: readonly RevisionRequest[];
-  readonly faultOfMade: FaultOfMade;
+  readonly faultOfMade: CheckDeclaredPath;
   readonly absolute: (name: string) => string;
   /** Returns the shard states, updated to the latest positions known to this master. */
   readonly readStates: () => Promise<readonly ShardState[]>;
@@ -124,7 +124,7 @@ export class DeclaredOwners {
         return { wasAttempted, notice: printable(notice) };
       };
       for (const owner of others) {
-        const holding = await this.holdingOf(owner, item);
+        const holding = await this.checkOwnership(owner, item);
         if (holding === null) continue;
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
         const made = owner.path === absolute ? path : owner.made.name;
@@ -136,7 +136,7 @@ export class DeclaredOwners {
         return {
           refusal: printable(
             `--makes ${template}: ${made} is the output of ${name}; ` +
-              (tidy(name) === tidy(item.name ?? '')
+              (tidyPath(name) === tidyPath(item.name ?? '')
                 ? 'spell the value as before, because a different spelling creates a new item'
                 : 'give each item its own path, or move the existing output'),
           ),
@@ -146,7 +146,7 @@ export class DeclaredOwners {
     };
   }
 
-  private noteAttempt({ ending: { item, result } }: FoundEnding): void {
+  private noteAttempt({ ending: { item, result } }: FoundCompletion): void {
     const { made = [], startedAt = 0 } = result;
     // Also expand the current `--makes` templates, because the attempt may predate them.
     const declared = this.declaredBy?.(result, item).filter(({ kind }) => kind === 'own') ?? [];
@@ -164,7 +164,7 @@ export class DeclaredOwners {
    * Returns whether the owner is in the current selection, or null if its output is no longer at
    * the path.
    */
-  private async holdingOf(
+  private async checkOwnership(
     { item, token, path, made }: Owner,
     { attempts = 0, interruptions = 0, losses = 0 }: Claimant,
   ): Promise<'selected' | 'set-aside' | null> {
@@ -186,11 +186,11 @@ export class DeclaredOwners {
       const { ports, readStates } = this.context;
       this.states = await readStates();
       const ends = this.states.map(({ number }) => number);
-      const visit = (found: FoundEnding): void => {
+      const visit = (found: FoundCompletion): void => {
         this.note(found);
         this.noteAttempt(found);
       };
-      await visitEnded(ports, this.states, visit, ({ shard }) => ({
+      await visitFinishedItems(ports, this.states, visit, ({ shard }) => ({
         after: this.positions[shard] ?? 0,
         until: ends[shard] ?? 0,
       }));
@@ -199,7 +199,7 @@ export class DeclaredOwners {
     return this.reading;
   }
 
-  private note({ ending: { item, token, result }, state }: FoundEnding): void {
+  private note({ ending: { item, token, result }, state }: FoundCompletion): void {
     if (state === null || !hasResult(state)) return;
     const { name, origin, parameters, startedAt = 0 } = result;
     for (const made of result.made ?? this.undeclared(item, result, state)) {

@@ -7,18 +7,18 @@
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { LineLimits } from './rules/line-limits.ts';
-import { listNames, type ReadPorts } from '../../base/async/record-reader.ts';
+import type { CommandLimits } from './rules/command-limits.ts';
+import { listWithRetry, type ReadPorts } from '../../base/async/record-reader.ts';
 
 const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
-const OF_NO_LIMITS = '0.0.0';
+const ENCODED_NO_LIMITS = '0.0.0';
 /**
  * `<ends>` encodes `--accept-exit` as a bit mask over these values, because a list could be too
  * long for a file name.
  */
 const ENDS = [...ACCEPTED_WORDS, ...Array.from({ length: 255 }, (_, at) => at + 1)];
 
-const textOf = ({ acceptExit, timeout, memory }: LineLimits): string => {
+const encodeLimits = ({ acceptExit, timeout, memory }: CommandLimits): string => {
   const given: Exclude<AcceptedEnds, 'any'> = acceptExit === 'any' ? ['any'] : acceptExit;
   const bits = ENDS.reduce(
     (sum, end, at) => (given.includes(end) ? sum | (1n << BigInt(at)) : sum),
@@ -27,7 +27,7 @@ const textOf = ({ acceptExit, timeout, memory }: LineLimits): string => {
   return [bits.toString(16), timeout ?? 'column', memory ?? 'column'].join('.');
 };
 
-const limitsIn = (text: string): LineLimits => {
+const decodeLimits = (text: string): CommandLimits => {
   const [bits = '0', ...values] = text.split('.');
   const [timeout = 0, memory = 0] = values.map((each) => (each === 'column' ? null : Number(each)));
   const acceptExit = ENDS.filter((_, at) => (BigInt(`0x${bits}`) >> BigInt(at)) & 1n);
@@ -43,7 +43,7 @@ const latestOf = (names: readonly string[]): { ms: number; text: string } =>
     .map((name) => NAME.exec(name))
     .filter((found) => found !== null)
     .map(([, ms, text = '']) => ({ ms: Number(ms), text }))
-    .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: OF_NO_LIMITS };
+    .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: ENCODED_NO_LIMITS };
 
 /**
  * Records the limits if they have changed. The root master calls this before it records the run's
@@ -52,10 +52,10 @@ const latestOf = (names: readonly string[]): { ms: number; text: string } =>
 export const markLimits = async (
   { directory, clock }: ReadPorts,
   epoch: string,
-  limits: LineLimits,
+  limits: CommandLimits,
 ): Promise<void> => {
-  const names = await listNames(directory, layout.revisions(epoch));
-  const [latest, text] = [latestOf(names), textOf(limits)];
+  const names = await listWithRetry(directory, layout.revisions(epoch));
+  const [latest, text] = [latestOf(names), encodeLimits(limits)];
   if (latest.text === text) return;
   const ms = names.length === 0 ? 0 : Math.max(latest.ms + 1, Math.round(clock.wall()));
   await directory.makeDirectory(layout.limitsMark(epoch, `${ms}.${text}`));
@@ -65,12 +65,13 @@ export const markLimits = async (
  * Returns the current limits and the time when they took effect, or null if they have never
  * changed. `current` defaults to the last run's limits.
  */
-export const changedLimits = async (
+export const readChangedLimits = async (
   { directory }: Pick<ReadPorts, 'directory'>,
   epoch: string,
-  today?: LineLimits,
-): Promise<{ today: LineLimits; sinceMs: number } | null> => {
-  const { ms, text } = latestOf(await listNames(directory, layout.revisions(epoch)));
-  if (today !== undefined && textOf(today) !== text) return { today, sinceMs: Infinity };
-  return ms === 0 ? null : { today: limitsIn(text), sinceMs: ms };
+  current?: CommandLimits,
+): Promise<{ today: CommandLimits; sinceMs: number } | null> => {
+  const { ms, text } = latestOf(await listWithRetry(directory, layout.revisions(epoch)));
+  if (current !== undefined && encodeLimits(current) !== text)
+    return { today: current, sinceMs: Infinity };
+  return ms === 0 ? null : { today: decodeLimits(text), sinceMs: ms };
 };

@@ -22,7 +22,10 @@ export const finishedItems = (states: readonly ShardState[]): FinishedItems => (
 });
 
 /** Whether this attempt is the result of a done item in the selection. */
-export const isKept = (states: readonly ShardState[], { item, token }: TakenLease): boolean => {
+export const isCurrentResult = (
+  states: readonly ShardState[],
+  { item, token }: TakenLease,
+): boolean => {
   const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
   const state = items?.get(item);
   return state?.phase === 'done' && state.grants === token && isSelected(state, selection);

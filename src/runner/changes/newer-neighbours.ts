@@ -4,7 +4,7 @@
  */
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
-import { visitEndings } from './verdicts.ts';
+import { visitCompletions } from './rerun-decisions.ts';
 import type { Neighbour } from '../../base/ports/inputs.ts';
 import { fewNames } from '../../base/strings/words.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
@@ -18,8 +18,8 @@ const MARGIN_MS = 100;
  * The warning, or null if there is no such file. A script need only be newer than the oldest kept
  * result. Any other file must be newer than all results, because a command may have written it.
  */
-export const newerNeighbours = async (
-  ports: Parameters<typeof visitEndings>[0],
+export const checkNewerNeighbours = async (
+  ports: Parameters<typeof visitCompletions>[0],
   states: readonly ShardState[],
   until: readonly number[],
   files: readonly Neighbour[],
@@ -27,7 +27,7 @@ export const newerNeighbours = async (
   const unnamed = new Map(files.map((file) => [file.name, file]));
   let [firstMs, lastMs] = [Infinity, -Infinity];
   for (const shard of states)
-    await visitEndings(ports, [shard], until, ({ ending: { result }, state }, paths) => {
+    await visitCompletions(ports, [shard], until, ({ ending: { result }, state }, paths) => {
       for (const { name = '' } of [result, ...paths]) unnamed.delete(name);
       const { startedAt = Infinity, durationMs } = result;
       if (startedAt < Infinity) lastMs = Math.max(lastMs, startedAt + durationMs + MARGIN_MS);

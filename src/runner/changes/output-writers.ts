@@ -4,14 +4,14 @@
  */
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
-import type { FoundEnding } from '../ledger/ended-items.ts';
-import type { Ending } from '../ledger/endings.ts';
+import type { FoundCompletion } from '../ledger/finished-items.ts';
+import type { CompletionRecord } from '../ledger/completions.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 
 type Writer = Pick<AttemptResult, 'name' | 'startedAt'>;
 
 export interface WriterSources {
-  readonly visit: (visit: (found: FoundEnding) => void) => Promise<void>;
+  readonly visit: (visit: (found: FoundCompletion) => void) => Promise<void>;
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
   /**
    * The most recent item to start a command that writes the path. Unlike the ledger, this includes
@@ -44,7 +44,7 @@ export class OutputWriters {
 
   async causeOfChange(
     path: string,
-    { item, result }: Ending,
+    { item, result }: CompletionRecord,
   ): Promise<'edited' | 'other-version' | 'overwritten'> {
     const { last, done } = await (this.attempts ??= this.read());
     const others = [await this.sources.recordedWriter(path), last.get(path)?.item]

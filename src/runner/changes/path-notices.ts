@@ -8,7 +8,7 @@ import type {
   FoundPath,
   ListedValues,
   OutputChanges,
-  Target,
+  RedirectTarget,
   TimeMarks,
 } from '../../base/ports/inputs.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -37,18 +37,18 @@ export const timeMarksOf = (
 });
 
 /** The paths in the commands of the job's first few items. */
-export interface Sample {
+export interface PathSample {
   readonly paths: readonly FoundPath[];
-  readonly targets: readonly Target[];
+  readonly targets: readonly RedirectTarget[];
   /** All the sampled items are done, so their output should exist. */
   readonly expectsAll: boolean;
 }
 
-export const sampleOf = async (
+export const samplePaths = async (
   items: readonly ListedValues[],
   port: DependenciesPort,
   expectsAll: boolean,
-): Promise<Sample> => ({
+): Promise<PathSample> => ({
   paths: (await port.findPaths?.(items.slice(0, ITEMS_EXAMINED))) ?? [],
   targets: port.findTargets?.(items) ?? [],
   expectsAll,
@@ -75,7 +75,7 @@ const isPrefixOfOutput = async (
 };
 
 export const examinePaths = async (
-  { paths, targets, expectsAll }: Sample,
+  { paths, targets, expectsAll }: PathSample,
   job: JobPaths,
   outputs: OutputChanges,
 ): Promise<ExaminedPaths> => {
@@ -108,8 +108,8 @@ export const examinePaths = async (
 
 export const changedOutputText = (names: readonly string[]): string | null => {
   // A directory is left out if the notice already names a file in it.
-  const folders = new Set(names.map(parentOf));
-  const shown = [...new Set(names)].filter((name) => !folders.has(name)).toSorted(compareNames);
+  const directories = new Set(names.map(parentOf));
+  const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
     `not compared, and changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +

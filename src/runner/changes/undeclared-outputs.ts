@@ -3,8 +3,8 @@
  * `--makes`. It covers two cases: a file that a command created is missing, or an input has
  * reverted to earlier content.
  */
-import type { Ending } from '../ledger/endings.ts';
-import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import type { CompletionRecord } from '../ledger/completions.ts';
+import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { AttemptResult, ComparedPath, ItemState } from '../../base/records/items/item.ts';
@@ -12,7 +12,7 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import type { OutputChanges } from '../../base/ports/inputs.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
-import { isKept } from './lost-items.ts';
+import { isCurrentResult } from './lost-items.ts';
 
 const firstOf = (names: Iterable<string>): string | null => {
   const [first, ...more] = [...new Set(names)].toSorted();
@@ -37,7 +37,9 @@ export class WrittenPaths {
   readonly changed: string[] = [];
   private readonly outputs: OutputChanges;
   private readonly created = new Set<string>();
-  private readonly missing: (Pick<Ending, 'item' | 'token'> & { readonly name: string })[] = [];
+  private readonly missing: (Pick<CompletionRecord, 'item' | 'token'> & {
+    readonly name: string;
+  })[] = [];
 
   constructor(outputs: OutputChanges) {
     this.outputs = outputs;
@@ -45,7 +47,7 @@ export class WrittenPaths {
 
   /** Call this for every attempt of the job. */
   readonly note = async (
-    { ending: { item, token } }: FoundEnding,
+    { ending: { item, token } }: FoundCompletion,
     paths: readonly ComparedPath[],
   ): Promise<void> => {
     for (const { name, during } of paths.filter(isWritten)) {
@@ -59,7 +61,9 @@ export class WrittenPaths {
 
   /** Call this when all inputs are listed. */
   missingText(states: readonly ShardState[]): string | null {
-    const gone = this.missing.filter((each) => this.created.has(each.name) && isKept(states, each));
+    const gone = this.missing.filter(
+      (each) => this.created.has(each.name) && isCurrentResult(states, each),
+    );
     const first = firstOf(gone.map(({ name }) => name));
     return (
       first &&
@@ -72,9 +76,9 @@ const visitMentioning = async (
   ports: ReadPorts,
   states: readonly ShardState[],
   mentioning: readonly string[],
-  visit: (found: FoundEnding) => void,
+  visit: (found: FoundCompletion) => void,
 ): Promise<void> => {
-  if (mentioning.length > 0) await visitEnded(ports, states, visit, () => ({ mentioning }));
+  if (mentioning.length > 0) await visitFinishedItems(ports, states, visit, () => ({ mentioning }));
 };
 
 /** The items outside the current selection, such as other versions of its inputs. */
@@ -95,7 +99,7 @@ const identityOf = ({ origin, name }: AttemptResult): string | undefined => orig
  * Returns a notice about reused results whose input was later processed with different content, or
  * null if there are none.
  */
-export const restoredText = async (
+export const checkRevertedInputs = async (
   ports: ReadPorts,
   states: readonly ShardState[],
 ): Promise<string | null> => {
@@ -115,7 +119,7 @@ export const restoredText = async (
     // A command that stored no output most likely wrote somewhere else.
     const writesOutside = state?.record === '' || paths.some(isWritten);
     const isFollowed = (startsOfOthers.get(identityOf(ending.result) ?? '') ?? 0) > startedAt;
-    if (writesOutside && isFollowed && isKept(states, ending)) names.push(name);
+    if (writesOutside && isFollowed && isCurrentResult(states, ending)) names.push(name);
   });
   const first = firstOf(names);
   return (

@@ -47,7 +47,7 @@ import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { verdictOn } from '../../base/errors/file-failure.ts';
+import { decideRetry } from '../../base/errors/file-failure.ts';
 import type {
   AttemptResult,
   ItemState,
@@ -93,7 +93,7 @@ const DISCARDS_TOGETHER = 256;
 
 type LeaseName = Pick<Lease, 'item' | 'token'>;
 
-export type Decision =
+export type LedgerDecision =
   | { readonly ok: true; readonly phase: ItemState['phase'] }
   | { readonly ok: false; readonly refusal: LeaseRefusal };
 
@@ -107,15 +107,18 @@ interface FailureDetails {
 }
 
 interface CommitLedger {
-  complete(lease: LeaseName, result: AttemptResult): Promise<Decision>;
+  complete(lease: LeaseName, result: AttemptResult): Promise<LedgerDecision>;
   beginCommit(
     lease: LeaseName,
     record: string,
     about: { sealed: string } | { result: AttemptResult },
-  ): Promise<Decision>;
-  accept(input: Lease & ItemInput, ending: OperationOf<'complete' | 'commit'>): Promise<Decision>;
-  finishCommit(lease: LeaseName): Promise<Decision>;
-  fail(lease: LeaseName, reason: string, details: FailureDetails): Promise<Decision>;
+  ): Promise<LedgerDecision>;
+  accept(
+    input: Lease & ItemInput,
+    completion: OperationOf<'complete' | 'commit'>,
+  ): Promise<LedgerDecision>;
+  finishCommit(lease: LeaseName): Promise<LedgerDecision>;
+  fail(lease: LeaseName, reason: string, details: FailureDetails): Promise<LedgerDecision>;
   committing(): CommittingItem[];
   item(id: string): ItemState | null;
 }
@@ -134,7 +137,7 @@ export interface CommitContext {
   readonly adopt: (item: string, files: readonly OutputFile[]) => Promise<void>;
 }
 
-export interface Attempt {
+export interface CommittableAttempt {
   readonly lease: Lease;
   readonly result: CommandResult;
   /** The part of `result` that the ledger keeps. */
@@ -162,7 +165,7 @@ type Unsealed =
    */
   | { readonly lost: true };
 
-export type SuccessOutcome = Decision | Unsealed;
+export type SuccessOutcome = LedgerDecision | Unsealed;
 
 interface Unfinished {
   readonly lease: LeaseName;
@@ -206,7 +209,10 @@ export class CommitPath {
   }
 
   /** Performs steps 1 to 4 of a success, or all steps if there was no output. */
-  async success(attempt: Attempt, files: readonly OutputFile[]): Promise<SuccessOutcome> {
+  async success(
+    attempt: CommittableAttempt,
+    files: readonly OutputFile[],
+  ): Promise<SuccessOutcome> {
     const { corpus, ledger, awaitValidProof, adopt } = this.#context;
     const { lease, summary } = attempt;
     const { item, token } = lease;
@@ -233,7 +239,7 @@ export class CommitPath {
   ): Promise<string | null> {
     const { corpus, ledger, awaitValidProof } = this.#context;
     const { item, token } = lease;
-    const why = (decision: Decision): string | null =>
+    const why = (decision: LedgerDecision): string | null =>
       decision.ok ? null : 'it changed in the meantime';
     if (earlier === null) {
       const hasFailed = ledger.item(item)?.phase === 'failed';
@@ -254,17 +260,17 @@ export class CommitPath {
       return 'a stored file is damaged';
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
-    const ending = { kind: 'commit', item, token, record: digest, ...about } as const;
-    return why(await this.#publish(lease, sealed, await ledger.accept(lease, ending)));
+    const completion = { kind: 'commit', item, token, record: digest, ...about } as const;
+    return why(await this.#publish(lease, sealed, await ledger.accept(lease, completion)));
   }
 
   /** Steps 3 and 4, if the ledger has accepted the record. */
   async #publish(
     lease: Lease,
     { digest, value, inline, hasStage }: Sealed,
-    decision: Decision,
+    decision: LedgerDecision,
     adopt?: () => Promise<void>,
-  ): Promise<Decision> {
+  ): Promise<LedgerDecision> {
     const { corpus } = this.#context;
     const { item, token } = lease;
     if (!decision.ok) {
@@ -289,7 +295,10 @@ export class CommitPath {
   }
 
   /** Step 1 of a success. */
-  async #seal(attempt: Attempt, files: readonly OutputFile[]): Promise<Sealed | Unsealed> {
+  async #seal(
+    attempt: CommittableAttempt,
+    files: readonly OutputFile[],
+  ): Promise<Sealed | Unsealed> {
     const { item, token } = attempt.lease;
     const { spoolErrno } = attempt.result;
     try {
@@ -317,11 +326,11 @@ export class CommitPath {
 
   /** All steps of a failure. If the disk has lost its files, the ledger is not updated. */
   async failure(
-    attempt: Attempt,
+    attempt: CommittableAttempt,
     reason: string,
     details: FailureDetails,
     files: readonly OutputFile[] = [],
-  ): Promise<Decision | { readonly lost: true }> {
+  ): Promise<LedgerDecision | { readonly lost: true }> {
     const { corpus, ledger, options } = this.#context;
     const { item, token, attempts } = attempt.lease;
     const isLast = details.final || attempts >= (details.limit ?? options.maxAttempts);
@@ -346,7 +355,7 @@ export class CommitPath {
    * false if `files` were lost to a disk error, in which case the command must run again.
    */
   async publishFailure(
-    attempt: Attempt,
+    attempt: CommittableAttempt,
     reason: string,
     files: readonly OutputFile[] = [],
   ): Promise<boolean> {
@@ -445,7 +454,7 @@ export class CommitPath {
     }
   }
 
-  async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {
+  async #complete({ lease, summary, hasStage }: CommittableAttempt): Promise<LedgerDecision> {
     const { corpus, ledger, awaitValidProof } = this.#context;
     await awaitValidProof();
     await corpus.supersede?.(lease.item, lease.token);
@@ -455,7 +464,7 @@ export class CommitPath {
     return decision;
   }
 
-  async #getsRecord({ lease, needsRecord }: Attempt): Promise<boolean> {
+  async #getsRecord({ lease, needsRecord }: CommittableAttempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;
     // A rerun resets the attempt count to 1, while tokens keep increasing.
@@ -468,7 +477,7 @@ export class CommitPath {
   }
 
   async #partsOf(
-    { lease, result, summary, hasStage }: Attempt,
+    { lease, result, summary, hasStage }: CommittableAttempt,
     about: { readonly files: readonly OutputFile[]; readonly reason?: string },
   ): Promise<ResultParts> {
     const { corpus, epoch } = this.#context;
@@ -492,13 +501,13 @@ export class CommitPath {
     if (errno === null) throw error;
     const lost = (this.#lost ??= { failures: 0, sinceMs: clock.now() });
     lost.failures += 1;
-    const verdict = verdictOn({
+    const retryDecision = decideRetry({
       errno,
       failures: lost.failures,
       lastedMs: clock.now() - lost.sinceMs,
       memberTtlMs: options.memberTtlMs,
     });
-    if (verdict === 'give up') throw error;
+    if (retryDecision === 'give up') throw error;
   }
 }
 

@@ -14,7 +14,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { pathOfFile, RESULT_NAMES_BYTES_MAX, textOrBase64 } from '../../base/records/result.ts';
 import { Directories } from './directories.ts';
 import type { HashedFiles } from './hashed-files.ts';
-import { shortened } from './stage-errors.ts';
+import { elideLongPath } from './stage-errors.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 
@@ -50,7 +50,7 @@ const recordedBytesOf = ({ name, nameBase64 = '' }: Name): number =>
   Buffer.byteLength(JSON.stringify(name)) + nameBase64.length;
 
 const about = (name: string, what: string): string =>
-  name === '' ? `{out} ${what}` : `${shortened(JSON.stringify(name))} in {out} ${what}`;
+  name === '' ? `{out} ${what}` : `${elideLongPath(JSON.stringify(name))} in {out} ${what}`;
 
 const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): string | null => {
   const { outputFilesMax, outBytesMax, outputFileBytesMax } = budgets;
@@ -165,7 +165,9 @@ export const takeInventory = async (
   const kept = found.filter((each) => typeof each !== 'string');
   const refused = found.find((each) => typeof each === 'string') ?? null;
   const limit = exceededLimit(kept, budgets);
-  const folders = directories.length === 0 ? {} : { directories };
-  if (limit !== null) return { refused: limit, kept, ...folders, isOverLimit: true };
-  return refused === null ? { files: kept, ...folders } : { refused, kept, ...folders };
+  const directoryFields = directories.length === 0 ? {} : { directories };
+  if (limit !== null) return { refused: limit, kept, ...directoryFields, isOverLimit: true };
+  return refused === null
+    ? { files: kept, ...directoryFields }
+    : { refused, kept, ...directoryFields };
 };

@@ -11,24 +11,24 @@
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
-import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
+import { UNKNOWN_VERSION_PREFIX } from '../../base/records/envelope.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { type Directories } from './directories.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 
-export type Folder = 'results' | 'failures';
+export type RecordDirectory = 'results' | 'failures';
 
-const pathOf = (folder: Folder, item: string): string =>
-  folder === 'results' ? outputLayout.result(item) : outputLayout.failure(item);
+const pathOf = (directory: RecordDirectory, item: string): string =>
+  directory === 'results' ? outputLayout.result(item) : outputLayout.failure(item);
 
 export class ResultFiles {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #epoch: string;
   /** Whether each directory existed at startup, and so may hold records of another job. */
-  readonly #existed: Readonly<Record<Folder, Promise<boolean>>>;
+  readonly #existed: Readonly<Record<RecordDirectory, Promise<boolean>>>;
 
   constructor(files: OutputFiles, directories: Directories, epoch: string) {
     this.#files = files;
@@ -42,11 +42,11 @@ export class ResultFiles {
 
   /** Returns 'duplicate', and changes nothing, if the record of a later attempt exists. */
   async put(
-    folder: Folder,
+    directory: RecordDirectory,
     { item, token }: Result,
     record: Uint8Array,
   ): Promise<'published' | 'duplicate'> {
-    const path = pathOf(folder, item);
+    const path = pathOf(directory, item);
     await this.#directories.make(parentOf(path));
     if (!(await this.#files.create(path, record))) {
       // An identical file is rewritten too, because its writer's fsync may have failed.
@@ -56,7 +56,7 @@ export class ResultFiles {
         const isSame = visible !== null && Buffer.compare(visible, record) === 0;
         const before = isSame ? null : this.#open(path, item, visible);
         if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
-        if (before !== null && folder === 'results') await this.#moveToHistory(before);
+        if (before !== null && directory === 'results') await this.#moveToHistory(before);
         await this.#files.replace(temporary, path);
       } finally {
         await this.#files.remove(temporary);
@@ -84,10 +84,10 @@ export class ResultFiles {
    * Removes the item's record if it belongs to an attempt before `token` or to another job. Returns
    * true if `directories` must then be synced.
    */
-  async removeEarlier(folder: Folder, item: string, token: number): Promise<boolean> {
+  async removeEarlier(directory: RecordDirectory, item: string, token: number): Promise<boolean> {
     // Saves a file system request in the common case.
-    if (token === 1 && !(await this.#existed[folder])) return false;
-    const path = pathOf(folder, item);
+    if (token === 1 && !(await this.#existed[directory])) return false;
+    const path = pathOf(directory, item);
     const visible = await (token === 1
       ? this.#files.read(path, RESULT_BYTES_MAX)
       : this.#readPresent(path));
@@ -96,8 +96,8 @@ export class ResultFiles {
     if (visible === null && token === 1) return false;
     const before = this.#open(path, item, visible);
     if (before !== null && !this.#isEarlier(before, token)) return false;
-    if (before !== null && folder === 'results') await this.#moveToHistory(before);
-    else if (visible !== null && folder === 'failures') await this.#files.remove(path);
+    if (before !== null && directory === 'results') await this.#moveToHistory(before);
+    else if (visible !== null && directory === 'failures') await this.#files.remove(path);
     this.#directories.noteName(path);
     return true;
   }
@@ -121,7 +121,7 @@ export class ResultFiles {
   #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
     const opened = bytes === null ? null : openResult(bytes);
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
-    if (opened?.reason.startsWith(UNKNOWN_VERSION) !== true) return null;
+    if (opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true) return null;
     const hostPath = this.#files.hostPath(path);
     throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to proceed`, {
       details: { path: hostPath, reason: opened.reason },

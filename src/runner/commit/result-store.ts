@@ -29,17 +29,17 @@ import {
   linesOfTable,
   openResult,
   RESULT_BYTES_MAX,
-  stagedOf,
+  stagedFilesOf,
   TABLE_BYTES_MAX,
   type Result,
 } from '../../base/records/result.ts';
 import { ContentStore } from './content-store.ts';
 import { Directories } from './directories.ts';
 import { FlatFiles } from './flat-files.ts';
-import { ResultFiles, type Folder } from './result-files.ts';
+import { ResultFiles, type RecordDirectory } from './result-files.ts';
 import { ResultTable } from './result-table.ts';
 import { takeInventory, type OutputBudgets } from './inventory.ts';
-import { Stage, type StreamKeeper } from './stage.ts';
+import { StagingArea, type StreamSaver } from './stage.ts';
 import { StoredResultFiles } from './stored-results.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 
@@ -49,7 +49,7 @@ export interface ResultStoreOptions {
   /** 'files' stores each record in its own file; 'table' appends records to a few shared files. */
   readonly results: 'files' | 'table';
   /** Saves the long output streams of attempts that have no record. */
-  readonly keepStream?: StreamKeeper;
+  readonly keepStream?: StreamSaver;
   /** Called when a successful result becomes visible, and again if its publication is repeated. */
   readonly onPublished?: ((recordSha256: string, result: Result) => void) | undefined;
 }
@@ -67,7 +67,7 @@ export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
   readonly #options: ResultStoreOptions;
   readonly #stages: StageLayout;
-  readonly #stage: Stage;
+  readonly #stage: StagingArea;
   readonly #directories: Directories;
   /**
    * Separate from `#directories`, so that a commit waits only for the directories under `files/` to
@@ -77,7 +77,7 @@ export class ResultStore implements ResultPort {
   readonly #contents: ContentStore;
   readonly #records: ResultFiles;
   readonly #flatFiles: FlatFiles;
-  readonly #tables: Readonly<Record<Folder, ResultTable>> | null;
+  readonly #tables: Readonly<Record<RecordDirectory, ResultTable>> | null;
   /** The tables that existed at the first call of `mayHaveTableLine`. */
   #tableNames: Promise<string[]> | null = null;
   /** The files of each record in this job's tables, by the record's digest. Read on first use. */
@@ -87,12 +87,12 @@ export class ResultStore implements ResultPort {
   constructor(files: OutputFiles, options: ResultStoreOptions) {
     const { epoch, results } = options;
     const directories = new Directories(files);
-    const tableIn = (folder: Folder): ResultTable =>
-      new ResultTable(files, directories, { folder, epoch });
+    const tableIn = (directory: RecordDirectory): ResultTable =>
+      new ResultTable(files, directories, { folder: directory, epoch });
     this.#files = files;
     this.#options = options;
     this.#stages = new StageLayout(epoch);
-    this.#stage = new Stage(files, this.#stages);
+    this.#stage = new StagingArea(files, this.#stages);
     this.#directories = directories;
     this.#contentNames = new Directories(files);
     this.#contents = new ContentStore(files, this.#contentNames);
@@ -142,7 +142,7 @@ export class ResultStore implements ResultPort {
   }
 
   async sealStored(record: Uint8Array, result: Result, isInline: boolean): Promise<boolean> {
-    for (const { sha256, bytes } of stagedOf(result)) {
+    for (const { sha256, bytes } of stagedFilesOf(result)) {
       const found = await this.#files.hash(outputLayout.file(sha256), bytes);
       if (found.kind !== 'content' || found.sha256 !== sha256) return false;
     }
@@ -153,7 +153,7 @@ export class ResultStore implements ResultPort {
 
   /** The data is synced before it gets its name, and the name before a record refers to it. */
   async #storeContents(result: Result): Promise<void> {
-    if (stagedOf(result).length === 0) return;
+    if (stagedFilesOf(result).length === 0) return;
     await this.#stage.seal(result, (file, known) =>
       this.#contents.place(file.path, outputLayout.file(file.sha256), file, known),
     );
@@ -220,8 +220,10 @@ export class ResultStore implements ResultPort {
   }
 
   async #listTables(): Promise<string[]> {
-    const folders = [outputLayout.results, outputLayout.failures];
-    const names = await Promise.all(folders.map((folder) => this.#files.list(folder)));
+    const recordDirectories = [outputLayout.results, outputLayout.failures];
+    const names = await Promise.all(
+      recordDirectories.map((directory) => this.#files.list(directory)),
+    );
     return names.flat().filter((name) => isTableName(name));
   }
 
@@ -288,26 +290,26 @@ export class ResultStore implements ResultPort {
 
   /** Publishes a record, after storing the files that it references. */
   async #put(
-    folder: Folder,
+    directory: RecordDirectory,
     result: Result,
     record: Uint8Array,
   ): Promise<'published' | 'duplicate'> {
     const { item, token, reason } = result;
     invariant(
-      (folder === 'failures') === (reason !== undefined),
+      (directory === 'failures') === (reason !== undefined),
       'a record has a reason exactly if it is of a failure',
     );
-    const hasContents = stagedOf(result).length > 0;
+    const hasContents = stagedFilesOf(result).length > 0;
     if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
     // A failure record may omit long output that is still in the stage, which must then be saved
     // separately.
-    if (hasContents || folder === 'results') this.#stage.notePublished(item, token);
-    if (this.#tables === null) return this.#records.put(folder, result, record);
+    if (hasContents || directory === 'results') this.#stage.notePublished(item, token);
+    if (this.#tables === null) return this.#records.put(directory, result, record);
     // Remove any record file left by an earlier run that did not use `--results table`.
-    await this.#records.removeEarlier(folder, item, token);
-    await this.#tables[folder].append(record);
+    await this.#records.removeEarlier(directory, item, token);
+    await this.#tables[directory].append(record);
     return 'published';
   }
 

@@ -11,7 +11,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.ts';
 import { outputLayout, tableName } from '../../base/records/output-layout.ts';
 import type { Directories } from './directories.ts';
-import type { Folder } from './result-files.ts';
+import type { RecordDirectory } from './result-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 
 /** Readers load a whole table into memory, so a new file is started beyond this size. */
@@ -41,7 +41,7 @@ export class ResultTable {
   constructor(
     files: OutputFiles,
     directories: Directories,
-    { folder, epoch }: { readonly folder: Folder; readonly epoch: string },
+    { folder, epoch }: { readonly folder: RecordDirectory; readonly epoch: string },
   ) {
     this.#files = files;
     this.#directories = directories;

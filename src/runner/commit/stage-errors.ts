@@ -34,7 +34,7 @@ const SHOWN_END_CHARACTERS = 100;
 /**
  * Elides the middle of a long path, so that the cause still fits in a length-limited error message.
  */
-export const shortened = (path: string): string =>
+export const elideLongPath = (path: string): string =>
   path.length <= 3 * SHOWN_END_CHARACTERS
     ? path
     : `${path.slice(0, SHOWN_END_CHARACTERS)}…${path.slice(-SHOWN_END_CHARACTERS)}`.replaceAll(
@@ -45,7 +45,7 @@ export const shortened = (path: string): string =>
 export const changedOutput = (path: string): FlockstepError =>
   new FlockstepError(
     'E_STORE',
-    `${shortened(path)}: changed after its command had ended (a process that it left behind?)`,
+    `${elideLongPath(path)}: changed after its command had ended (a process that it left behind?)`,
     { details: { isOfCommand: true } satisfies DeclaredDetails },
   );
 

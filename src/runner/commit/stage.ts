@@ -12,11 +12,11 @@ import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/outpu
 import {
   earlierStageLayouts,
   failedStreamName,
-  markIn,
+  markerFileIn,
   parseStageName,
   type StageLayout,
 } from '../../base/records/output-layout.ts';
-import { stagedOf, type Result } from '../../base/records/result.ts';
+import { stagedFilesOf, type Result } from '../../base/records/result.ts';
 import { Directories } from './directories.ts';
 import { HashedFiles } from './hashed-files.ts';
 import type { StagedAttempt } from './inventory.ts';
@@ -62,18 +62,18 @@ interface KnownStage {
  * Saves an output stream before its stage is removed. `path` is a path on this host, and may not
  * exist.
  */
-export type StreamKeeper = (path: string, name: string) => Promise<void>;
+export type StreamSaver = (path: string, name: string) => Promise<void>;
 
 /**
  * Ignores a permanent error in removing a file, leaving the file to `gc`. Transient errors are
  * rethrown, to be retried.
  */
-const ignoreLasting = (error: unknown): void => {
+const ignorePermanentError = (error: unknown): void => {
   const errno = storeErrnoOf(error);
   if (errno === '' || isMomentary(errno)) throw error;
 };
 
-export class Stage {
+export class StagingArea {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #layout: StageLayout;
@@ -94,10 +94,10 @@ export class Stage {
     const out = this.#layout.out(item, token);
     await this.#inShard(attempt, async () => {
       await this.#files.makeEmptyDirectory(attempt);
-      await this.#files.touch(markIn(attempt));
+      await this.#files.touch(markerFileIn(attempt));
       await this.#files.makeDirectory(out);
     });
-    this.#knownOf(item, token).made.push(markIn(attempt), out);
+    this.#knownOf(item, token).made.push(markerFileIn(attempt), out);
     return this.#files.hostPath(out);
   }
 
@@ -155,7 +155,7 @@ export class Stage {
    * running command's files.
    */
   isIntact(item: string, token: number): Promise<boolean> {
-    return this.#files.stillExists(markIn(this.#layout.attempt(item, token)));
+    return this.#files.stillExists(markerFileIn(this.#layout.attempt(item, token)));
   }
 
   /**
@@ -241,7 +241,7 @@ export class Stage {
       }
     };
     // Equal contents have one name in the store, which gets the attributes of the first.
-    const contents = groupBy(stagedOf(result), ({ sha256 }) => sha256);
+    const contents = groupBy(stagedFilesOf(result), ({ sha256 }) => sha256);
     await forEachConcurrently(contents.values(), this.#files.lanes?.() ?? 1, async (files) => {
       for (const file of files) await sealFile(file);
     });
@@ -253,7 +253,7 @@ export class Stage {
    * sealed the stage.
    */
   unsealedOf(result: Result): StagedFile[] {
-    return this.#knownOf(result.item, result.token).isSealed ? [] : stagedOf(result);
+    return this.#knownOf(result.item, result.token).isSealed ? [] : stagedFilesOf(result);
   }
 
   /** Durably stages a record that the ledger does not hold. */
@@ -279,7 +279,7 @@ export class Stage {
    * so the masters of earlier attempts are dead or can no longer commit. Anything that cannot be
    * removed, such as an NFS `.nfsXXXX` file or another user's file, is left to `gc`.
    */
-  async discard(item: string, token: number, keep?: StreamKeeper): Promise<void> {
+  async discard(item: string, token: number, keep?: StreamSaver): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
     const { made, hashed, isPublished } = this.#knownOf(item, token);
     const remove = async (stage: string): Promise<void> => {
@@ -289,11 +289,11 @@ export class Stage {
     };
     const isOnlyStage = token === 1 && made.length > 0;
     for (const stage of isOnlyStage ? [attempt] : await this.#stagesUpTo(item, token))
-      await this.#withRemovalSlot(() => remove(stage)).catch(ignoreLasting);
+      await this.#withRemovalSlot(() => remove(stage)).catch(ignorePermanentError);
     this.#known.delete(attempt);
   }
 
-  async #keepStreams(stage: string, keep: StreamKeeper): Promise<void> {
+  async #keepStreams(stage: string, keep: StreamSaver): Promise<void> {
     const name = parseStageName(baseName(stage));
     if (name === null || !(await this.#files.isDirectory(stage))) return;
     for (const stream of ['stdout', 'stderr'] as const)

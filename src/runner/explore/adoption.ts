@@ -20,7 +20,7 @@ import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { KeptInput } from '../../base/records/exploration/entry.ts';
 import { plainFinding } from '../../base/records/exploration/features.ts';
-import { RANKS } from './rules/judge.ts';
+import { RANKS } from './rules/evaluate.ts';
 
 export interface AdoptionContext {
   readonly ledger: Ledger;

@@ -3,9 +3,9 @@
  * segment, this replays every entry. It stops at the first error.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { Finding } from '../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../base/records/inspection.ts';
 import {
-  folderOf,
+  keptInputDirectory,
   reportKeyOf,
   type CoverageEntry,
   type KeptInput,
@@ -21,14 +21,14 @@ export type KeptFiles = ReadonlyMap<string, ReadonlySet<string>>;
 export interface CoverageAudit {
   readonly entries: number;
   readonly contents: KeptFiles;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly InspectionFinding[];
 }
 
 /** Returns the entry, the reason why it is invalid, or null if it is absent. */
 type Open = (path: string) => CoverageEntry | string | null;
 
 /** Returns why `entry` cannot follow the entries already applied to `map`, or '' if it is valid. */
-const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
+const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
   if (number !== map.number + 1) return 'has a number that does not match its name';
@@ -41,8 +41,8 @@ const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string 
 const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
   const add = (sha256: string, ...copies: string[]): void =>
     void contents.set(sha256, new Set([...(contents.get(sha256) ?? []), ...copies]));
-  const [folder, report] = [folderOf(input), reportKeyOf(input)];
-  add(input.content, ...(folder === null ? [] : [`${folder}/${input.content}`]));
+  const [directoryPath, report] = [keptInputDirectory(input), reportKeyOf(input)];
+  add(input.content, ...(directoryPath === null ? [] : [`${directoryPath}/${input.content}`]));
   if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
 };
 
@@ -52,14 +52,14 @@ export const auditCoverage = (
   epoch: string,
   open: Open,
 ): CoverageAudit | null => {
-  const folder = layout.coverage(epoch);
-  const segments = directory.listFresh(folder)?.filter((name) => /^\d+$/.test(name));
+  const directoryPath = layout.coverage(epoch);
+  const segments = directory.listFresh(directoryPath)?.filter((name) => /^\d+$/.test(name));
   if (segments === undefined) return null;
-  const names = segments.flatMap((name) => directory.listFresh(`${folder}/${name}`) ?? []);
+  const names = segments.flatMap((name) => directory.listFresh(`${directoryPath}/${name}`) ?? []);
   const last = highestNumber(names, TRANSACTION_NAME);
   const map = new CoverageMap();
   const contents = new Map<string, Set<string>>();
-  const until = (...findings: Finding[]): CoverageAudit => ({
+  const until = (...findings: InspectionFinding[]): CoverageAudit => ({
     entries: map.number,
     contents,
     findings,
@@ -68,7 +68,7 @@ export const auditCoverage = (
     const path = entryPath(epoch, map.number + 1);
     const entry = open(path) ?? 'is missing, though a later entry exists';
     if (typeof entry === 'string') return until({ path, text: entry });
-    const text = faultOf(entry, map, epoch);
+    const text = validateEntry(entry, map, epoch);
     if (text !== '') return until({ path, text });
     map.apply(entry);
     for (const input of entry.inputs) note(contents, input);

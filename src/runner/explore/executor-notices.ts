@@ -8,7 +8,7 @@ import { printable } from '../../base/strings/words.ts';
 /** A master gives each warning once, and names the first affected input as an example. */
 export class ExecutorNotices {
   private readonly warn: (text: string) => void;
-  private readonly said = new Set<string>();
+  private readonly warned = new Set<string>();
   private crashes = 0;
 
   constructor(warn: (text: string) => void) {
@@ -16,8 +16,8 @@ export class ExecutorNotices {
   }
 
   private warnOnce(subject: 'memory' | 'crash' | 'unmeasured', text: string): void {
-    if (!this.said.has(subject)) this.warn(text);
-    this.said.add(subject);
+    if (!this.warned.has(subject)) this.warn(text);
+    this.warned.add(subject);
   }
 
   noteMemoryLimit(): void {

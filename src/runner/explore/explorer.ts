@@ -16,9 +16,9 @@ import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts'
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { ExecutorNotices } from './executor-notices.ts';
 import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';
-import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
+import { CorpusWriter, type CorpusWriterContext, type LocalCandidate } from './corpus-writer.ts';
 import { entriesOf } from './log.ts';
-import { RANKS } from './rules/judge.ts';
+import { RANKS } from './rules/evaluate.ts';
 import { plateauText } from './rules/plateau.ts';
 import { isUnstarted, lacksInstruction, withStartError } from './rules/unstarted.ts';
 import { Sanitizing } from './sanitizing.ts';
@@ -46,13 +46,13 @@ const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, which suggests that it
 /** The exit statuses of a script whose program has died of ABRT, BUS, FPE or SEGV. */
 const STATUSES_OF_CRASHES: readonly number[] = [134, 135, 136, 139];
 
-export interface ExplorerContext extends KeeperContext, SeedsContext {
+export interface ExplorerContext extends CorpusWriterContext, SeedsContext {
   /** Asks all masters to finish their running commands and stop. */
   readonly stop: () => void;
   readonly fatal: (error: unknown) => void;
 }
 
-export interface Execution {
+export interface ExecutorRun {
   readonly lease: Lease;
   readonly assignment: Assignment;
   readonly result: CommandResult;
@@ -83,14 +83,14 @@ const crashOf = (
 const isCutShort = ({ isStopped, interruptedBy }: CommandResult): boolean =>
   isStopped === true || interruptedBy !== undefined;
 
-const showsCrash = ({ result, hasCrashed, listedStatuses }: Execution): boolean => {
+const showsCrash = ({ result, hasCrashed, listedStatuses }: ExecutorRun): boolean => {
   const status = result.timedOut ? 0 : (result.exitStatus ?? 0);
   return hasCrashed || (STATUSES_OF_CRASHES.includes(status) && !listedStatuses.includes(status));
 };
 
 export class Explorer {
   readonly #context: ExplorerContext;
-  readonly #keeper: Keeper;
+  readonly #corpusWriter: CorpusWriter;
   readonly seeds: Seeds;
   readonly #notices: ExecutorNotices;
   /** Null without a sanitizer build. */
@@ -115,32 +115,32 @@ export class Explorer {
 
   constructor(context: ExplorerContext) {
     this.#context = context;
-    this.#keeper = new Keeper(context);
+    this.#corpusWriter = new CorpusWriter(context);
     this.#notices = new ExecutorNotices(context.warn);
     const hasSanitizer = context.explore.coverage?.sanitizerArgv !== undefined;
-    this.#sanitizing = hasSanitizer ? new Sanitizing(this.#keeper, context.children) : null;
+    this.#sanitizing = hasSanitizer ? new Sanitizing(this.#corpusWriter, context.children) : null;
     this.seeds = new Seeds(context, {
       keep: async (batch, candidates) => {
-        if (!this.#keeper.isOpen) await this.#keeper.refresh();
+        if (!this.#corpusWriter.isOpen) await this.#corpusWriter.refresh();
         return this.#keep(batch, candidates);
       },
-      isKept: (content) => this.#keeper.map.hasContent(content),
+      isKept: (content) => this.#corpusWriter.map.hasContent(content),
     });
     this.#firstView = context.ledger.view;
     this.#startedAtMs = context.clock.now();
   }
 
   /**
-   * The number of the last log entry that this master has read. Use `readCoverageEntries` to get
+   * The number of the last log entry that this master has read. Use `entriesOf` to get
    * the kept files.
    */
   get position(): number {
-    return this.#keeper.map.number;
+    return this.#corpusWriter.map.number;
   }
 
   /** False until the log has been read; `campaign` has only zeros until then. */
   get isOpen(): boolean {
-    return this.#keeper.isOpen;
+    return this.#corpusWriter.isOpen;
   }
 
   /**
@@ -152,7 +152,7 @@ export class Explorer {
   }
 
   get campaign(): Campaign {
-    const { map, discards } = this.#keeper;
+    const { map, discards } = this.#corpusWriter;
     const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
     const campaign = campaignOf(totals, this.#context.clock.wall());
     const open = [...map.bugs.values()].filter(({ kind, kept }) => kind === 'crash' && kept > 0);
@@ -167,14 +167,14 @@ export class Explorer {
   async enterView(members: readonly string[]): Promise<void> {
     this.#members = new Set(members);
     this.#isRoot = members[0] === this.#context.incarnation;
-    this.#keeper.adoption.mayDefer = !this.#isRoot && !this.#isDraining;
+    this.#corpusWriter.adoption.mayDefer = !this.#isRoot && !this.#isDraining;
     // A stale listing may omit a lost master's last entry. The root master therefore appends an
     // entry, which forces it to read all preceding ones.
     const { coverage: build } = this.#context.explore;
     await (this.#isRoot
-      ? this.#keeper.mark(build === null ? {} : { build })
-      : this.#keeper.refresh());
-    await this.#keeper.finishOthers(this.#members);
+      ? this.#corpusWriter.mark(build === null ? {} : { build })
+      : this.#corpusWriter.refresh());
+    await this.#corpusWriter.finishOthers(this.#members);
     if (this.#isRoot) await (this.#adoptedUpTo === 0 ? this.#selectAll() : this.#adoptNewer());
     this.#hasEntered = true;
   }
@@ -182,7 +182,7 @@ export class Explorer {
   /** Brings all kept files into this run, and measures them again if the coverage build is new. */
   async #selectAll(): Promise<void> {
     const { epoch, explore, warn } = this.#context;
-    const { isStale, number: last } = this.#keeper.map;
+    const { isStale, number: last } = this.#corpusWriter.map;
     const isMeasured = isStale && explore.coverage !== null;
     if (isMeasured) warn('the coverage build or its arguments are new: measuring the corpus again');
     if (explore.engine === 'symcc' && explore.coverage === null)
@@ -195,11 +195,11 @@ export class Explorer {
       if (inputs.length < FILES_AT_ONCE && entry.number < last) continue;
       const others = inputs.filter(({ finding }) => finding?.signature === undefined);
       if (isMeasured && !(await this.#take(await this.#filesOf(others), 'again'))) isWhole = false;
-      await this.#keeper.adoption.addAll(inputs);
+      await this.#corpusWriter.adoption.addAll(inputs);
       inputs = [];
     }
     this.#adoptedUpTo = last;
-    if (isMeasured && isWhole) await this.#keeper.mark({ remeasured: true });
+    if (isMeasured && isWhole) await this.#corpusWriter.mark({ remeasured: true });
   }
 
   /**
@@ -209,7 +209,7 @@ export class Explorer {
    */
   async #examineFindings(isNewBuild: boolean, last: number): Promise<boolean> {
     const { epoch, explore } = this.#context;
-    const { totals, bugs } = this.#keeper.map;
+    const { totals, bugs } = this.#corpusWriter.map;
     if (!isNewBuild && totals.crashes + totals.hangs === 0) return true;
     const entries = entriesOf(this.#context, epoch, { last });
     const due = await formerFindings(entries, { isNewBuild, build: explore.coverage, bugs });
@@ -228,18 +228,18 @@ export class Explorer {
     const range = { first: this.#adoptedUpTo + 1, last: this.position };
     const inputs: KeptInput[] = [];
     for await (const entry of entriesOf(this.#context, epoch, range)) inputs.push(...entry.inputs);
-    await this.#keeper.adoption.addAll(inputs);
+    await this.#corpusWriter.adoption.addAll(inputs);
     this.#adoptedUpTo = Math.max(this.#adoptedUpTo, range.last);
   }
 
   /** True while this master must add items before it may count as idle. */
   get hasDeferred(): boolean {
-    return this.#keeper.adoption.hasDeferred;
+    return this.#corpusWriter.adoption.hasDeferred;
   }
 
   /** Call this often, while the ledger may be written. Starts adding items if that is due. */
   adoptIfDue(): Promise<void> | null {
-    const flushed = this.#keeper.adoption.flushIfDue();
+    const flushed = this.#corpusWriter.adoption.flushIfDue();
     const hasPeers = this.#context.ledger.owners.masters > 1;
     const isBehind = hasPeers && this.#adoptedUpTo > 0 && this.#adoptedUpTo < this.position;
     if (flushed !== null || !isBehind || this.#isAdopting || this.#isDraining) return flushed;
@@ -275,7 +275,7 @@ export class Explorer {
    * Resolves to the execution's result, or to a failure if the executor did not start or the
    * children could not be measured.
    */
-  async judge(execution: Execution): Promise<CommandResult> {
+  async judge(execution: ExecutorRun): Promise<CommandResult> {
     const { children, explore } = this.#context;
     const { lease } = execution;
     const result = explore.readsStdin ? withStartError(execution.result) : execution.result;
@@ -285,7 +285,7 @@ export class Explorer {
         return isCutShort(result) ? result : { ...result, isOfHost: true };
       if (result.exceededMemory === true) this.#notices.noteMemoryLimit();
       if (!this.#aborted.signal.aborted) {
-        const failure = await this.#judgeChildren(execution);
+        const failure = await this.#evaluateChildren(execution);
         if (failure === null) return result;
         if (!this.#isDraining) return isCutShort(result) ? result : { ...result, ...failure };
       }
@@ -296,11 +296,11 @@ export class Explorer {
     }
   }
 
-  async #judgeChildren(execution: Execution): Promise<Unmeasured | null> {
+  async #evaluateChildren(execution: ExecutorRun): Promise<Unmeasured | null> {
     const { lease, assignment, result, hasCrashed, listedStatuses } = execution;
     const { children, explore } = this.#context;
-    const keeper = this.#keeper;
-    if (!keeper.isOpen) await keeper.refresh();
+    const corpusWriter = this.#corpusWriter;
+    if (!corpusWriter.isOpen) await corpusWriter.refresh();
     // If there is a coverage build, only its crashes are findings, because a symbolic executor can
     // crash for reasons unrelated to the target.
     const crash =
@@ -308,9 +308,11 @@ export class Explorer {
     const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
     // A seed that crashes or hangs has already been counted, even if it was not kept.
     const isNew =
-      lease.rank !== RANKS.failingSeed && !keeper.map.hasContent(lease.content ?? lease.item);
+      lease.rank !== RANKS.failingSeed && !corpusWriter.map.hasContent(lease.content ?? lease.item);
     const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
-    const batch = await children.collect(batchOf(lease), input, (id) => keeper.map.hasContent(id));
+    const batch = await children.collect(batchOf(lease), input, (id) =>
+      corpusWriter.map.hasContent(id),
+    );
     if ('failed' in batch) return batch;
     const hasChildren = batch.skipped > 0 || batch.files.some(({ isInput }) => !isInput);
     const isOwnEnd = !isCutShort(result);
@@ -328,7 +330,7 @@ export class Explorer {
       batch.files.every(({ isInput, finding }) => !isInput || finding === undefined);
     if (isOwnEnd && !hasChildren && runsWell && lacksInstruction(result, listedStatuses))
       return { failed: ILLEGAL_INSTRUCTION, isOfHost: true };
-    const isFinding = keeper.map.bugOf(lease.content ?? lease.item) !== undefined;
+    const isFinding = corpusWriter.map.bugOf(lease.content ?? lease.item) !== undefined;
     if (isOwnEnd && runsWell && !isFinding && showsCrash(execution))
       this.#notices.noteCrash(lease.name ?? lease.item, result);
     const candidateOf = (file: MeasuredFile): LocalCandidate =>
@@ -345,7 +347,7 @@ export class Explorer {
             source: 'child',
             parent: lease.item,
           };
-    keeper.discards.children += batch.skipped;
+    corpusWriter.discards.children += batch.skipped;
     return this.#keep(batchOf(lease), batch.files.map(candidateOf));
   }
 
@@ -363,10 +365,10 @@ export class Explorer {
     former: readonly FormerFinding[] = [],
   ): Promise<boolean> {
     const { children, warn } = this.#context;
-    const keeper = this.#keeper;
-    if (!keeper.isOpen) await keeper.refresh();
+    const corpusWriter = this.#corpusWriter;
+    if (!corpusWriter.isOpen) await corpusWriter.refresh();
     const name = `${source}-${++this.#batches}`;
-    const { map } = keeper;
+    const { map } = corpusWriter;
     // A fuzzer may report a crash for content that previously ran successfully, so such files are
     // skipped only if they already belong to a bug.
     const hasSuspected = files.some(({ suspected }) => suspected !== undefined);
@@ -402,21 +404,21 @@ export class Explorer {
   }
 
   async #keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
-    if (this.#sanitizing === null) await this.#keeper.keep(candidates);
+    if (this.#sanitizing === null) await this.#corpusWriter.keep(candidates);
     else {
       const failure = await this.#sanitizing.keep(batch, candidates);
       if (failure !== null) return failure;
     }
     // An evicted master may have appended an entry after the root master's, causing a file here to
     // be discarded as already covered. Ensure that the files of that entry become items.
-    if (this.#members !== null) await this.#keeper.finishOthers(this.#members);
+    if (this.#members !== null) await this.#corpusWriter.finishOthers(this.#members);
     if (this.end !== null) this.#context.stop();
     return null;
   }
 
   /** The reason for stopping the campaign while work remains, or null. */
   get end(): FlockstepError | null {
-    const { end, totals, totalsAtEnd } = this.#keeper.map;
+    const { end, totals, totalsAtEnd } = this.#corpusWriter.map;
     if (end === undefined || end.view < this.#firstView) return null;
     if (end.cause === 'finding')
       return new FlockstepError('E_FINDING', 'stopped at a new finding (--stop-on-finding)');
@@ -441,32 +443,32 @@ export class Explorer {
 
   async #poll(isPaused: boolean): Promise<void> {
     const { clock, ledger, explore, stop } = this.#context;
-    const keeper = this.#keeper;
-    await keeper.refresh();
+    const corpusWriter = this.#corpusWriter;
+    await corpusWriter.refresh();
     const now = clock.now();
-    const { features } = keeper.map.totals;
+    const { features } = corpusWriter.map.totals;
     // The plateau timer does not run during a pause, or before the first measurement, which can be
     // slow.
     const isSearching =
-      !isPaused && !this.seeds.holdsClaims && (features > 0 || keeper.map.totals.kept > 0);
+      !isPaused && !this.seeds.holdsClaims && (features > 0 || corpusWriter.map.totals.kept > 0);
     if (features !== this.#growth.features || !isSearching) this.#growth = { features, atMs: now };
     const isFlat = this.#isRoot && now - this.#growth.atMs >= (explore.plateauMs ?? Infinity);
     const { least, most, partOfRun } = REPORT_MS;
     const reportMs = Math.min(most, Math.max(least, partOfRun * (now - this.#startedAtMs)));
     if (isFlat && this.end === null && !this.seeds.areUnmeasured)
-      await keeper.mark({ end: { cause: 'plateau', view: ledger.view } });
+      await corpusWriter.mark({ end: { cause: 'plateau', view: ledger.view } });
     else if (
-      !keeper.discards.isEmpty &&
-      now - keeper.writtenAtMs >= reportMs * ledger.owners.masters
+      !corpusWriter.discards.isEmpty &&
+      now - corpusWriter.writtenAtMs >= reportMs * ledger.owners.masters
     )
-      await keeper.mark();
+      await corpusWriter.mark();
     if (this.end !== null) stop();
   }
 
   /** Stops starting new work. */
   drain(): void {
     this.#isDraining = true;
-    this.#keeper.adoption.mayDefer = false;
+    this.#corpusWriter.adoption.mayDefer = false;
     this.seeds.stop();
   }
 
@@ -499,14 +501,14 @@ export class Explorer {
     this.drain();
     this.#notices.report();
     await this.#polling;
-    const { discards, map } = this.#keeper;
+    const { discards, map } = this.#corpusWriter;
     if (!discards.isEmpty || map.lastEntries.has(this.#context.incarnation))
-      await this.#keeper.mark();
+      await this.#corpusWriter.mark();
   }
 
   /** Reads the last entries of the other masters, for the final figures. */
   async refresh(): Promise<void> {
-    if (this.#keeper.isOpen) await this.#keeper.refresh();
+    if (this.#corpusWriter.isOpen) await this.#corpusWriter.refresh();
   }
 
   async close(): Promise<void> {

@@ -4,7 +4,7 @@ import { isCoarse } from '../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageEntry, KeptInput } from '../../base/records/exploration/entry.ts';
 import { plainFinding } from '../../base/records/exploration/features.ts';
 import type { CoverageBuild } from '../../base/records/exploration/options.ts';
-import type { LocalCandidate } from './keeper.ts';
+import type { LocalCandidate } from './corpus-writer.ts';
 import type { BugStates } from './rules/bug-table.ts';
 
 export type FormerFinding = KeptInput & Pick<LocalCandidate, 'ungrouped'>;

@@ -13,7 +13,7 @@ import { pacer } from '../../base/async/pacer.ts';
 import {
   readRecord,
   withRemedy,
-  listNames,
+  listWithRetry,
   type ReadPorts,
 } from '../../base/async/record-reader.ts';
 import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
@@ -39,13 +39,13 @@ export const entryPath = (epoch: string, number: number): string =>
 
 const highestIn = async (ports: ReadPorts, epoch: string, segment: number): Promise<number> =>
   highestNumber(
-    await listNames(ports.directory, layout.coverageSegment(epoch, segment)),
+    await listWithRetry(ports.directory, layout.coverageSegment(epoch, segment)),
     TRANSACTION_NAME,
   );
 
 /** The highest entry number visible in directory listings, or 0. */
 const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
-  const names = await listNames(ports.directory, layout.coverage(epoch));
+  const names = await listWithRetry(ports.directory, layout.coverage(epoch));
   const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
   for (const segment of segments.toSorted((a, b) => b - a)) {
     const number = await highestIn(ports, epoch, segment);
@@ -85,15 +85,18 @@ export async function* entriesOf(
   { first = 1, last }: { readonly first?: number; readonly last?: number } = {},
 ): AsyncGenerator<CoverageEntry> {
   const end = last ?? (await lastNumber(ports, epoch));
-  const pace = pacer(ports.clock);
+  const yieldIfDue = pacer(ports.clock);
   for (let number = first; number <= end; number++) {
     yield await readEntry(ports, epoch, number);
-    await pace();
+    await yieldIfDue();
   }
 }
 
 /** The last entry has the totals of the campaign. The cost does not depend on the log's length. */
-export const lastEntry = async (ports: ReadPorts, epoch: string): Promise<CoverageEntry | null> => {
+export const readLastCoverageEntry = async (
+  ports: ReadPorts,
+  epoch: string,
+): Promise<CoverageEntry | null> => {
   const number = await lastNumber(ports, epoch);
   return number === 0 ? null : readEntry(ports, epoch, number);
 };

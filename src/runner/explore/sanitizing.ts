@@ -8,10 +8,10 @@
  */
 import type { ChildrenPort, Unmeasured } from '../../base/ports/children.ts';
 import { deferred } from '../../base/async/queues.ts';
-import type { Keeper, LocalCandidate } from './keeper.ts';
+import type { CorpusWriter, LocalCandidate } from './corpus-writer.ts';
 
 export class Sanitizing {
-  readonly #keeper: Keeper;
+  readonly #corpusWriter: CorpusWriter;
   readonly #children: ChildrenPort;
   /**
    * Maps the digest of each file that a batch on this master is processing to a promise for that
@@ -19,8 +19,8 @@ export class Sanitizing {
    */
   readonly #busy = new Map<string, Promise<void>>();
 
-  constructor(keeper: Keeper, children: ChildrenPort) {
-    this.#keeper = keeper;
+  constructor(corpusWriter: CorpusWriter, children: ChildrenPort) {
+    this.#corpusWriter = corpusWriter;
     this.#children = children;
   }
 
@@ -29,8 +29,8 @@ export class Sanitizing {
    * cannot run.
    */
   async keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
-    const keeper = this.#keeper;
-    const chosen = await keeper.chosenForCorpus(candidates);
+    const corpusWriter = this.#corpusWriter;
+    const chosen = await corpusWriter.chosenForCorpus(candidates);
     const waits = chosen.flatMap(({ content }) => this.#busy.get(content) ?? []);
     if (waits.length > 0) return Promise.all(waits).then(() => this.keep(batch, candidates));
     const ended = deferred();
@@ -46,10 +46,10 @@ export class Sanitizing {
       const isChosen = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
         !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);
-      keeper.discards.children += candidates.filter(
+      corpusWriter.discards.children += candidates.filter(
         (each) => isLeftOut(each) && each.source === 'child',
       ).length;
-      await keeper.keep(
+      await corpusWriter.keep(
         candidates
           .filter((each) => !isLeftOut(each))
           .map((each) => ({ ...each, sanitizerCrash: found?.get(each.path) })),

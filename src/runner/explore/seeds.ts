@@ -17,7 +17,7 @@
  */
 import { hasReadOwnShards } from '../ledger/rules/shard-owners.ts';
 import { positionOf } from '../ledger/rules/order.ts';
-import { contentOf, openedItemOf, type NewItem } from '../ledger/rules/requests.ts';
+import { itemContentOf, openedItemOf, type NewItem } from '../ledger/rules/requests.ts';
 import type {
   ChildrenPort,
   LocalFile,
@@ -27,8 +27,8 @@ import type {
 import { pacer } from '../../base/async/pacer.ts';
 import { ENTRY_INPUTS_MAX } from '../../base/records/exploration/entry.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
-import type { KeeperContext, LocalCandidate } from './keeper.ts';
-import { RANKS } from './rules/judge.ts';
+import type { CorpusWriterContext, LocalCandidate } from './corpus-writer.ts';
+import { RANKS } from './rules/evaluate.ts';
 
 /** For this long, batches run one at a time, so that the smallest of equivalent seeds is the one kept. */
 const IN_ORDER_MS = 10_000;
@@ -49,7 +49,7 @@ const SEARCH_SEEDS_MAX = 32_768;
 const OPENS_AT_ONCE = 16;
 
 export interface SeedsContext extends Pick<
-  KeeperContext,
+  CorpusWriterContext,
   'explore' | 'ledger' | 'clock' | 'corpus' | 'workers'
 > {
   readonly children: ChildrenPort;
@@ -212,14 +212,14 @@ export class Seeds {
 
   async #take(name: string, seeds: readonly NewItem[]): Promise<void> {
     const { children, clock, ledger } = this.#context;
-    const beganMs = clock.now();
+    const startedMs = clock.now();
     let files: readonly MeasuredFile[];
     try {
       files = await this.#measure(name, await this.#open(seeds));
-      const tookMs = Math.max(1, clock.now() - beganMs);
+      const tookMs = Math.max(1, clock.now() - startedMs);
       const size = Math.min(BATCH.growth * this.#batchSize, (seeds.length * BATCH.ms) / tookMs);
       this.#batchSize = Math.min(ENTRY_INPUTS_MAX, Math.max(BATCH.first, Math.floor(size)));
-      const parents = new Map(seeds.map((seed) => [contentOf(seed), seed.parent]));
+      const parents = new Map(seeds.map((seed) => [itemContentOf(seed), seed.parent]));
       const candidates = files.map((file): LocalCandidate => ({
         ...file,
         source: 'seed',
@@ -232,7 +232,7 @@ export class Seeds {
     }
     const byContent = new Map(files.map((file) => [file.content, file]));
     const ranked = seeds.flatMap((seed): NewItem[] => {
-      const file = byContent.get(contentOf(seed));
+      const file = byContent.get(itemContentOf(seed));
       if (file === undefined) this.#unmeasurable.add(seed.item);
       return file === undefined ? [] : [{ ...seed, rank: this.#rankOf(file) }];
     });
@@ -253,10 +253,10 @@ export class Seeds {
       return 'path' in opened ? [{ name: seed.name ?? seed.item, path: opened.path }] : [];
     };
     const files: LocalFile[] = [];
-    const pace = pacer(clock);
+    const yieldIfDue = pacer(clock);
     for (let at = 0; at < seeds.length && !this.#isStopped; at += OPENS_AT_ONCE) {
       files.push(...(await Promise.all(seeds.slice(at, at + OPENS_AT_ONCE).map(open))).flat());
-      await pace();
+      await yieldIfDue();
     }
     return files;
   }

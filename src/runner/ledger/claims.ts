@@ -10,16 +10,16 @@
 import { invariant } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { helperWaitMs, shardToHelp } from './rules/helping.ts';
-import { HostHealth, type Failure } from './rules/host-health.ts';
+import { HostHealth, type ObservedFailure } from './rules/host-health.ts';
 import { lossesAlone } from './rules/lease.ts';
 import { OpenRetries } from './rules/open-retries.ts';
 import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
-import { Draft, claimableIn, type Choice, type ShardState } from './rules/ledger.ts';
+import { Draft, claimableIn, type ClaimPredicate, type ShardState } from './rules/ledger.ts';
 import {
   REQUEST_OPERATIONS_MAX,
-  type Outcome,
-  type Request,
-  type RequestOf,
+  type LedgerOutcome,
+  type LedgerRequest,
+  type LedgerRequestOf,
 } from './rules/requests.ts';
 import { RetryWaits } from './rules/retry-waits.ts';
 import type { ItemState, Lease } from '../../base/records/items/item.ts';
@@ -60,7 +60,7 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
   readonly isAheadOfList: (item: ItemState) => boolean;
   /** True while any claim would take items out of order. */
   readonly isPaused: () => boolean;
-  readonly submit: (log: ShardLog, request: Request) => Promise<Outcome>;
+  readonly submit: (log: ShardLog, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
 
 /** A log with at most this many unread transactions is cheap to catch up with. */
@@ -81,7 +81,7 @@ const RETRY_WAIT_DURATIONS = 10;
 /** The state of a master whose commands all fail quickly while another master is healthy. */
 export interface Trouble {
   readonly failures: number;
-  readonly last: Failure | null;
+  readonly last: ObservedFailure | null;
   /** Whether a healthy master is claiming items. */
   readonly othersWork: boolean;
 }
@@ -134,7 +134,7 @@ export class Claims {
    */
   recordFailure(
     name: string,
-    failed: Pick<RequestOf<'fail'>, 'reason' | 'said' | 'result' | 'exhausted'>,
+    failed: Pick<LedgerRequestOf<'fail'>, 'reason' | 'said' | 'result' | 'exhausted'>,
     isOfHost = false,
   ): void {
     const { reason, said = '', result, exhausted } = failed;
@@ -148,14 +148,14 @@ export class Claims {
     this.health.recordSuccess(this.context.incarnation);
   }
 
-  private choiceOf(filter: ClaimFilter): Choice {
+  private choiceOf(filter: ClaimFilter): ClaimPredicate {
     const { incarnation, maxAttempts, clock, members, owners, isAheadOfList, scope } = this.context;
     const actor = { incarnation, members: members() };
     const nowMs = clock.now();
     if (filter === 'too-large')
       return (_, state) => isInScope(scope, state) && this.limits?.isTooLarge(state) === true;
     const durations = filter === 'retry' ? this.retryWaitDurations : 0;
-    const isWanted: Choice = (item, state) =>
+    const isWanted: ClaimPredicate = (item, state) =>
       isInScope(scope, state) &&
       this.wants?.(item) !== false &&
       !this.waits.isWaiting(item, state, nowMs) &&
@@ -192,11 +192,11 @@ export class Claims {
     return false;
   }
 
-  private shardsKnownToHold(isWanted: Choice): ShardLog[] {
+  private shardsKnownToHold(isWanted: ClaimPredicate): ShardLog[] {
     return this.context.owners.inOrder.filter((log) => this.claimable(log, isWanted) > 0);
   }
 
-  private claimable({ state }: ShardLog, isWanted: Choice, most = 1): number {
+  private claimable({ state }: ShardLog, isWanted: ClaimPredicate, most = 1): number {
     return claimableIn(state, this.context.incarnation, { count: most, isWanted });
   }
 
@@ -212,7 +212,7 @@ export class Claims {
     );
   }
 
-  private async shardsWithRetries(isWanted: Choice): Promise<ShardLog[]> {
+  private async shardsWithRetries(isWanted: ClaimPredicate): Promise<ShardLog[]> {
     const polled = this.shardsToPoll();
     await Promise.all(polled.map((log) => log.refresh()));
     if (polled.length > 0) this.retriesPolledAtMs = this.context.clock.now();
@@ -245,7 +245,7 @@ export class Claims {
     );
   }
 
-  private startsWithFirstRank({ state }: ShardLog, isWanted: Choice): boolean {
+  private startsWithFirstRank({ state }: ShardLog, isWanted: ClaimPredicate): boolean {
     const [first] = new Draft(state, this.context.incarnation).pending(isWanted);
     return first !== undefined && priorityOf(first[1]).rank === 0;
   }
@@ -254,7 +254,7 @@ export class Claims {
    * The preferred shards that may have a claimable item or, if there are none, the other shards
    * that may.
    */
-  private candidateShards(isWanted: Choice): ShardLog[] {
+  private candidateShards(isWanted: ClaimPredicate): ShardLog[] {
     const { owners } = this.context;
     const logs = owners.inOrder;
     const preferred = logs.filter(
@@ -272,7 +272,7 @@ export class Claims {
    * Returns at most one shard, because helping with a shard requires reading its log
    * (rules/helping.ts).
    */
-  private shardsToHelp(isWanted: Choice): ShardLog[] {
+  private shardsToHelp(isWanted: ClaimPredicate): ShardLog[] {
     const { owners, clock } = this.context;
     if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
     if (owners.viewReport?.pendingIn.length === 0) this.waitingSinceMs = null;
@@ -294,7 +294,7 @@ export class Claims {
   }
 
   /** Uses the local state, unless the shard's owner has reported a later position. */
-  private mayHold(log: ShardLog, isWanted: Choice): boolean {
+  private mayHold(log: ShardLog, isWanted: ClaimPredicate): boolean {
     const hint = this.context.owners.hintOf(log);
     if (hint !== null && hint.number > log.state.number) return hint.hasPending;
     return this.claimable(log, isWanted) > 0;
@@ -323,7 +323,7 @@ export class Claims {
     const leases: Lease[] = [];
     // A failed claim updates the local state, so each iteration works with newer information.
     for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
-      const submitted: Promise<Outcome>[] = [];
+      const submitted: Promise<LedgerOutcome>[] = [];
       const found = await (filter === 'retry'
         ? this.shardsWithRetries(isWanted)
         : this.shardsWithItems(count, isWanted));
@@ -350,7 +350,7 @@ export class Claims {
    * `count` items. Other shards are refreshed first. A claim based on stale state would be written,
    * synced and then rejected, while holding a lock that the shard's owner needs.
    */
-  private async shardsWithItems(count: number, isWanted: Choice): Promise<ShardLog[]> {
+  private async shardsWithItems(count: number, isWanted: ClaimPredicate): Promise<ShardLog[]> {
     const logs = this.candidateShards(isWanted);
     const preferred = logs.filter(
       (log) => this.context.owners.prefers(log.state.shard) && this.claimable(log, isWanted) > 0,
@@ -391,7 +391,10 @@ export class Claims {
    * owner may not notice the item for seconds. Candidates come from state that this master has
    * already read, so no additional log is followed.
    */
-  private async betterThan(preferred: readonly ShardLog[], isWanted: Choice): Promise<ShardLog[]> {
+  private async betterThan(
+    preferred: readonly ShardLog[],
+    isWanted: ClaimPredicate,
+  ): Promise<ShardLog[]> {
     const hasFirstRank = (log: ShardLog): boolean => this.startsWithFirstRank(log, isWanted);
     if (preferred.some(hasFirstRank)) return [];
     for (const log of this.context.owners.inOrder.filter(hasFirstRank)) {

@@ -6,7 +6,7 @@
  * delay, requests that arrive during a write share the next transaction.
  */
 import type { Clock } from '../../base/ports/clock.ts';
-import type { Request } from './rules/requests.ts';
+import type { LedgerRequest } from './rules/requests.ts';
 import type { LedgerOptions } from './types.ts';
 
 /**
@@ -14,7 +14,7 @@ import type { LedgerOptions } from './types.ts';
  * ones.
  */
 export const isBatchable = (
-  request: Request,
+  request: LedgerRequest,
   { batchesFailures: failuresWait = false }: Pick<LedgerOptions, 'batchesFailures'>,
 ): boolean => {
   // Never delay an exploration's children (the items with a `rank`), because a worker waits for

@@ -4,7 +4,7 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { applyTransaction, type ShardState } from './rules/ledger.ts';
-import { prepare, type Outcome, type Request, type Writer } from './rules/requests.ts';
+import { prepare, type LedgerOutcome, type LedgerRequest, type Writer } from './rules/requests.ts';
 import { isOutdated, type RerunRule } from './rules/selection.ts';
 import { TRANSACTION, type Transaction } from '../../base/records/record-kinds.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -12,7 +12,7 @@ import type { SelectorLedger } from './selection/selector.ts';
 
 const DRY_RUN_ID = '0'.repeat(32);
 
-const applyRequest = (state: ShardState, writer: Writer, request: Request): Outcome => {
+const applyRequest = (state: ShardState, writer: Writer, request: LedgerRequest): LedgerOutcome => {
   const prepared = prepare(state, writer, [request]);
   const [outcome] = prepared.ok ? prepared.outcomes : [];
   invariant(prepared.ok && outcome !== undefined, 'the only member of the newest view may write');

@@ -12,7 +12,7 @@
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';
-import { readUnlessRemoved, listNames } from '../../base/async/record-reader.ts';
+import { readUnlessRemoved, listWithRetry } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -54,13 +54,13 @@ interface FollowOptions {
  * A stale file handle looks like a missing file, so a job counts as removed only after several
  * checks.
  */
-const LOOKS_BEFORE_REMOVED = 3;
-const LOOK_PAUSE_MS = 100;
+const CHECKS_BEFORE_REMOVED = 3;
+const CHECK_PAUSE_MS = 100;
 
 const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
   const view = await latestView(ports);
   if (view === null) return null;
-  const names = await listNames(ports.directory, layout.state(view.epoch));
+  const names = await listWithRetry(ports.directory, layout.state(view.epoch));
   if (!names.includes('job.json')) return null;
   return readUnlessRemoved(ports, layout.job(view.epoch), JOB);
 };
@@ -208,23 +208,23 @@ export class LedgerFollower {
    */
   async *#report(): AsyncGenerator<ItemChange> {
     const { clock } = this.#ports;
-    const pace = pacer(clock);
+    const yieldIfDue = pacer(clock);
     for (;;) {
       const next = this.#unreported?.next();
       if (next === undefined || next.done === true) return;
       yield next.value;
-      await pace();
+      await yieldIfDue();
     }
   }
 
   async #identify(): Promise<Job | null> {
     const followed = this.#job?.digest ?? this.#options.from?.job;
-    for (let look = 1; ; look++) {
+    for (let attempt = 1; ; attempt++) {
       const job = await findJobRecord(this.#ports);
       if (followed === undefined || job?.digest === followed) return job;
       if (job !== null) throw this.#gone('replaced');
-      if (look === LOOKS_BEFORE_REMOVED) throw this.#gone('removed');
-      await this.#ports.clock.sleep(LOOK_PAUSE_MS);
+      if (attempt === CHECKS_BEFORE_REMOVED) throw this.#gone('removed');
+      await this.#ports.clock.sleep(CHECK_PAUSE_MS);
     }
   }
 

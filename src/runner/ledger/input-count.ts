@@ -1,8 +1,8 @@
-import { identityOf } from '../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../base/records/items/item-input.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 
 /** Counts the inputs that any master has added since this master first read the ledger. */
-export class AddedInputs {
+export class AddedInputCounter {
   isRead = false;
   private count = 0;
   private readonly names = new Set<string>();
@@ -25,7 +25,7 @@ export class AddedInputs {
     for (const operation of operations) {
       if (operation.kind !== 'add' || operation.adopted) continue;
       this.count += 1;
-      const identity = identityOf(operation);
+      const identity = inputIdentityOf(operation);
       if (!isAlone && identity !== null) this.names.add(identity);
     }
   }

@@ -8,7 +8,7 @@
  * completion counts.
  */
 import { isFlockstepError } from '../../base/errors/errors.ts';
-import type { Outcome, Writer } from './rules/requests.ts';
+import type { LedgerOutcome, Writer } from './rules/requests.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { TakenLease } from './rules/lease.ts';
 import { isOnItem, type ItemState } from '../../base/records/items/item.ts';
@@ -149,7 +149,7 @@ const tryRelease = async (
  * Note the two meanings of 'moved': a successful transition in a ledger outcome, but a lease that
  * changed hands in `Released`.
  */
-const releasedOf = (outcome: Outcome | undefined): Released => {
+const releasedOf = (outcome: LedgerOutcome | undefined): Released => {
   if (outcome?.kind === 'moved') return 'released';
   const refusal = outcome?.kind === 'refused' ? outcome.refusal : 'unknown';
   return refusal === 'conflict' || refusal === 'duplicate' ? 'decided' : 'moved';

@@ -13,7 +13,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
-import type { NewItem, Outcome, Request, Writer } from './rules/requests.ts';
+import type { NewItem, LedgerOutcome, LedgerRequest, Writer } from './rules/requests.ts';
 import type {
   Lease,
   AttemptResult,
@@ -37,7 +37,7 @@ import { readJob } from './selection/job-record.ts';
 import { Claims, type ClaimFilter } from './claims.ts';
 import { ShardOwners } from './shard-owners.ts';
 import { LostLeases, type LeaseName } from './lost-leases.ts';
-import { AddedInputs } from './input-count.ts';
+import { AddedInputCounter } from './input-count.ts';
 import { Selector, type Added } from './selection/selector.ts';
 import { ShardLog } from './shard/shard.ts';
 import {
@@ -92,7 +92,7 @@ export class Ledger {
   readonly lost: LostLeases;
   #revocationChecks = 0;
   readonly selector: Selector;
-  readonly addedInputs = new AddedInputs();
+  readonly addedInputs = new AddedInputCounter();
   /** Called when a request that ends a lease has been queued. */
   onMove: (lease: LeaseName) => void = () => undefined;
   /** Set once. Every later call rejects with this error. */
@@ -446,7 +446,7 @@ export class Ledger {
     return this.#move({ kind: 'release', item, token, ...(retains && { unstarted: true }) });
   }
 
-  async #move(request: Extract<Request, { token: number }>): Promise<Moved> {
+  async #move(request: Extract<LedgerRequest, { token: number }>): Promise<Moved> {
     this.#checkAlive();
     const submitted = this.#submit(this.#logOf(request.item), request);
     this.onMove(request);
@@ -537,7 +537,7 @@ export class Ledger {
     if (this.#end !== null) throw this.#end;
   }
 
-  #submit(log: ShardLog, request: Request): Promise<Outcome> {
+  #submit(log: ShardLog, request: LedgerRequest): Promise<LedgerOutcome> {
     this.#checkAlive();
     if (!isBatchable(request, this.#options)) this.batch.flush();
     const outcome = log.submit(request);

@@ -5,9 +5,9 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { LockPort } from '../../base/ports/locks.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { Random } from '../../base/ports/random.ts';
-import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
+import type { ItemPhase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
-import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
+import type { HeldCancel, LedgerOutcome, LedgerRequest } from './rules/requests.ts';
 import type { Transaction, Job } from '../../base/records/record-kinds.ts';
 import type { ItemScope } from './rules/scope.ts';
 import type { RerunRule } from './rules/selection.ts';
@@ -166,12 +166,12 @@ export const freshCounters = (): LedgerCounters => ({
 });
 
 export type Moved =
-  | { readonly ok: true; readonly phase: Exclude<Phase, 'leased'> }
+  | { readonly ok: true; readonly phase: Exclude<ItemPhase, 'leased'> }
   | { readonly ok: false; readonly refusal: LeaseRefusal };
 
 /** A queued request. */
 export interface Submission {
-  readonly request: Request;
-  readonly resolve: (outcome: Outcome) => void;
+  readonly request: LedgerRequest;
+  readonly resolve: (outcome: LedgerOutcome) => void;
   readonly reject: (error: unknown) => void;
 }

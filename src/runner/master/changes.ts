@@ -4,36 +4,46 @@
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
-import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
-import { hasUnfinished, isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
+import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
+import {
+  hasUnfinished,
+  isMarked,
+  markDependencies,
+  readRerunDecisions,
+} from '../changes/rerun-decisions.ts';
 import { doubtsTexts, doubtsIn } from '../changes/rules/doubts.ts';
-import { newerNeighbours } from '../changes/newer-neighbours.ts';
+import { checkNewerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import { presentPrograms, type DependenciesContext } from '../changes/attempt-dependencies.ts';
+import { readCurrentPrograms, type DependenciesContext } from '../changes/attempt-dependencies.ts';
 import { warningsOfRun } from '../plan/advice.ts';
 import { changeEvents } from '../plan/events.ts';
-import { noticesOfPlan } from '../plan/notices.ts';
+import { buildPlanNotices } from '../plan/notices.ts';
 import { mayHaveChanges, type PlanFacts } from '../plan/plan.ts';
 import { findPredecessors } from '../plan/versions.ts';
 import type { Membership } from './membership.ts';
-import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts';
+import { mergeRerunDecisions, type FinishedFacts } from '../changes/rules/finished.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { notComparedTexts } from '../changes/rules/path-classes.ts';
-import { changedOutputText, examinePaths, sampleOf, timeMarksOf } from '../changes/path-notices.ts';
+import {
+  changedOutputText,
+  examinePaths,
+  samplePaths,
+  timeMarksOf,
+} from '../changes/path-notices.ts';
 import { sharedTargetText } from '../../base/template/redirections.ts';
-import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
+import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
-import { judgeResults, type Judgement } from '../changes/judgement.ts';
-import { WrittenPaths, restoredText } from '../changes/undeclared-outputs.ts';
+import { evaluateResults, type ResultsEvaluation } from '../changes/evaluation.ts';
+import { WrittenPaths, checkRevertedInputs } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { usesNumber } from '../../base/template/expansion.ts';
 import type { RerunRule } from '../ledger/rules/selection.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { plural } from '../../base/strings/words.ts';
-import { visitEnded } from '../ledger/ended-items.ts';
+import { visitFinishedItems } from '../ledger/finished-items.ts';
 import { numberIn, valuesOf } from '../../base/records/items/values.ts';
 
 const LISTING_POLL_MS = 250;
@@ -41,7 +51,7 @@ const LISTING_POLL_MS = 250;
 const LISTING_TIMEOUT_MS = 600_000;
 
 /** Facts about the run that the root master has once all inputs are listed. */
-export interface Listed {
+export interface ListedRun {
   /** The first items of the run. */
   readonly first: readonly ListedValues[];
   readonly hasNothingToDo: boolean;
@@ -50,7 +60,7 @@ export interface Listed {
 
 export class Changes {
   /** The per-item decisions for `--rerun changed`. Populated before any input is selected. */
-  private readonly verdicts = new Map<string, RerunVerdict>();
+  private readonly verdicts = new Map<string, RerunDecision>();
   /** The `{#}` of each done item. Filled before any input is selected, in a rerun whose commands use it. */
   private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
@@ -62,7 +72,7 @@ export class Changes {
   private afterSetup: readonly Program[] | undefined;
   private reloaded: Promise<void> | undefined;
   /** Which results of earlier runs are outdated or lost. Null until they have been read. */
-  private earlier: Judgement | null = null;
+  private earlier: ResultsEvaluation | null = null;
   private owners: DeclaredOwners | undefined;
   /** Null with `--makes`, and until the results of earlier runs have been read. */
   private written: WrittenPaths | null = null;
@@ -127,11 +137,11 @@ export class Changes {
     this.ledger = ledger;
     const { pending, leased, setAside = 0 } = ledger.counts();
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
-    if (reruns) await this.fill(ledger);
+    if (reruns) await this.loadRerunDecisions(ledger);
     if (this.numbers === undefined) return;
     // A done item's `{#}` is only in its completion record. Damaged records are skipped, so that
     // they cannot block the rerun that replaces them.
-    await visitEnded(this.firstMembership.ports, ledger.states(), ({ ending, state }) => {
+    await visitFinishedItems(this.firstMembership.ports, ledger.states(), ({ ending, state }) => {
       if (state !== null) this.numbers?.set(ending.item, numberIn(ending.result.parameters));
     });
   }
@@ -140,27 +150,27 @@ export class Changes {
     const { versions } = this.firstMembership.ports;
     if (versions === undefined) return;
     await versions.setUp;
-    this.afterSetup = await presentPrograms(versions);
+    this.afterSetup = await readCurrentPrograms(versions);
   }
 
   private async reloadAfterSetup(signal: AbortSignal): Promise<void> {
     const { ledger } = this;
     if (ledger === null || signal.aborted) return;
-    this.reloaded ??= this.awaitSetup().then(() => this.fill(ledger));
+    this.reloaded ??= this.awaitSetup().then(() => this.loadRerunDecisions(ledger));
     await Promise.race([
       this.reloaded,
       new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true })),
     ]);
   }
 
-  private async fill(ledger: Ledger): Promise<void> {
-    const judgement = await this.judge(ledger);
-    const verdicts = judgement === null ? [] : rerunVerdicts(judgement);
+  private async loadRerunDecisions(ledger: Ledger): Promise<void> {
+    const evaluation = await this.evaluate(ledger);
+    const verdicts = evaluation === null ? [] : mergeRerunDecisions(evaluation);
     this.verdicts.clear();
-    for (const [item, verdict] of verdicts) {
+    for (const [item, decision] of verdicts) {
       // A joining master must not rerun items that the others have already run in this run.
       const isOfRun = !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
-      if (!isOfRun) this.verdicts.set(item, verdict);
+      if (!isOfRun) this.verdicts.set(item, decision);
     }
   }
 
@@ -168,7 +178,7 @@ export class Changes {
    * Reports the lost and outdated results that this run keeps. The root master calls this once all
    * inputs are listed.
    */
-  async report(ledger: Ledger, listed: Listed): Promise<void> {
+  async report(ledger: Ledger, listed: ListedRun): Promise<void> {
     const { options, ports } = this.firstMembership;
     // A Python executor does its own change detection for each call.
     if (isResident(options.command)) return;
@@ -179,7 +189,7 @@ export class Changes {
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
     this.isWatching = listed.isWatching;
     const keepsOthers = options.rerun === 'all' && options.scope !== undefined;
-    if (options.rerun === undefined || keepsOthers) await this.judge(ledger, listed);
+    if (options.rerun === undefined || keepsOthers) await this.evaluate(ledger, listed);
     await this.reportPlan(ledger, this.earlier, await this.editedRows(ledger, listed));
     await this.reportUndeclared(ledger);
     await this.reportLeftBehind(ledger);
@@ -188,7 +198,7 @@ export class Changes {
     if (ports.versions?.setUp === undefined) return;
     // Not awaited, because a run with nothing to do exits without waiting for `--setup`.
     this.awaitSetup()
-      .then(async () => this.reportPlan(ledger, await this.judge(ledger)))
+      .then(async () => this.reportPlan(ledger, await this.evaluate(ledger)))
       .catch((error: unknown) =>
         isProgrammingError(error) ? this.fatal(error) : ports.log.warn({}, messageOf(error)),
       );
@@ -201,7 +211,7 @@ export class Changes {
   async reportDoubts(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if (ports.versions === undefined) return;
-    const all = [this.earlier?.verdicts ?? new Map<string, RerunVerdict>()];
+    const all = [this.earlier?.verdicts ?? new Map<string, RerunDecision>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp();
       // Do not compare the files again. That was done when the run started, or when their commands
@@ -212,8 +222,8 @@ export class Changes {
         ...ports.versions.compare(),
         differing: async () => [],
       };
-      const { verdicts: own } = await readVerdicts(ports, ledger.states(), comparison);
-      const isNew = ([item, { token, doubted }]: [string, RerunVerdict]): boolean =>
+      const { verdicts: own } = await readRerunDecisions(ports, ledger.states(), comparison);
+      const isNew = ([item, { token, doubted }]: [string, RerunDecision]): boolean =>
         doubted !== undefined && this.earlier?.verdicts.get(item)?.token !== token;
       const verdicts = new Map([...own].filter(isNew));
       if ([...verdicts.values()].some(({ edited }) => edited.length > 0)) {
@@ -240,7 +250,7 @@ export class Changes {
     await ledger.catchUp();
     const states = ledger.states();
     // With `--feedback`, generated items may share a name without being versions of the same input.
-    const restored = options.feedback ? null : await restoredText(ports, states);
+    const restored = options.feedback ? null : await checkRevertedInputs(ports, states);
     for (const text of [this.written.missingText(states), restored])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
   }
@@ -270,7 +280,7 @@ export class Changes {
     const files = (await ports.versions?.besideScripts?.()) ?? [];
     if (files.length === 0) return;
     await ledger.catchUp();
-    const text = await newerNeighbours(ports, ledger.states(), this.until, files);
+    const text = await checkNewerNeighbours(ports, ledger.states(), this.until, files);
     if (text !== null) ports.log.warn({}, text);
   }
 
@@ -280,7 +290,7 @@ export class Changes {
    */
   private async reportNotCompared(
     ledger: Ledger,
-    { first, hasNothingToDo }: Listed,
+    { first, hasNothingToDo }: ListedRun,
   ): Promise<void> {
     const {
       ports: { versions, log },
@@ -292,7 +302,7 @@ export class Changes {
     const { paths } = this.earlier;
     // Paths have been compared only for results of the current command.
     const areCurrent = this.reported.events.size === 0;
-    const sample = await sampleOf(first, versions, hasNothingToDo && areCurrent && failed === 0);
+    const sample = await samplePaths(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
     if (options.rerun === 'changed' || hasNothingToDo) {
       const all = paths
@@ -311,7 +321,7 @@ export class Changes {
   /** Finds the previous versions of the edited table rows that this run computes. */
   private async editedRows(
     ledger: Ledger,
-    { first, hasNothingToDo }: Listed,
+    { first, hasNothingToDo }: ListedRun,
   ): Promise<PlanFacts['predecessors']> {
     const { ports, options } = this.firstMembership;
     const hasColumns = first.some(
@@ -335,7 +345,7 @@ export class Changes {
     await ledger.catchUp();
     facts.states = ledger.states();
     const mayName = !options.feedback && options.explore === undefined && !this.isWatching;
-    const notices = await noticesOfPlan(ports, facts, { mayName, isRunning: true });
+    const notices = await buildPlanNotices(ports, facts, { mayName, isRunning: true });
     const { events, warnings } = this.reported;
     for (const event of notices.length === 0 ? [] : changeEvents(facts)) {
       const key = JSON.stringify([event.edited, event.misfits]);
@@ -360,7 +370,7 @@ export class Changes {
    * Determines which earlier results are outdated or lost. Null if this master cannot compare
    * files, as in an agent.
    */
-  private async judge(ledger: Ledger, listed?: Listed): Promise<Judgement | null> {
+  private async evaluate(ledger: Ledger, listed?: ListedRun): Promise<ResultsEvaluation | null> {
     const { ports, options, view } = this.firstMembership;
     const { versions, store } = ports;
     if (versions === undefined) return null;
@@ -369,13 +379,13 @@ export class Changes {
     // If this run will execute `--setup`, its programs are compared afterwards, so do not infer
     // them from earlier results.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
-    this.earlier = await judgeResults(ports, ledger.states(), {
+    this.earlier = await evaluateResults(ports, ledger.states(), {
       epoch: view.epoch,
       revisions: this.revision().revisions,
       files: versions.compare(),
       faultOfMade,
       store,
-      limits: lineLimitsOf(options),
+      limits: commandLimitsOf(options),
       programs: this.afterSetup ?? (awaitsSetup ? this.recording?.programs() : undefined),
       until: this.until,
       onAttempt: ledger.owners.rank === 0 ? this.written?.note : undefined,

@@ -1,6 +1,6 @@
 /** The digests of the options on which all masters of a run must agree. */
 import { commandIdentity } from '../../base/template/template.ts';
-import { optionsDigest } from '../../coordinator/members/rules/configuration.ts';
+import { sharedOptionsDigest } from '../../coordinator/members/rules/configuration.ts';
 import type { MasterOptions } from './options.ts';
 
 /** Keeps only the last component of an absolute path, because mount points differ between hosts. */
@@ -45,7 +45,7 @@ export const configurationDigest = (configuration: MasterOptions): string => {
     ...(clean ? ['--clean'] : []),
     ...(configuration.scope ? ['--only', configuration.scope.digest] : []),
   ];
-  return optionsDigest({
+  return sharedOptionsDigest({
     'the command': command.map(withoutMountPoint),
     '--feedback': configuration.feedback,
     '--timeout': needs?.timeoutColumn ?? [timeoutMs, ...laterTimeoutsMs],

@@ -15,7 +15,7 @@ import { TimeUp } from '../../coordinator/lifecycle/outcome.ts';
 const CHECK_MS = 1_000;
 
 /** Whether the time limit, and not a user, made this master kill its commands. */
-export const isTimeUp = ({ now }: Pick<MasterControl, 'now'>): boolean =>
+export const wasStoppedByTimeLimit = ({ now }: Pick<MasterControl, 'now'>): boolean =>
   now.reason instanceof TimeUp;
 
 /** See `measuringMs`. */

@@ -34,7 +34,7 @@ const newBugEvents =
     control.onEvent({ kind: 'new-bugs', bugs, isOwn: writer === incarnation, campaign });
   };
 
-export const openExploration: CommandCode['openExploration'] = (membership, job, parts) => {
+export const openMasterExploration: CommandCode['openExploration'] = (membership, job, parts) => {
   const { options, ports, incarnation, view, own } = membership;
   if (ports.children === undefined) refuseUsage('these ports cannot explore: they lack `children`');
   const warn = (text: string): void => ports.log.warn({}, text);

@@ -11,14 +11,18 @@ import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-r
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
 import { markLimits } from '../changes/limit-marks.ts';
-import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
+import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
 import { openRevision } from '../ledger/selection/revisions.ts';
-import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
+import {
+  createSelectionMarker,
+  checkContinued,
+  lastSelection,
+} from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isLedgerDeferred, listShards } from '../ledger/deferred.ts';
-import { ledgerOpener } from '../steering/ledger-opener.ts';
+import { createLedgerOpener } from '../steering/ledger-opener.ts';
 
 type Run = Readonly<Record<'revision' | 'selection', number>>;
 
@@ -30,7 +34,7 @@ const openSelection = async (membership: Membership): Promise<number> => {
   }
   const corpus = ports.corpus(view.epoch);
   if (!isReturning && corpus.namesInputs?.() !== false) {
-    await beginSelection(ports.directory, view.epoch, view.view, corpus.inputOptions?.());
+    await createSelectionMarker(ports.directory, view.epoch, view.view, corpus.inputOptions?.());
     return view.view;
   }
   const last = await lastSelection(ports.directory, view.epoch);
@@ -38,11 +42,11 @@ const openSelection = async (membership: Membership): Promise<number> => {
   return last.selection;
 };
 
-const beginRun = async (membership: Membership): Promise<Run> => {
+const startRun = async (membership: Membership): Promise<Run> => {
   const { options, ports, view, incarnation } = membership;
   const selection = await openSelection(membership);
   const programs = (await ports.programs?.()) ?? [];
-  const limits = ports.versions && lineLimitsOf(options);
+  const limits = ports.versions && commandLimitsOf(options);
   if (limits) await markLimits(ports, view.epoch, limits);
   const request = revisionRequest(
     commandIdentity(options),
@@ -84,12 +88,12 @@ export const openAsRoot = async (
     defersLedger,
   });
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
-  const { revision, selection } = running ?? (await beginRun(membership));
+  const { revision, selection } = running ?? (await startRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
   // Shards can exist without the request log entry that opens the ledger, if their creator died or
   // that log was lost. Open the ledger in that case too.
   const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
   if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
-    await ledgerOpener(ports, membership.requests).open(job, view.view);
+    await createLedgerOpener(ports, membership.requests).open(job, view.view);
   return { shards: job.shards, round: revision, selection };
 };

@@ -8,13 +8,13 @@ import type { ViewMembership } from '../../coordinator/members/membership.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { AFTER_TOUCH, type LedgerCounts } from '../../base/records/items/item.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
-import { shareOf, isFollower } from '../../base/records/items/input-share.ts';
+import { inputShareOf, isFollower } from '../../base/records/items/input-share.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import { plural } from '../../base/strings/words.ts';
 import { rankIn } from '../../coordinator/members/rules/view.ts';
 import {
   timeLimitReason,
-  failedOutcome,
+  failedMasterOutcome,
   reportedCounts,
   type WorkSummary,
 } from '../../coordinator/lifecycle/outcome.ts';
@@ -27,7 +27,12 @@ import { readRevision } from '../ledger/selection/revisions.ts';
 import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { JobWork, type CommandCode } from './job-work.ts';
 import { Steering } from './steering.ts';
-import type { MemberWork, Ending, ViewWork, ViewParts } from '../../coordinator/lifecycle/work.ts';
+import type {
+  MemberWork,
+  OrderlyExit,
+  ViewWork,
+  ViewParts,
+} from '../../coordinator/lifecycle/work.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { JobInView } from './view-work.ts';
 import { noCounters } from '../scheduler/attempt.ts';
@@ -114,7 +119,7 @@ export class JobRunner implements MemberWork {
     const { sources } = this.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
     const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
-    this.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
+    this.job.scan(shares ? inputShareOf(rank, view.members.length) : { rank: 0, size: 1 });
   }
 
   inView(parts: ViewParts): ViewWork {
@@ -148,7 +153,7 @@ export class JobRunner implements MemberWork {
     const isDone = job.opened?.ledger.owners.viewReport?.imported === true;
     if (isDone || !membership.view.members.some(hasUnfinishedShare)) return;
     const rank = staying.findIndex(({ incarnation }) => incarnation === membership.incarnation);
-    job.scan(shareOf(rank, staying.length));
+    job.scan(inputShareOf(rank, staying.length));
   }
 
   async complete(): Promise<void> {
@@ -156,7 +161,7 @@ export class JobRunner implements MemberWork {
     await this.steering.endRun();
   }
 
-  async finish({ kind, exchange }: Ending): Promise<ExitStatus> {
+  async finish({ kind, exchange }: OrderlyExit): Promise<ExitStatus> {
     const { own, rank } = this.membership;
     const { work, ledger, explorer } = this.job.opened ?? {};
     const failures = kind === 'drained' ? await work?.failures.afterStop() : null;
@@ -181,7 +186,7 @@ export class JobRunner implements MemberWork {
     throw new FlockstepError('E_SHUTDOWN', text);
   }
 
-  private exitStatus(kind: Ending['kind']): ExitStatus {
+  private exitStatus(kind: OrderlyExit['kind']): ExitStatus {
     const { control, options } = this.membership;
     if (kind === 'quiescent' && options.scope !== undefined) {
       const failures = countInScope(options.scope, this.job.parts.ledger.states(), 'failed');
@@ -192,7 +197,7 @@ export class JobRunner implements MemberWork {
     if (kind === 'quiescent' || this.finalCounts !== null)
       return { exitCode: failed > 0 || hasRefused ? 1 : 0, error: null };
     const error = this.job.opened?.work.failures.reached ?? this.job.opened?.explorer?.end;
-    if (error) return failedOutcome(error, control);
+    if (error) return failedMasterOutcome(error, control);
     const open = items - done - failed;
     const left =
       this.isIncomplete && open === 0

@@ -21,30 +21,30 @@ import { Ledger } from '../ledger/ledger.ts';
 import { warnOfAppeared } from '../changes/appeared-inputs.ts';
 import type { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
-import { isTimeUp } from './deadline.ts';
+import { wasStoppedByTimeLimit } from './deadline.ts';
 import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
 import type { MasterControl, Membership } from './membership.ts';
 import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
 import type { SelectorOptions } from '../ledger/types.ts';
-import { selectKept } from '../steering/add.ts';
-import { additionsOf } from '../steering/additions.ts';
+import { selectReused } from '../steering/add.ts';
+import { readAdditionsOfRun } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRerun } from '../ledger/selection/abandoned-rerun.ts';
 import { markListed, markRefused } from '../ledger/selection/selections.ts';
-import { inputBringer } from '../scheduler/brought-inputs.ts';
+import { createInputSubmitter } from '../scheduler/submitted-inputs.ts';
 import { MapCalls } from '../scheduler/map-calls.ts';
 import { contentTimeoutMs } from '../scheduler/pending-contents.ts';
-import { Work } from '../scheduler/work.ts';
+import { Scheduler } from '../scheduler/work.ts';
 import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/workload.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
-import { isLeaving, stopOf, isEnding } from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import { ledgerOpener } from '../steering/ledger-opener.ts';
+import { isLeaving, stopOf, isExiting } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { createLedgerOpener } from '../steering/ledger-opener.ts';
 
-type Bring = NonNullable<WorkerEvents['bring']>;
+type SubmitInput = NonNullable<WorkerEvents['bring']>;
 
 /** The revision (version of the command) and selection that the root master chose for this run. */
 type Run = JobRevision & { readonly selection: number };
@@ -52,7 +52,7 @@ type Run = JobRevision & { readonly selection: number };
 /** The components that exist once the job is open. */
 interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
-  readonly work: Work;
+  readonly work: Scheduler;
   readonly corpus: CorpusPort;
   /** A later view may replace the run. */
   run: Run;
@@ -99,7 +99,7 @@ export class JobWork {
    * The function through which workers submit inputs. It resolves only once `isReady` is set,
    * because a shard cannot be written while its log is loading.
    */
-  private readonly bring = deferred<Bring>();
+  private readonly bring = deferred<SubmitInput>();
   private readonly mapsOpen = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
   isReady = false;
@@ -210,7 +210,7 @@ export class JobWork {
   repairLateWrites(): void {
     const { lateWrites, ports } = this.firstMembership;
     if (!lateWrites.isPending) return;
-    const isOver = (): boolean => isEnding(this.lifecycle.state);
+    const isOver = (): boolean => isExiting(this.lifecycle.state);
     this.queueBackgroundTask(async () => {
       lateWrites.repair(this.parts.ledger, ports, isOver).catch((error: unknown) => {
         if (!isOver() || isProgrammingError(error)) this.hooks.fatal(error);
@@ -252,7 +252,7 @@ export class JobWork {
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         ...this.heldCancels(corpus),
-        opener: ledgerOpener(ports, membership.requests),
+        opener: createLedgerOpener(ports, membership.requests),
         isFirstView: view.cause.kind === 'founded',
         mayPublish: this.hooks.hasValidProof,
         batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
@@ -265,7 +265,7 @@ export class JobWork {
     );
     invariant(this.pool !== null, 'the workers are started before the job is opened');
     const { workload, explorer, hybrid } = this.openWorkload(ledger, corpus);
-    const work = new Work({
+    const work = new Scheduler({
       options,
       workload,
       epoch: view.epoch,
@@ -283,7 +283,7 @@ export class JobWork {
       dependencies: this.changes?.recording,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
-      isTimeUp: () => isTimeUp(control),
+      isTimeUp: () => wasStoppedByTimeLimit(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
       nudge: () => ports.wakeup.nudge(),
     });
@@ -292,7 +292,7 @@ export class JobWork {
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 
-  private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
+  private mapCallsOf(work: Scheduler, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
     if (work.slots.wants === null) return null;
     const { options, ports, resumed: isResumed } = this.firstMembership;
     const timeoutMs = contentTimeoutMs(options.memberTtlMs);
@@ -337,7 +337,7 @@ export class JobWork {
       await this.poolReady;
       this.isReady = true;
       this.bring.resolve(
-        inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }),
+        createInputSubmitter(work, { corpus, ledger, clock, directory, epoch: view.epoch }),
       );
       if (this.lifecycle.state.mayStart) work.setHold('view', false);
       this.firstMembership.ports.wakeup.nudge();
@@ -404,10 +404,10 @@ export class JobWork {
     const { ledger } = this.parts;
     const run = { epoch: view.epoch, selection: this.parts.run.selection };
     const applied = { end: requests.end, until: ledger.selector.applied };
-    for await (const { items, kept } of additionsOf(ports, run, applied)) {
+    for await (const { items, kept } of readAdditionsOfRun(ports, run, applied)) {
       await ledger.readShards(() => true);
       await ledger.add(items);
-      if (kept !== undefined) await selectKept(ledger.selector, kept);
+      if (kept !== undefined) await selectReused(ledger.selector, kept);
     }
   }
 

@@ -15,7 +15,7 @@ import type { MasterPorts } from '../../base/ports/master.ts';
 import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { fewNames } from '../../base/strings/words.ts';
-import { visitEnded } from '../ledger/ended-items.ts';
+import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 
@@ -108,11 +108,15 @@ export class LateWrites {
 
   private async findIntact(ledger: Ledger, ports: Ports): Promise<Set<string>> {
     const intact = new Set<string>();
-    await visitEnded(ports, ledger.states(), async ({ ending: { item, result }, state }) => {
-      const suspect = this.suspects.get(item);
-      if (suspect && state?.phase === 'done' && (await this.isIntact(suspect, result)))
-        intact.add(item);
-    });
+    await visitFinishedItems(
+      ports,
+      ledger.states(),
+      async ({ ending: { item, result }, state }) => {
+        const suspect = this.suspects.get(item);
+        if (suspect && state?.phase === 'done' && (await this.isIntact(suspect, result)))
+          intact.add(item);
+      },
+    );
     return intact;
   }
 

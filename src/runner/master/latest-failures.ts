@@ -8,7 +8,7 @@ import type { Overview } from '../../base/records/record-kinds.ts';
 
 type Failure = Overview['failures'][number];
 
-const KEPT = 10;
+const FAILURES_MAX = 10;
 
 export class LatestFailures {
   private kept: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
@@ -25,7 +25,7 @@ export class LatestFailures {
     if (fresh.length === 0) return;
     this.lastNumbers.set(incarnation, Math.max(...fresh.map(({ number }) => number)));
     const list = fresh.map(({ number: _, ...failure }) => ({ host, ...failure, atMs: nowMs }));
-    this.kept = [...this.kept, ...list].slice(-KEPT);
+    this.kept = [...this.kept, ...list].slice(-FAILURES_MAX);
   }
 
   list(nowMs: number): Failure[] {

@@ -10,9 +10,9 @@ import type { MasterPorts } from '../../base/ports/master.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
 import { Changes } from './changes.ts';
-import { openExploration } from './exploring.ts';
+import { openMasterExploration } from './exploring.ts';
 import { runPlainMaster } from './plain-master.ts';
 
 /** Runs a master from start to end. Never rejects. */
 export const runMaster = (options: MasterOptions, ports: MasterPorts, control: MasterControl) =>
-  runPlainMaster(options, ports, control, { Changes, openExploration });
+  runPlainMaster(options, ports, control, { Changes, openExploration: openMasterExploration });

@@ -11,15 +11,15 @@ import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
-import { BEAT_MS_MAX } from '../../coordinator/members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../../coordinator/members/rules/intervals.ts';
 import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { encodeText, latestIn } from '../../coordinator/members/rules/register.ts';
+import { encodeText, parseLatestRecord } from '../../coordinator/members/rules/register.ts';
 import { TimeLeft } from './rules/time-left.ts';
 import type { LatestFailures } from './latest-failures.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { ViewMembership } from '../../coordinator/members/membership.ts';
-import { paceOf } from '../../coordinator/members/pace.ts';
+import { memberIntervalsOf } from '../../coordinator/members/intervals.ts';
 import { displayHost } from '../scheduler/work-status.ts';
 
 /** Space reserved for the fixed part, including shards and failures, and for each member. */
@@ -45,7 +45,7 @@ export const readOverviewAgain = (
 ): SeenOverview | null => {
   const reading = directory.examine(layout.overview(epoch, view), RECORD_BYTES_MAX);
   if (reading.kind !== 'bytes') return null;
-  const latest = latestIn(reading.bytes, OVERVIEW);
+  const latest = parseLatestRecord(reading.bytes, OVERVIEW);
   return latest?.ok === true ? { overview: latest.value, ageMs: reading.ageMs ?? null } : null;
 };
 
@@ -99,7 +99,7 @@ export class OverviewWriter {
   poll(): void {
     const { ports } = this.membership;
     const now = ports.clock.now();
-    const { beatMs } = paceOf(this.membership);
+    const { beatMs } = memberIntervalsOf(this.membership);
     // Readers use the announced interval to detect staleness, so announce a longer one before using
     // it.
     const isSlower = beatMs > this.beat.ms;
@@ -160,7 +160,7 @@ export class OverviewWriter {
    * The interval to announce. It shrinks only after any sleep begun under the longer one has ended.
    */
   private beatMs(now: number): number {
-    const { beatMs } = paceOf(this.membership);
+    const { beatMs } = memberIntervalsOf(this.membership);
     if (beatMs >= this.beat.ms || now - this.beat.atMs > BEAT_MS_MAX)
       this.beat = { ms: beatMs, atMs: now };
     return this.beat.ms;

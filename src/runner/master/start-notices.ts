@@ -7,8 +7,8 @@ import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { duration, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
 import {
-  abandonedRevision,
-  keptResults,
+  findAbandonedRevision,
+  countUnreplacedResults,
   markReported,
 } from '../ledger/selection/abandoned-rerun.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
@@ -50,10 +50,10 @@ export class StartNotices {
   /** Root only, once a new selection is listed. */
   async reportAbandonedRerun(ledger: Ledger, { revisions }: JobRevision): Promise<void> {
     const { ports, view } = this.firstMembership;
-    const revision = await abandonedRevision(ports, view.epoch, revisions);
+    const revision = await findAbandonedRevision(ports, view.epoch, revisions);
     if (revision === null) return;
     await ledger.catchUp();
-    const kept = keptResults(ledger.states(), revision);
+    const kept = countUnreplacedResults(ledger.states(), revision);
     if (kept.text !== null) ports.log.warn(DESPITE_QUIET, kept.text);
     await markReported(ports, view.epoch, revision, kept);
   }

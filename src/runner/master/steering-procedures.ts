@@ -22,9 +22,13 @@ import {
   CONTROL_REQUEST,
   type ControlRequest,
 } from '../../base/records/generated/control-request.ts';
-import { whyUnreadable } from '../../base/records/items/needs.ts';
+import { validateItemNeeds } from '../../base/records/items/needs.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { checker, type Procedure, type ProcedureOutcome } from '../../coordinator/rpc/index.ts';
+import {
+  createValidator,
+  type Procedure,
+  type ProcedureOutcome,
+} from '../../coordinator/rpc/index.ts';
 import { readAddition } from '../steering/additions.ts';
 import { REQUEST_PROCEDURE } from '../steering/confirm.ts';
 import { listedPosition, type Appended } from '../steering/log.ts';
@@ -107,7 +111,7 @@ const cancel = (root: Root, { items }: ControlCancel): Promise<ProcedureOutcome>
 const add = (root: Root, { addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> => {
   const { ports, view, options } = root.membership;
   return storeAndApply(root, async () => {
-    const why = whyUnreadable(options.needs, await readAddition(ports, view.epoch, addition));
+    const why = validateItemNeeds(options.needs, await readAddition(ports, view.epoch, addition));
     if (why !== null) throw new Error(`nothing was added: ${why}`);
     return storeAddOfList(ports, view.epoch, addition, { retryFailed, applied: appliedBy(root) });
   });
@@ -146,29 +150,29 @@ export const steeringProcedures = (root: Root): Procedure[] => {
       // The call only triggers sooner what the root master would do anyway, so it is safe to
       // repeat.
       effect: 'none',
-      checkArguments: checker(CONTROL_REQUEST),
-      checkResult: checker(CONTROL_APPLIED),
+      checkArguments: createValidator(CONTROL_REQUEST),
+      checkResult: createValidator(CONTROL_APPLIED),
       run: (args) => request(root, args as ControlRequest),
     },
     {
       name: 'flockstep.pause',
       effect: 'outside',
-      checkArguments: checker(CONTROL_PAUSE),
-      checkResult: checker(CONTROL_PAUSED),
+      checkArguments: createValidator(CONTROL_PAUSE),
+      checkResult: createValidator(CONTROL_PAUSED),
       run: (args, { signal }) => pause(root, args as ControlPause, signal),
     },
     {
       name: 'flockstep.cancel',
       effect: 'outside',
-      checkArguments: checker(CONTROL_CANCEL),
-      checkResult: checker(CONTROL_CANCELLED),
+      checkArguments: createValidator(CONTROL_CANCEL),
+      checkResult: createValidator(CONTROL_CANCELLED),
       run: (args) => cancel(root, args as ControlCancel),
     },
     {
       name: 'flockstep.add',
       effect: 'outside',
-      checkArguments: checker(CONTROL_ADD),
-      checkResult: checker(CONTROL_ADDED),
+      checkArguments: createValidator(CONTROL_ADD),
+      checkResult: createValidator(CONTROL_ADDED),
       run: (args) => add(root, args as ControlAdd),
     },
   ];

@@ -10,15 +10,15 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
-import { paceOf } from '../../coordinator/members/pace.ts';
+import { memberIntervalsOf } from '../../coordinator/members/intervals.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';
 import { leasesOf } from '../ledger/rules/lease.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { AttemptOutcome } from '../scheduler/attempt-outcome.ts';
-import { applyRequests, type Effect } from '../steering/apply.ts';
+import { applyRequests, type RequestEffect } from '../steering/apply.ts';
 import { CANCELLED } from '../steering/cancel.ts';
 import type { RequestFollower } from '../steering/follower.ts';
-import { appendRequest, type Appending } from '../steering/log.ts';
+import { appendRequest, type AppendOptions } from '../steering/log.ts';
 import { stateOfView, type OpenedView, type RequestState } from '../steering/rules/state.ts';
 import type { SteeredLedger } from '../steering/target.ts';
 import type { JobWork } from './job-work.ts';
@@ -60,7 +60,7 @@ const evicted = (): never => {
 };
 
 export class Steering {
-  readonly effects = new Map<number, Effect>();
+  readonly effects = new Map<number, RequestEffect>();
   private membership: Membership;
   private readonly master: MasterLifecycle;
   private readonly job: JobWork;
@@ -144,7 +144,7 @@ export class Steering {
     await this.append((state) => (state.view > view ? evicted() : { request: { kind: 'resume' } }));
   }
 
-  private async append(entry: Appending['entry']): Promise<void> {
+  private async append(entry: AppendOptions['entry']): Promise<void> {
     const { ports, view } = this.membership;
     this.log.take((await appendRequest(ports, { epoch: view.epoch, entry })).record);
     this.obey();
@@ -166,7 +166,7 @@ export class Steering {
   checkStall(): void {
     const { ports } = this.membership;
     const now = ports.clock.now();
-    const wasStalled = now - this.activeAtMs > paceOf(this.membership).pollMs + STALL_MS;
+    const wasStalled = now - this.activeAtMs > memberIntervalsOf(this.membership).pollMs + STALL_MS;
     this.activeAtMs = now;
     if (!wasStalled || !this.master.state.hasWorked) return;
     this.stalls += 1;
@@ -197,7 +197,7 @@ export class Steering {
   }
 
   private listingMs(now: number, isCalled: boolean): number {
-    const { beatMs } = paceOf(this.membership);
+    const { beatMs } = memberIntervalsOf(this.membership);
     const { root } = this.membership.peers;
     if (root === null && isCalled) return LISTING_MS.called;
     const followsRoot =

@@ -9,8 +9,8 @@ import { Sweep } from './sweep.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { hasReadOwnShards, type WorkReport } from '../ledger/rules/shard-owners.ts';
 import { allLeave } from '../../coordinator/members/rules/view-change.ts';
-import { busyOfAll } from '../scheduler/work-status.ts';
-import type { Work } from '../scheduler/work.ts';
+import { totalBusyWorkers } from '../scheduler/work-status.ts';
+import type { Scheduler } from '../scheduler/work.ts';
 import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
 import type { Steering } from './steering.ts';
 import { timeLimitReason, reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
@@ -38,7 +38,7 @@ export class JobInView implements ViewWork {
   readonly controls: ViewWork['controls'];
   private readonly context: Context;
   private readonly ledger: Ledger;
-  private readonly work: Work;
+  private readonly work: Scheduler;
   private readonly sweep: Sweep;
   private readonly overview: OverviewWriter | null;
   private catchingUp = false;
@@ -226,7 +226,7 @@ export class JobInView implements ViewWork {
     const counts = ledger.counts();
     const { admission } = work;
     const active = work.status.busy(work.active);
-    const running = membership.rank === 0 ? busyOfAll(active, membership.peers) : null;
+    const running = membership.rank === 0 ? totalBusyWorkers(active, membership.peers) : null;
     const { explorer } = job.parts;
     const isOpening = !ledger.owners.hasTotals || explorer?.hasFigures === false;
     membership.control.onEvent({

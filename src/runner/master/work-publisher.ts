@@ -4,10 +4,10 @@
  */
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
 import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import { BUSY_POLL_MS } from '../../coordinator/members/rules/pace.ts';
+import { BUSY_POLL_MS } from '../../coordinator/members/rules/intervals.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import type { Membership } from './membership.ts';
-import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
+import { largeViewPollMsOf, memberIntervalsOf } from '../../coordinator/members/intervals.ts';
 import type { JobWork } from './job-work.ts';
 import type { ViewParts } from '../../coordinator/lifecycle/work.ts';
 
@@ -46,7 +46,7 @@ export class WorkPublisher {
     // While all workers are busy, the numbers serve only progress displays.
     const pauseMs = isAwaited
       ? largeViewPollMsOf(membership)
-      : Math.max(BUSY_POLL_MS, paceOf(membership).pollMs);
+      : Math.max(BUSY_POLL_MS, memberIntervalsOf(membership).pollMs);
     const now = ports.clock.now();
     if (now - this.publishedAtMs < pauseMs || isSameReport(next, this.published))
       return own.note({ work: next });
@@ -60,7 +60,7 @@ export class WorkPublisher {
     const { work, ledger } = job.parts;
     const { incarnation, peers, rank } = membership;
     const { published, failed, attempts } = work.counters;
-    const { health: fitness } = ledger.claims;
+    const { health: hostHealth } = ledger.claims;
     const isSettled = work.settled && !job.isBusy && ledger.owners.behind(false) === null;
     const report: WorkReport = {
       idle,
@@ -78,7 +78,7 @@ export class WorkPublisher {
       failed,
       attempts,
       hungry: work.idleWorkerCount,
-      taken: fitness.healthOf(incarnation).taken,
+      taken: hostHealth.healthOf(incarnation).taken,
       failing: ledger.claims.isFailing,
       ...(work.admission && { capacity: work.admission.capacity }),
       ...ledger.owners.ownReport(),
@@ -89,7 +89,7 @@ export class WorkPublisher {
     const calling = lifecycle.partners?.calling ?? peers.ranks.filter(isCalling);
     const mail = { calling, mailed: this.context.hasMailboxes() };
     const now = membership.ports.clock.now();
-    const silentMs = MISSED_BEATS * paceOf(membership).beatMs;
+    const silentMs = MISSED_BEATS * memberIntervalsOf(membership).beatMs;
     const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silentMs);
     return { ...report, ...ledger.owners.reportOfView(report, mail, silent) };
   }

@@ -2,7 +2,7 @@
  * Formats advice about outdated results as changes to the command line that the user just typed.
  */
 import { shellLine } from '../../base/template/expansion.ts';
-import type { Advice, Notice } from './notices.ts';
+import type { Advice, PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
 
 /** Such as "to keep them". */
@@ -37,7 +37,7 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
 
 /** One line for each notice. Of the items that the run executes anyway, only edited rows are reported. */
 export const warningsOfRun = (
-  notices: readonly Notice[],
+  notices: readonly PlanNotice[],
   line: TypedLine & { readonly isRunning: boolean },
 ): string[] =>
   notices.flatMap(({ state, count, reasons, text, advice }) => {

@@ -10,7 +10,7 @@ import type { Reason } from './reasons.ts';
 
 type ChangeEvent = Extract<MasterEvent, { kind: 'command-changed' }>;
 
-const MISFITS_SHOWN = 3;
+const LIMIT_MISMATCHES_SHOWN = 3;
 
 /**
  * Returns at most one event each for changes to the command, files and limits. Each item is counted
@@ -45,7 +45,7 @@ export const changeEvents = (facts: PlanFacts): ChangeEvent[] => {
       commands: new Set(commands).size,
       edited: kind === 'files' ? sorted : [],
     };
-    if (kind === 'limit') return [{ ...event, misfits: sorted.slice(0, MISFITS_SHOWN) }];
+    if (kind === 'limit') return [{ ...event, misfits: sorted.slice(0, LIMIT_MISMATCHES_SHOWN) }];
     return [group.some(({ state }) => hasResult(state)) ? event : { ...event, allFailed: true }];
   });
 };

@@ -8,7 +8,7 @@ import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { fewNames, plural, printable } from '../../base/strings/words.ts';
 import { shellLine } from '../../base/template/expansion.ts';
-import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
@@ -32,7 +32,7 @@ export interface Advice {
   readonly first?: number;
 }
 
-export interface Notice {
+export interface PlanNotice {
   readonly state: ItemPlan['state'];
   readonly count: number;
   /** The first item's reasons. The other items have reasons of the same kinds. */
@@ -128,7 +128,11 @@ const textOf = (group: Group): string => {
   return printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
 };
 
-const naming = (group: Group, purpose: Advice['purpose'], options: readonly string[]): Advice => {
+const adviceWithOnly = (
+  group: Group,
+  purpose: Advice['purpose'],
+  options: readonly string[],
+): Advice => {
   const named = [...options];
   let characters = 0;
   for (const [at, name] of group.map(nameOf).entries()) {
@@ -157,10 +161,10 @@ const adviceFor = (
     // `--only` cannot be suggested for a renamed row, because its new name is unknown until a run
     // lists it.
     if (isExact || !mayName || hasReason(reasons, 'renamed')) return { purpose: 'rerun', options };
-    return naming(group, 'rerun', ['--rerun', 'changed']);
+    return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
   };
   const keep = (): Advice => {
-    const byName = naming(group, 'keep', ['--touch']);
+    const byName = adviceWithOnly(group, 'keep', ['--touch']);
     const seesAll = unseen === undefined || hasReason(reasons, 'columns');
     const isTooLong = seesAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
     if (isTooLong && unseen !== 'changed-inputs') {
@@ -175,11 +179,11 @@ const adviceFor = (
   return mayKeep ? [rerun(), keep()] : [rerun()];
 };
 
-export const noticesOfPlan = async (
+export const buildPlanNotices = async (
   ports: ReadPorts,
   facts: PlanFacts,
   options: NoticeOptions,
-): Promise<Notice[]> => {
+): Promise<PlanNotice[]> => {
   if (!mayHaveChanges(facts)) return [];
   const members = new Map<string, Member>();
   const totals = new Map<Remedy, number>();
@@ -197,13 +201,13 @@ export const noticesOfPlan = async (
   count(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
   // `--touch` does not run `--setup`, so it rejects a job whose programs come from the setup.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
-  const readName = ({ ending: { item, result } }: FoundEnding): void => {
+  const readName = ({ ending: { item, result } }: FoundCompletion): void => {
     const member = members.get(item);
     if (member !== undefined) member.name ??= result.name ?? null;
     needsSetup ||= result.programs?.some(isFromSetup) === true;
   };
   const mentioning = [...members.keys()];
-  await visitEnded(ports, facts.states, readName, () => ({ mentioning }));
+  await visitFinishedItems(ports, facts.states, readName, () => ({ mentioning }));
   const sorted = [...members.values()].toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
   const groups = [...groupBy(sorted, ({ plan }) => groupKeyOf(plan)).values()] as Group[];
   return groups.map((group) => ({

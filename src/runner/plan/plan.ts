@@ -9,7 +9,7 @@ import type { FinishedFacts } from '../changes/rules/finished.ts';
 import { hasUndeclaredOutput } from '../changes/undeclared-outputs.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import { editedPrograms } from '../ledger/rules/programs.ts';
-import { editedFor } from '../ledger/rules/rerun-verdict.ts';
+import { editedFor } from '../ledger/rules/rerun-decision.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import {

@@ -9,7 +9,7 @@ import {
   type ItemState,
   WITH_TAG_DIGITS,
 } from '../../base/records/items/item.ts';
-import { visitEnded } from '../ledger/ended-items.ts';
+import { visitFinishedItems } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
@@ -70,7 +70,7 @@ export const findPredecessors = async (
   // Items that are being rerun have finished before, so they get no predecessor.
   const hasFinished = new Set<string>();
   for (const shard of states)
-    await visitEnded(
+    await visitFinishedItems(
       ports,
       [shard],
       ({ ending: { item, result }, state }) => {
@@ -98,7 +98,7 @@ export const findPredecessors = async (
   for (const shard of states)
     for (const item of [...shard.pending, ...shard.leased]) link(item, shard.items.get(item) ?? {});
   if (since !== undefined)
-    await visitEnded(
+    await visitFinishedItems(
       ports,
       states,
       ({ ending }) => link(ending.item, ending.result),

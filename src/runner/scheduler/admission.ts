@@ -14,10 +14,10 @@ import type { ItemState, Lease, Parameters } from '../../base/records/items/item
 import {
   NO_RESOURCES,
   RESOURCES,
-  fitsInto,
+  fitsCapacity,
   largestOf,
   raisedNeeds,
-  without,
+  subtractResources,
   type ItemNeeds,
   type Needs,
   type Resources,
@@ -48,7 +48,7 @@ const amountsText = (amounts: Resources, shown: readonly (keyof Resources)[]): s
   return shown.map((resource) => texts[resource]).join(' and ');
 };
 
-export class Admission implements ClaimLimits {
+export class ResourceAdmission implements ClaimLimits {
   readonly capacity: Resources;
   private readonly context: Pick<WorkContext, 'clock' | 'ledger' | 'warn' | 'stop'>;
   private readonly read: ItemNeeds['of'];
@@ -66,7 +66,7 @@ export class Admission implements ClaimLimits {
   private hasWarned = false;
 
   constructor(
-    context: Admission['context'],
+    context: ResourceAdmission['context'],
     { of: read, capacity = NO_RESOURCES, cpuShare = capacity.cpus }: ItemNeeds,
   ) {
     this.context = context;
@@ -106,11 +106,11 @@ export class Admission implements ClaimLimits {
 
   private exceeds(item: Item, capacities: readonly Resources[] | null): boolean {
     const needs = this.needsOf(item);
-    return capacities?.every((capacity) => !fitsInto(needs, capacity)) ?? false;
+    return capacities?.every((capacity) => !fitsCapacity(needs, capacity)) ?? false;
   }
 
   canHold(item: ItemState, key: string): boolean {
-    if (fitsInto(this.needsOf(item), this.capacity)) return true;
+    if (fitsCapacity(this.needsOf(item), this.capacity)) return true;
     const { ledger, warn } = this.context;
     // Only the owner of an item's shard warns, so that a large job does not repeat the warning.
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
@@ -141,8 +141,9 @@ export class Admission implements ClaimLimits {
     const loads = [...this.loads];
     return (item) => {
       const needs = this.chargeOf(item);
-      const hasRoom = fitsInto(needs, room) && takeDevices(loads, this.needsOf(item).gpus) !== null;
-      if (hasRoom) room = without(room, needs);
+      const hasRoom =
+        fitsCapacity(needs, room) && takeDevices(loads, this.needsOf(item).gpus) !== null;
+      if (hasRoom) room = subtractResources(room, needs);
       else this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return hasRoom;
     };
@@ -159,7 +160,7 @@ export class Admission implements ClaimLimits {
    */
   admit(lease: Lease): boolean {
     const needs = this.chargeOf(lease);
-    const devices = fitsInto(needs, this.room)
+    const devices = fitsCapacity(needs, this.room)
       ? takeDevices(this.loads, this.needsOf(lease).gpus)
       : null;
     if (devices === null) {
@@ -168,7 +169,7 @@ export class Admission implements ClaimLimits {
       this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return false;
     }
-    this.room = without(this.room, needs);
+    this.room = subtractResources(this.room, needs);
     this.admitted.set(lease, devices);
     return true;
   }
@@ -182,7 +183,7 @@ export class Admission implements ClaimLimits {
       this.loads[position] = (this.loads[position] ?? 0) - loadOf(this.needsOf(lease).gpus);
     if (!this.admitted.delete(lease)) return;
     this.room = [...this.admitted.keys()].reduce(
-      (room, each) => without(room, this.chargeOf(each)),
+      (room, each) => subtractResources(room, this.chargeOf(each)),
       this.share,
     );
     this.fullUntilMs = Number.NEGATIVE_INFINITY;

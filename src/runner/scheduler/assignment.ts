@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { attemptNumber } from '../ledger/rules/lease.ts';
 import type { Lease } from '../ledger/ledger.ts';
-import { contentOf } from '../ledger/rules/requests.ts';
+import { itemContentOf } from '../ledger/rules/requests.ts';
 import type { Assignment } from '../../base/ports/workers.ts';
 import {
   commandEnvironment,
@@ -11,7 +11,7 @@ import {
   type CommandValues,
 } from '../../base/template/expansion.ts';
 import { below } from '../../base/template/working-directory.ts';
-import type { Admission } from './admission.ts';
+import type { ResourceAdmission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
 
@@ -26,7 +26,7 @@ export type AssignmentBuilder = (
 
 export const assignmentBuilder = (
   { corpus, options, pool, dependencies, workload }: WorkContext,
-  admission: Admission | null,
+  admission: ResourceAdmission | null,
 ): AssignmentBuilder => {
   const namesFile = dependencies?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
@@ -39,7 +39,7 @@ export const assignmentBuilder = (
       out: workload.outOf(lease, out),
       scratch,
       shared,
-      id: contentOf(lease),
+      id: itemContentOf(lease),
       inherited: options.inherited,
       ...lease,
     };

@@ -4,9 +4,9 @@
  */
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import { NO_RESOURCES, stepOf, type ItemNeeds } from '../../base/records/items/needs.ts';
+import { NO_RESOURCES, limitAtStep, type ItemNeeds } from '../../base/records/items/needs.ts';
 import { isResident } from '../../base/template/resident.ts';
-import type { LineLimits } from '../changes/rules/line-limits.ts';
+import type { CommandLimits } from '../changes/rules/command-limits.ts';
 import type { TaskOptions } from './options.ts';
 
 type Item = Pick<Lease, 'parameters' | 'exhausted'>;
@@ -22,7 +22,7 @@ export type LimitOptions = Pick<
 export type Steps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
 
 /** 0 means no limit. */
-export interface Limits {
+export interface AttemptLimits {
   readonly memoryBytes: number;
   readonly timeoutMs: number;
   /** The limits that have a next value to try if the item exceeds them. */
@@ -41,15 +41,15 @@ export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps
   };
 };
 
-export const limitsOf = (item: Item, options: LimitOptions): Limits => {
+export const limitsOf = (item: Item, options: LimitOptions): AttemptLimits => {
   const steps = stepsOf(item, options);
   const { memory, timeout } = steps;
   const hasNext = (name: LimitName): boolean =>
     (item.exhausted?.[name] ?? 0) + 1 < steps[name].length;
   return {
     raisable: (['timeout', 'memory'] as const).filter(hasNext),
-    memoryBytes: Math.ceil(stepOf(memory, item.exhausted?.memory)),
-    timeoutMs: Math.ceil(stepOf(timeout, item.exhausted?.timeout)),
+    memoryBytes: Math.ceil(limitAtStep(memory, item.exhausted?.memory)),
+    timeoutMs: Math.ceil(limitAtStep(timeout, item.exhausted?.timeout)),
   };
 };
 
@@ -67,7 +67,7 @@ export const enforcesMemory = ({
  * The limits against which existing results are checked. Null for `--feedback` and Python executor
  * jobs, which have their own success rules.
  */
-export const lineLimitsOf = (options: TaskOptions): LineLimits | null => {
+export const commandLimitsOf = (options: TaskOptions): CommandLimits | null => {
   const { acceptExit, feedback, command, needs, timeoutMs, laterTimeoutsMs } = options;
   if (feedback || isResident(command)) return null;
   const memory = enforcesMemory(options) ? options.memoryPerItemBytes?.at(-1) : 0;

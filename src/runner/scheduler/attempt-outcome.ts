@@ -5,11 +5,11 @@
  *
  * A stage is the attempt's private directory, which holds {out} and long output.
  */
-import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
+import { hasSpool, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
-import { REPLACED } from '../ledger/rules/lease.ts';
+import { INPUT_REPLACED_REASON } from '../ledger/rules/lease.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
@@ -21,7 +21,7 @@ import {
   isSuspended,
   STOPPED,
   summarizeAttempt,
-  causeOf,
+  failureCauseOf,
   failureOf,
   findingOf,
   limitReached,
@@ -31,13 +31,13 @@ import {
 } from './attempt.ts';
 import { limitsOf } from './attempt-limits.ts';
 import { fullDiskLineOf } from './full-disk.ts';
-import { NO_RETRY, retryOf, type Retry } from './retry.ts';
+import { NO_RETRY, decideRetry, type Retry } from './retry.ts';
 import { newItemOf } from './input-import.ts';
 import type { Lease, Moved } from '../ledger/ledger.ts';
 import type { Interruptions } from './interruptions.ts';
 import type { WorkStatus } from './work-status.ts';
 import type { WorkContext } from './context.ts';
-import type { Running } from './workload.ts';
+import type { RunningAttempt } from './workload.ts';
 
 interface Parts {
   readonly commit: CommitPath;
@@ -98,7 +98,7 @@ export class AttemptOutcome {
     };
     const { added } = await ledger.add([newItemOf({ ...place, ...changed })]);
     this.parts.counters.imported += added;
-    const moved = await ledger.miss(lease, REPLACED);
+    const moved = await ledger.miss(lease, INPUT_REPLACED_REASON);
     if (!moved.ok) this.parts.counters.staleRefused += 1;
     else if (moved.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
   }
@@ -106,7 +106,7 @@ export class AttemptOutcome {
   async finish(
     lease: Lease,
     result: CommandResult,
-    { findDamage, findMade }: Pick<Running, 'findDamage' | 'findMade'> = {},
+    { findDamage, findMade }: Pick<RunningAttempt, 'findDamage' | 'findMade'> = {},
   ): Promise<void> {
     const { corpus, options } = this.context;
     if (result.released === true) return this.releaseAttempt(lease, result);
@@ -134,7 +134,7 @@ export class AttemptOutcome {
         await this.checkFreeSpace(lease, reason, result);
         if (await this.isStageLost(lease)) return this.runAgain(lease, result);
       }
-      const cause = reason === STOPPED ? null : causeOf(result, options);
+      const cause = reason === STOPPED ? null : failureCauseOf(result, options);
       await this.fail(lease, reason, { final: false, result, cause });
       return;
     }
@@ -253,7 +253,7 @@ export class AttemptOutcome {
     const { result } = failure;
     const cause = interruptions.causeOf(lease, result?.interruptedBy !== undefined);
     const reason =
-      cause === 'overrun' ? interruptions.whyLast(lease, result?.durationMs ?? 0) : null;
+      cause === 'overrun' ? interruptions.finalOverrunReason(lease, result?.durationMs ?? 0) : null;
     if (cause === 'overrun' && result !== undefined && this.context.options.explore !== undefined)
       return this.endLongExecution(lease, result, reason !== null);
     if (reason === null) return this.releaseAttempt(lease, result, cause);
@@ -293,7 +293,7 @@ export class AttemptOutcome {
     result: CommandResult,
     needsRecord: boolean,
     cause?: FailureCause | null,
-  ): Attempt {
+  ): CommittableAttempt {
     const { host = '', options } = this.context;
     const finding = findingOf(result, options);
     const limits = limitsOf(lease, options);
@@ -303,7 +303,7 @@ export class AttemptOutcome {
   }
 
   /** The placeholder attempt of an item for which no command has ended. */
-  private emptyAttempt(lease: Lease, needsRecord: boolean, worker = 1): Attempt {
+  private emptyAttempt(lease: Lease, needsRecord: boolean, worker = 1): CommittableAttempt {
     const startedAt = Math.round(this.context.clock.wall());
     const attempt = this.attemptOf(lease, { ...noResult(lease, worker), startedAt }, needsRecord);
     return { ...attempt, hasStage: false };
@@ -344,12 +344,12 @@ export class AttemptOutcome {
   }
 
   private retryAfter(lease: Lease, failure: Failure): Retry {
-    return failure.final ? NO_RETRY : retryOf(lease, failure, this.context.options);
+    return failure.final ? NO_RETRY : decideRetry(lease, failure, this.context.options);
   }
 
   /** Whether this failed attempt makes the item fail permanently. */
   isLastAttempt(lease: Lease, result: CommandResult): boolean {
-    const cause = causeOf(result, this.context.options);
+    const cause = failureCauseOf(result, this.context.options);
     return lease.attempts >= this.retryAfter(lease, { final: false, result, cause }).limit;
   }
 

@@ -8,8 +8,8 @@ import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { StartTurns } from '../../base/ports/workers.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import { lossesAlone } from '../ledger/rules/lease.ts';
-import { contentOf } from '../ledger/rules/requests.ts';
-import type { Admission } from './admission.ts';
+import { itemContentOf } from '../ledger/rules/requests.ts';
+import type { ResourceAdmission } from './admission.ts';
 import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
 import { DependencyRecorder } from '../changes/attempt-dependencies.ts';
 import type { AttemptOutcome } from './attempt-outcome.ts';
@@ -18,8 +18,8 @@ import type { WorkContext } from './context.ts';
 import type { LeaseQueue } from './lease-queue.ts';
 import type { PendingContents } from './pending-contents.ts';
 import { isDraining, mayStart, type Gate } from './rules/gate.ts';
-import type { Slots } from './slots.ts';
-import type { Running } from './workload.ts';
+import type { WorkerSlots } from './slots.ts';
+import type { RunningAttempt } from './workload.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
 /**
@@ -28,17 +28,17 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 const TURN_POLL_MS = 250;
 
 interface Parts {
-  readonly admission: Admission | null;
+  readonly admission: ResourceAdmission | null;
   readonly backlog: Backlog;
   readonly contents: PendingContents;
   readonly outcome: AttemptOutcome;
   readonly queue: LeaseQueue;
-  readonly slots: Slots;
+  readonly slots: WorkerSlots;
   readonly gate: () => Gate;
   readonly tick: () => void;
   readonly isRunning: (lease: Lease) => boolean;
   /** Gives the command to its worker, without awaiting anything. */
-  readonly assign: (running: Running) => void;
+  readonly assign: (running: RunningAttempt) => void;
 }
 
 export class AttemptStart {
@@ -102,7 +102,7 @@ export class AttemptStart {
     // `begin`. Even then, a synchronous file call for another item may block the event loop before
     // this function resumes. The loop condition therefore checks once more for missed heartbeats,
     // and nothing is awaited between that check and the assignment.
-    let dependenciesAtEnd: Running['dependenciesAtEnd'];
+    let dependenciesAtEnd: RunningAttempt['dependenciesAtEnd'];
     const { turns } = this.parts.slots;
     do {
       if (turns !== undefined) await this.awaitTurn(turns, isOver);
@@ -146,7 +146,7 @@ export class AttemptStart {
     // Wait for the turn first, so that the old output stays until the command is about to start.
     const { turns } = this.parts.slots;
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
-    const attempt = { ...lease, id: contentOf(lease), path, shared, out };
+    const attempt = { ...lease, id: itemContentOf(lease), path, shared, out };
     const prepared = await corpus.prepareDeclared?.(
       attempt,
       dependencies?.conflictOf?.(lease, isOver),

@@ -14,7 +14,7 @@ import { lastLine } from '../../base/strings/error-text.ts';
 import { messageBeforeBacktrace } from '../../base/strings/failure-message.ts';
 import type { AttemptResult, Lease } from '../ledger/ledger.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
-import { enforcesMemory, type Limits } from './attempt-limits.ts';
+import { enforcesMemory, type AttemptLimits } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
 
 /** Counts the events of this master only, each once. */
@@ -111,16 +111,16 @@ export const failureOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
   draining: boolean,
-  { timeoutMs, memoryBytes, raisable = [] }: Limits,
+  { timeoutMs, memoryBytes, raisable = [] }: AttemptLimits,
 ): string | null => {
   const { acceptExit } = options;
   if (result.failed !== undefined) return result.failed;
   if (result.startError !== null) return NOT_STARTED + result.startError;
-  const endsWell = (limit: LimitName): boolean =>
+  const isAcceptedLimit = (limit: LimitName): boolean =>
     accepts(acceptExit, limit) && !raisable.includes(limit);
   const isOutOfTime = isEndedSearch(result, options);
   if (result.timedOut && !isOutOfTime)
-    return endsWell('timeout') && hasProcessEnded(result) ? null : timeLimitText(timeoutMs);
+    return isAcceptedLimit('timeout') && hasProcessEnded(result) ? null : timeLimitText(timeoutMs);
   const { signal, exitStatus, interruptedBy, isStopped = false, lackedMemory = false } = result;
   // Checked before the exit status, because a program may exit with any status on a signal, or
   // crash in its handler.
@@ -131,7 +131,9 @@ export const failureOf = (
   // In an exploration, exceeding the memory limit is not a failure. As after a timeout, the
   // executor's children are still used.
   if (result.exceededMemory === true)
-    return enforcesMemory(options) && !endsWell('memory') ? memoryLimitText(memoryBytes) : null;
+    return enforcesMemory(options) && !isAcceptedLimit('memory')
+      ? memoryLimitText(memoryBytes)
+      : null;
   const status = exitStatus ?? -1;
   const isAccepted = accepts(acceptExit, status);
   const endedWithJob = draining && (signal !== null || STATUSES_OF_STOPPED.has(status));
@@ -142,7 +144,7 @@ export const failureOf = (
 };
 
 /** The cause of a result that `failureOf` counts as a failure. Null if the command is not to blame. */
-export const causeOf = (
+export const failureCauseOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback' | 'explore'>,
 ): FailureCause | null => {
@@ -212,7 +214,7 @@ export const summarizeAttempt = (
     readonly host: string;
     readonly finding: 'crash' | null;
     readonly cause?: FailureCause | null | undefined;
-    readonly limits?: Limits | undefined;
+    readonly limits?: AttemptLimits | undefined;
   },
 ): AttemptResult => {
   const host = about.host.slice(0, HOST_CHARACTERS_MAX);

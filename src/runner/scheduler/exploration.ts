@@ -13,7 +13,7 @@ import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { findingOf } from './attempt.ts';
 import type { WorkContext } from './context.ts';
 import { mayStart, mayWrite } from './rules/gate.ts';
-import { FEEDBACK, type Running, type Workload, type WorkLoop } from './workload.ts';
+import { FEEDBACK, type RunningAttempt, type Workload, type WorkLoop } from './workload.ts';
 
 interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'hasValidProof'> {
   readonly explorer: Explorer;
@@ -39,7 +39,7 @@ export class Exploration implements Workload {
   readonly itemsOf: Workload['itemsOf'];
   private readonly context: ExplorationContext;
   /** The attempts whose children are being evaluated, and which still hold their workers. */
-  private readonly pending = new Map<Running, Pending>();
+  private readonly pending = new Map<RunningAttempt, Pending>();
   /** The items whose results the ledger does not have yet. */
   private readonly unsubmitted = new Map<string, Deferred>();
 
@@ -69,7 +69,7 @@ export class Exploration implements Workload {
     return this.context.children.equip(batchOf(assignment), worker, assignment);
   }
 
-  judge(loop: WorkLoop, running: Running, result: CommandResult): void {
+  judge(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void {
     const hasCrashed = findingOf(result, this.context.options) !== null;
     const { acceptExit } = this.context.options;
     const listedStatuses =

@@ -66,7 +66,7 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  * The number of inputs that one request adds to the ledger, so that an import takes few
  * transactions.
  */
-export const BATCH = 1024;
+export const IMPORT_BATCH_SIZE = 1024;
 /**
  * The minimum length of a list of values that later runs may reselect as a whole, without scanning
  * it. Doing so makes the job require the format capability `kept-pending`, which is not worthwhile
@@ -97,7 +97,7 @@ export class InputImport {
   private added = 0;
   private state: ImportState = NEW_IMPORT;
   private readonly context: ImportContext;
-  private readonly ending = new AbortController();
+  private readonly scanAbort = new AbortController();
   /** The share to scan next. */
   private wanted: Share | null = null;
   private scanning: Promise<boolean> | null = null;
@@ -197,7 +197,7 @@ export class InputImport {
   end(): void {
     this.wasCutShort ||= this.state.scans > 0 || this.awaitsOthers;
     this.step({ kind: 'end' });
-    this.ending.abort();
+    this.scanAbort.abort();
     this.reportCounts();
   }
 
@@ -209,7 +209,7 @@ export class InputImport {
     try {
       const whole = await this.matchingListing(share);
       if (whole !== null) this.reportCounts(whole);
-      else if (!this.ending.signal.aborted) await this.addMissing(share);
+      else if (!this.scanAbort.signal.aborted) await this.addMissing(share);
     } finally {
       this.step({ kind: 'scan-ended' });
       this.context.nudge();
@@ -222,7 +222,7 @@ export class InputImport {
    */
   private async matchingListing({ rank, size }: Share): Promise<ListingReport | null> {
     const { ledger, clock, corpus } = this.context;
-    const { signal } = this.ending;
+    const { signal } = this.scanAbort;
     const digest = listingDigest();
     const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
     for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
@@ -251,7 +251,7 @@ export class InputImport {
       else if (!this.refused.has(name)) taken.add(identity);
       return taken.has(identity);
     };
-    const { signal } = this.ending;
+    const { signal } = this.scanAbort;
     const { persist } = this;
     const known = { count: ledger.selector.count, has: () => false };
     const digest = listingDigest();
@@ -295,7 +295,7 @@ export class InputImport {
   }
 
   private async run(): Promise<boolean> {
-    const { signal } = this.ending;
+    const { signal } = this.scanAbort;
     this.step({ kind: 'scan-began' });
     const { ledger } = this.context;
     if (this.wanted !== null && this.wanted.rank < this.wanted.size) await ledger.recoverDeferred();
@@ -307,7 +307,7 @@ export class InputImport {
         const digest = listingDigest();
         const about = {
           signal,
-          known: knownTo(ledger.selector, ledger.addedInputs.before),
+          known: knownInputsLookup(ledger.selector, ledger.addedInputs.before),
           persist: this.persist,
           listed: digest.add,
           flush: this.flushForScan,
@@ -329,7 +329,7 @@ export class InputImport {
   private noteShare({ rank, size }: Share, names: string): void {
     const { found, added, hasScanned } = this;
     this.hasScanned = true;
-    if (hasScanned || rank >= size || this.ending.signal.aborted) return;
+    if (hasScanned || rank >= size || this.scanAbort.signal.aborted) return;
     // The listing of a shared scan is not published if inputs were rejected, because another host
     // may be able to read them.
     if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
@@ -371,7 +371,7 @@ export class InputImport {
   private async reselect(list: SelectedList): Promise<boolean> {
     const { ledger, onScanned, nudge } = this.context;
     await this.reopen();
-    if (onScanned !== undefined || this.ending.signal.aborted) return false;
+    if (onScanned !== undefined || this.scanAbort.signal.aborted) return false;
     if (!(await ledger.selector.reselect(list))) return false;
     this.found += list.count;
     nudge();
@@ -384,7 +384,7 @@ export class InputImport {
    */
   private async finishList(selection: number): Promise<SelectedList | null> {
     // A list with rejected inputs must be rescanned, so that every run reports them.
-    if (this.ending.signal.aborted || this.refused.size > 0) return null;
+    if (this.scanAbort.signal.aborted || this.refused.size > 0) return null;
     await this.flush();
     const { count, text: checksum } = this.selected;
     return count < LONG_LIST_MIN ? null : { selection, count, checksum };
@@ -409,7 +409,7 @@ export class InputImport {
       this.found += 1;
       this.batch.push(entry.input);
       this.sample(entry.input);
-      if (this.batch.length >= BATCH) await this.flush();
+      if (this.batch.length >= IMPORT_BATCH_SIZE) await this.flush();
       return;
     }
     if (this.refused.size === 0) await this.context.markRefused?.(`${entry.name}: ${entry.text}`);
@@ -426,7 +426,7 @@ export class InputImport {
     this.batch = [];
     if (items.length === 0) return;
     for (const part of inWritingOrder(ledger.selector.noteKept(items), ledger, this.sharers)) {
-      const { added, again } = await ledger.add(part, this.ending.signal);
+      const { added, again } = await ledger.add(part, this.scanAbort.signal);
       counters.imported += added + again;
       this.added += added;
     }
@@ -485,7 +485,7 @@ export class InputImport {
     this.reportCounts();
     const { items, pending, leased, committing } = ledger.counts();
     const now = clock.now();
-    this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.ending.signal.aborted;
+    this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.scanAbort.signal.aborted;
     if (items !== this.quiet.items || pending + leased + committing > 0)
       this.quiet = { items, sinceMs: now };
     const isIdle = now - this.quiet.sinceMs >= (options.watchIdleMs ?? Infinity);
@@ -495,7 +495,7 @@ export class InputImport {
 
   private async reopen(): Promise<void> {
     const { isFrozen, clock } = this.context;
-    while (isFrozen() && !this.ending.signal.aborted) await clock.sleep(FROZEN_POLL_MS);
+    while (isFrozen() && !this.scanAbort.signal.aborted) await clock.sleep(FROZEN_POLL_MS);
     this.step({ kind: 'watch', watch: 'active' });
   }
 }
@@ -522,7 +522,10 @@ const inWritingOrder = (
  * Lets a scan test whether an input is among the `count` items that earlier runs added. Their
  * identities are loaded on first use.
  */
-export const knownTo = (selector: Selector, count: number): NonNullable<ScanShare['known']> => {
+export const knownInputsLookup = (
+  selector: Selector,
+  count: number,
+): NonNullable<ScanShare['known']> => {
   let isKnown: ((identity: string) => boolean) | undefined;
   const has = (name: string, origin?: string): boolean =>
     (isKnown ??= selector.lookup('job'))(selector.identityOf(name, origin));

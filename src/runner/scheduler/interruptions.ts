@@ -3,7 +3,7 @@
  * nearly all of that time to run. Counting them prevents an item that takes longer than an
  * allocation from being retried forever [P-169].
  */
-import { timeText } from '../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { WorkContext } from './context.ts';
@@ -65,12 +65,12 @@ export class Interruptions {
    * Returns the failure reason if this overrun reaches `--max-interruptions`, or null if the item
    * may run again.
    */
-  whyLast({ overruns = 0 }: Lease, durationMs: number): string | null {
+  finalOverrunReason({ overruns = 0 }: Lease, durationMs: number): string | null {
     const { maxInterruptions } = this.context.options;
     if (maxInterruptions === 0 || overruns + 1 < maxInterruptions) return null;
     return (
       `longer than an allocation: the time limit ended it ${plural(overruns + 1, 'time')}, last after ` +
-      `${timeText(1000 * Math.round(durationMs / 1000))}. Allow more time or, if it resumes from ` +
+      `${formatCompactDuration(1000 * Math.round(durationMs / 1000))}. Allow more time or, if it resumes from ` +
       'checkpoints, raise --max-interruptions; then add --retry-failed'
     );
   }

@@ -16,7 +16,7 @@ import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import type { WorkContext } from './context.ts';
 import { MapFollower } from './map-follower.ts';
 import { isDraining } from './rules/gate.ts';
-import type { Work } from './work.ts';
+import type { Scheduler } from './work.ts';
 
 type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock'> & {
   /** How long to wait for a file stored by another host to become visible. */
@@ -38,13 +38,13 @@ const itemOf = ({ item, name, shown }: MapCall, index: number): NewItem => ({
 });
 
 export class MapCalls {
-  private readonly work: Work;
+  private readonly work: Scheduler;
   private readonly context: Context;
   /** The members of all views that this master has worked in. */
   private readonly companions = new Set<string>();
   private hasWithdrawn = false;
 
-  constructor(work: Work, context: Context) {
+  constructor(work: Scheduler, context: Context) {
     this.work = work;
     this.context = context;
   }

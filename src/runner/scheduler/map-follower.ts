@@ -12,7 +12,7 @@ import type { ResultPort, StoredResults } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
-import { THREW } from '../../base/records/items/map-call.ts';
+import { THREW_PREFIX } from '../../base/records/items/map-call.ts';
 import { inlineBytesOf, parseInlineResult, type Result } from '../../base/records/result.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
@@ -98,7 +98,7 @@ export class MapFollower {
       const state = call.ahead === undefined ? ledger.item(call.item.item) : null;
       if (state?.phase !== 'done') continue;
       reads.push(async () => {
-        const outcome = await withRetry(corpus, () => this.resultOf(call, state));
+        const outcome = await withRetry(corpus, () => this.readResult(call, state));
         call.ahead = { token: state.grants, outcome };
       });
     }
@@ -120,7 +120,7 @@ export class MapFollower {
         continue;
       }
       const isOpen = state.phase === 'pending' || state.phase === 'leased';
-      const outcome = isOpen ? null : await this.outcomeOf(call, state);
+      const outcome = isOpen ? null : await this.readOutcome(call, state);
       if (outcome === null) waiting += 1;
       else {
         this.open.delete(call);
@@ -138,7 +138,7 @@ export class MapFollower {
    * Reads the outcome of a call. Returns null if its files are not visible on this host yet, or if
    * the call has to run again.
    */
-  private async outcomeOf(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
+  private async readOutcome(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
     const { clock, corpus, timeoutMs } = this.context;
     const { ahead } = call;
     if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
@@ -151,15 +151,15 @@ export class MapFollower {
     call.unseen.dueMs = nowMs + Math.min(waitedMs, UNSEEN_POLL_MS_MAX);
     const isOverdue = waitedMs >= timeoutMs;
     if (state.phase === 'failed')
-      return withRetry(corpus, () => this.failureOf(call, state, isOverdue));
-    const outcome = await withRetry(corpus, () => this.resultOf(call, state));
+      return withRetry(corpus, () => this.readFailure(call, state, isOverdue));
+    const outcome = await withRetry(corpus, () => this.readResult(call, state));
     // Only a done item is repeated. The files of a `committing` item will still be published, by
     // its owner or by the master that takes over.
     if (outcome === null && isOverdue && state.phase === 'done') await this.repeat(call, state);
     return outcome;
   }
 
-  private async resultOf(
+  private async readResult(
     { index, item: { item } }: OpenCall,
     { sealed, record: digest }: ItemState,
   ): Promise<MapOutcome | null> {
@@ -174,12 +174,12 @@ export class MapFollower {
     return path === null ? null : { ...outcome, file: { path, sha256: file.sha256 } };
   }
 
-  private async failureOf(
+  private async readFailure(
     { index, item: { item } }: OpenCall,
     { reason, grants }: ItemState,
     isOverdue: boolean,
   ): Promise<MapOutcome | null> {
-    const hasRecord = reason.startsWith(THREW);
+    const hasRecord = reason.startsWith(THREW_PREFIX);
     const record = hasRecord ? await this.context.stored.failure(item, grants) : null;
     if (hasRecord && record === null && !isOverdue) return null;
     const failure = { reason, stderr: textOf(record, 'stderr') };

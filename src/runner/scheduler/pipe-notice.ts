@@ -18,7 +18,7 @@ export const hasUncheckedPipe = (argv: readonly string[]): boolean =>
   });
 
 /** Returns the function to call for each command that has succeeded. */
-export const pipeNotice = (
+export const createPipeWarner = (
   warn: ((text: string) => void) | undefined,
 ): ((assignment: Assignment, result: CommandResult) => void) => {
   let hasWarned = false;

@@ -7,7 +7,7 @@
  */
 import type { CommandResult } from '../../base/ports/workers.ts';
 import type { FailureCause, Lease } from '../../base/records/items/item.ts';
-import { stepOf } from '../../base/records/items/needs.ts';
+import { limitAtStep } from '../../base/records/items/needs.ts';
 import { stepsOf, type LimitOptions } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
 
@@ -23,7 +23,7 @@ export interface Retry {
   readonly exhausted?: NonNullable<Lease['exhausted']>;
 }
 
-export interface Failed {
+export interface FailedAttempt {
   /** Null if the command did not cause the failure, in which case `retryOn` does not apply. */
   readonly cause?: FailureCause | null;
   readonly result?: Pick<CommandResult, 'exitStatus' | 'exceededMemory'>;
@@ -33,20 +33,20 @@ type Options = LimitOptions & Pick<TaskOptions, 'maxAttempts' | 'retryOn' | 'ret
 
 export const NO_RETRY: Retry = { limit: 1, delayMs: 0 };
 
-const isChosen = ({ cause = null, result }: Failed, { retryOn }: Options): boolean =>
+const matchesRetryOn = ({ cause = null, result }: FailedAttempt, { retryOn }: Options): boolean =>
   retryOn === undefined ||
   cause === null ||
   retryOn.includes(cause) ||
   (cause === 'exit' && retryOn.includes(result?.exitStatus ?? -1));
 
-export const retryOf = (
+export const decideRetry = (
   lease: Pick<Lease, 'attempts' | 'parameters' | 'exhausted'>,
-  failed: Failed,
+  failed: FailedAttempt,
   options: Options,
 ): Retry => {
   const { attempts, exhausted = {} } = lease;
   const { cause, result } = failed;
-  const delayMs = Math.ceil(stepOf(options.retryDelaysMs ?? [], attempts - 1));
+  const delayMs = Math.ceil(limitAtStep(options.retryDelaysMs ?? [], attempts - 1));
   if (cause === 'memory' || cause === 'timeout') {
     const { length } = stepsOf(lease, options)[cause];
     const next = (exhausted[cause] ?? 0) + 1;
@@ -57,7 +57,7 @@ export const retryOf = (
     const isOwnLimit = cause === 'timeout' || result?.exceededMemory === true;
     if (length > 1 && isOwnLimit) return NO_RETRY;
   }
-  if (!isChosen(failed, options)) return NO_RETRY;
+  if (!matchesRetryOn(failed, options)) return NO_RETRY;
   const limit = options.maxAttempts + (exhausted.memory ?? 0) + (exhausted.timeout ?? 0);
   return attempts < limit ? { limit, delayMs } : { limit, delayMs: 0 };
 };

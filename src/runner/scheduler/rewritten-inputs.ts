@@ -111,7 +111,7 @@ export class RewrittenInputs {
       // No command is pending or running on the file, so any further change comes from another
       // writer and starts a new series.
       if (series.open.size === 0) this.series.delete(name);
-      this.warnOf(item);
+      this.warnAboutLoop(item);
       return false;
     }
     series.open.add(key);
@@ -120,7 +120,7 @@ export class RewrittenInputs {
     return true;
   }
 
-  private warnOf({ name, item }: NewItem): void {
+  private warnAboutLoop({ name, item }: NewItem): void {
     if (this.named.has(name) || this.named.size === FILES_NAMED_MAX) return;
     this.named.add(name);
     const more =
@@ -155,7 +155,7 @@ export class RewrittenInputs {
    * Ends the retry delays of superseded versions. Such a version is withdrawn only after an attempt
    * finds the file replaced, or after it fails permanently.
    */
-  private endWaitsOfEarlier(): void {
+  private endSupersededRetryDelays(): void {
     const { claims, selector } = this.ledger;
     claims.waits.endWhere(selector.states, (key, { name }) => {
       const latest = this.latest.get(name);
@@ -168,7 +168,7 @@ export class RewrittenInputs {
    * version may fail after the latest one was found.
    */
   async withdrawFailed(): Promise<TakenLease[]> {
-    if (this.latest.size > 0) this.endWaitsOfEarlier();
+    if (this.latest.size > 0) this.endSupersededRetryDelays();
     const { failed } = this.ledger.counts();
     if (this.latest.size === 0 || failed === this.failed) return [];
     await this.refresh();

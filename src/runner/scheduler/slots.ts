@@ -14,7 +14,7 @@ const QUICK_COMMAND_MS = 25;
 const WORKER_QUEUE_MS = 100;
 const SLOTS_MAX = 16;
 
-export interface SlotsContext {
+export interface WorkerSlotsContext {
   readonly pool: WorkerPool;
   /** False if an item may be chosen only once a worker is free to run it. */
   readonly mayTakeAhead: boolean;
@@ -29,8 +29,8 @@ export interface SlotsContext {
  * worker also has slots for assignments to run after its current command, so that quick commands
  * start without a round trip to the master.
  */
-export class Slots {
-  private readonly context: SlotsContext;
+export class WorkerSlots {
+  private readonly context: WorkerSlotsContext;
   /** The worker of each free slot, oldest first. */
   private readonly free: number[] = [];
   /**
@@ -44,7 +44,7 @@ export class Slots {
    */
   private recentMs = 1_000;
 
-  constructor(context: SlotsContext) {
+  constructor(context: WorkerSlotsContext) {
     this.context = context;
   }
 

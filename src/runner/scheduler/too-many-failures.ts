@@ -36,7 +36,7 @@ export class TooManyFailures {
    */
   private readonly suspects = new Set<string>();
   /** The number of retries that have succeeded on this master. */
-  private mended = 0;
+  private successfulRetries = 0;
   private hasSucceeded = false;
   /**
    * True if a command has succeeded since an item failed. That item's retry is then due, and
@@ -80,7 +80,7 @@ export class TooManyFailures {
   noteSuccess({ attempts }: Lease): void {
     this.isRetryDue ||= this.suspects.size > 0;
     if (this.suspects.size > 0) this.suspects.clear();
-    if (attempts > 1) this.mended += 1;
+    if (attempts > 1) this.successfulRetries += 1;
     this.hasSucceeded = true;
     this.failingSinceMs = null;
   }
@@ -100,7 +100,8 @@ export class TooManyFailures {
   get holdsNewItems(): boolean {
     const { ledger, limit, suspects } = this;
     const wouldStop = (count: number): boolean =>
-      count >= SUSPECTS_MIN + this.mended && limit?.wouldStop(ledger.counts(), count) === true;
+      count >= SUSPECTS_MIN + this.successfulRetries &&
+      limit?.wouldStop(ledger.counts(), count) === true;
     if (!wouldStop(suspects.size) || !this.needsRetries) return false;
     if (this.mayBeOutage) return true;
     let open = 0;

@@ -4,7 +4,7 @@
  * overview. Names and output are truncated to keep heartbeats small.
  */
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
-import { shortened } from '../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import type { Peers } from '../../coordinator/members/peers.ts';
 import type { WorkContext } from './context.ts';
@@ -12,7 +12,7 @@ import type { WorkContext } from './context.ts';
 const ITEM_CHARACTERS = 12;
 const NAME_BYTES_MAX = 48;
 const REASON_BYTES_MAX = 40;
-const SAID_BYTES_MAX = 80;
+const OUTPUT_LINE_BYTES_MAX = 80;
 const HOST_BYTES_MAX = 48;
 const FAILURES_MAX = 2;
 /** A worker counts as busy for this long between two commands. */
@@ -24,24 +24,28 @@ type Failure = StatusReport['failures'][number];
 /** The id prefix that `logs` accepts, and the name for display. */
 const labelOf = ({ item, name }: Item): { readonly item: string; readonly name: string } => ({
   item: item.slice(0, ITEM_CHARACTERS),
-  name: shortened(name ?? '', NAME_BYTES_MAX, 'end'),
+  name: truncateToJsonBytes(name ?? '', NAME_BYTES_MAX, 'end'),
 });
 
-export const displayHost = (host: string): string => shortened(host, HOST_BYTES_MAX, 'beginning');
+export const displayHost = (host: string): string =>
+  truncateToJsonBytes(host, HOST_BYTES_MAX, 'beginning');
 
 export const displayFailure = (
   item: Item,
   { reason, said }: { readonly reason: string; readonly said: string },
 ): Omit<Failure, 'number'> => ({
   ...labelOf(item),
-  reason: shortened(reason, REASON_BYTES_MAX, 'beginning'),
-  said: shortened(said, SAID_BYTES_MAX, 'beginning'),
+  reason: truncateToJsonBytes(reason, REASON_BYTES_MAX, 'beginning'),
+  said: truncateToJsonBytes(said, OUTPUT_LINE_BYTES_MAX, 'beginning'),
 });
 
 /**
  * Adds the busy workers of the peers to root's `busy`. Returns null if a peer does not report them.
  */
-export const busyOfAll = (busy: number, peers: Pick<Peers, 'ranks' | 'frame'>): number | null => {
+export const totalBusyWorkers = (
+  busy: number,
+  peers: Pick<Peers, 'ranks' | 'frame'>,
+): number | null => {
   const others = peers.ranks.map((rank) => peers.frame(rank)?.work?.shown?.busy ?? null);
   return others.reduce((sum, each) => (sum === null || each === null ? null : sum + each), busy);
 };

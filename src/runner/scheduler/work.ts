@@ -23,10 +23,10 @@ import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
 import { admittedNeeds, limitsOf } from './attempt-limits.ts';
 import { Backlog } from './backlog.ts';
 import { FairShare } from './fair-share.ts';
-import { Admission } from './admission.ts';
+import { ResourceAdmission } from './admission.ts';
 import { Interruptions } from './interruptions.ts';
 import { LeaseQueue } from './lease-queue.ts';
-import { pipeNotice } from './pipe-notice.ts';
+import { createPipeWarner } from './pipe-notice.ts';
 import { Prefetch } from './prefetch.ts';
 import { AttemptOutcome } from './attempt-outcome.ts';
 import { InputImport } from './input-import.ts';
@@ -37,8 +37,8 @@ import { WorkStatus } from './work-status.ts';
 import { TooManyFailures } from './too-many-failures.ts';
 import { PendingContents, contentTimeoutMs } from './pending-contents.ts';
 import type { WorkContext } from './context.ts';
-import { Slots } from './slots.ts';
-import type { Running, WorkLoop } from './workload.ts';
+import { WorkerSlots } from './slots.ts';
+import type { RunningAttempt, WorkLoop } from './workload.ts';
 import {
   CLOSED_GATE,
   isClaiming,
@@ -70,17 +70,17 @@ const EARLY_FLUSH_MIN = 64;
 
 const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
 
-export class Work {
+export class Scheduler {
   readonly counters: WorkCounters = noCounters();
   private readonly context: WorkContext;
   private readonly loop: WorkLoop = {
     gate: () => this.gate,
     track: (task) => this.track(task),
-    endAttempt: (running, result, judged) => this.endAttempt(running, result, judged),
+    endAttempt: (running, result, evaluated) => this.endAttempt(running, result, evaluated),
   };
-  private readonly warnOfPipe: ReturnType<typeof pipeNotice>;
-  readonly slots: Slots;
-  private readonly running = new Map<string, Running>();
+  private readonly warnOfPipe: ReturnType<typeof createPipeWarner>;
+  readonly slots: WorkerSlots;
+  private readonly running = new Map<string, RunningAttempt>();
   private readonly queue: LeaseQueue;
   readonly imports: InputImport;
   private readonly contents: PendingContents;
@@ -93,7 +93,7 @@ export class Work {
   /**
    * Limits starts by the free resources. Null unless items have individual resource requirements.
    */
-  readonly admission: Admission | null;
+  readonly admission: ResourceAdmission | null;
   private readonly interruptions: Interruptions;
   private readonly start: AttemptStart;
   private gate: Gate = CLOSED_GATE;
@@ -129,9 +129,9 @@ export class Work {
     });
     this.status = new WorkStatus(context);
     const needs = admittedNeeds(context.options);
-    this.admission = needs === null ? null : new Admission(context, needs);
+    this.admission = needs === null ? null : new ResourceAdmission(context, needs);
     context.ledger.claims.limits = this.admission;
-    this.warnOfPipe = pipeNotice(context.warn);
+    this.warnOfPipe = createPipeWarner(context.warn);
     this.interruptions = new Interruptions(context);
     const masters = (): number => context.ledger.owners.masters;
     // With per-item resource requirements, an item chosen in advance may not fit when a worker
@@ -140,7 +140,7 @@ export class Work {
     // `--clean` deletes the old output before a command is assigned, so assignments must not be
     // queued: a queued one may never start.
     const startsAtOnce = context.options.clean === true;
-    this.slots = new Slots({ pool: context.pool, mayTakeAhead, startsAtOnce, masters });
+    this.slots = new WorkerSlots({ pool: context.pool, mayTakeAhead, startsAtOnce, masters });
     context.ledger.claims.wants = this.slots.wants;
     this.prefetch = new Prefetch({
       clock: context.clock,
@@ -466,7 +466,7 @@ export class Work {
       // Prefetched leases are not counted here, so that a retry does not wait behind them.
       const room = free + Math.min(ahead, this.context.pool.size) - this.queue.retryCount;
       if (room > 0 && this.context.ledger.claims.has('retry'))
-        return this.beginClaim(room, 'retry');
+        return this.startClaim(room, 'retry');
     }
     if (holdsNewItems) return;
     const wanted = Math.min(limit, free + ahead - this.queue.length);
@@ -482,10 +482,10 @@ export class Work {
     const count = filter === 'any' ? this.fairShare.allow(wanted, held) : wanted;
     if (count === 0) return;
     if (filter === 'trial') this.backoff.pause(this.context.clock.now());
-    this.beginClaim(count, filter);
+    this.startClaim(count, filter);
   }
 
-  private beginClaim(count: number, filter: ClaimFilter): void {
+  private startClaim(count: number, filter: ClaimFilter): void {
     this.step({ kind: 'claim-began', leases: filter === 'alone' ? 'alone' : 'shared' });
     this.claim(filter === 'alone' ? 1 : count, filter).then(
       () => {
@@ -593,7 +593,7 @@ export class Work {
     while (this.tasks.size > 0) await Promise.all(this.tasks);
   }
 
-  private assign(running: Running): void {
+  private assign(running: RunningAttempt): void {
     const { worker, lease, assignment } = running;
     const { pool, workload } = this.context;
     invariant(!this.running.has(leaseKey(lease)), 'a lease is assigned once');
@@ -628,9 +628,17 @@ export class Work {
   }
 
   private endAttempt(
-    { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade, recordEnd }: Running,
+    {
+      worker,
+      lease,
+      assignment,
+      dependenciesAtEnd,
+      findDamage,
+      findMade,
+      recordEnd,
+    }: RunningAttempt,
     result: CommandResult,
-    judged?: Promise<CommandResult>,
+    evaluated?: Promise<CommandResult>,
   ): void {
     const hasRun = result.released !== true;
     this.running.delete(leaseKey(lease));
@@ -653,26 +661,31 @@ export class Work {
       }
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
-    const looked = hasRun ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
+    const dependencyVersions = hasRun
+      ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0)
+      : undefined;
     // `finish` reports the error, possibly after a wait in the backlog.
-    looked?.catch(handledElsewhere);
+    dependencyVersions?.catch(handledElsewhere);
     const recorded = recordEnd?.();
     if (recorded !== undefined) this.track(recorded);
     const finish = async (): Promise<void> => {
       // Wait for `recordEnd`, because the next attempt may run on another host and reads the record
       // that it writes.
       if (recorded !== undefined) await recorded;
-      const ended = judged === undefined ? result : await judged;
+      const ended = evaluated === undefined ? result : await evaluated;
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
-        const whole = looked === undefined ? ended : merged(ended, { versions: await looked });
+        const whole =
+          dependencyVersions === undefined
+            ? ended
+            : merged(ended, { versions: await dependencyVersions });
         await this.outcome.finish(lease, whole, { findDamage, findMade });
       });
     };
     if (keepsLease) this.queue.addReturned(lease);
     // An assignment that was returned unstarted bypasses the backlog, because releasing it needs no
     // valid lock proof.
-    else this.track(hasRun ? this.backlog.add(result, finish, judged !== undefined) : finish());
+    else this.track(hasRun ? this.backlog.add(result, finish, evaluated !== undefined) : finish());
     if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
   }
 

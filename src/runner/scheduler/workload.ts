@@ -12,7 +12,7 @@ import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import type { DependenciesAtEnd } from '../changes/attempt-dependencies.ts';
 import type { Gate } from './rules/gate.ts';
 
-export interface Running {
+export interface RunningAttempt {
   readonly worker: number;
   readonly lease: Lease;
   readonly assignment: Assignment;
@@ -34,9 +34,9 @@ export interface WorkLoop {
    * `result`.
    */
   readonly endAttempt: (
-    running: Running,
+    running: RunningAttempt,
     result: CommandResult,
-    judged?: Promise<CommandResult>,
+    evaluated?: Promise<CommandResult>,
   ) => void;
 }
 
@@ -65,7 +65,7 @@ export interface Workload {
    * Evaluates the result of a command. Must call `loop.endAttempt` exactly once, immediately or
    * later.
    */
-  judge(loop: WorkLoop, running: Running, result: CommandResult): void;
+  judge(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void;
   /** Runs `store`, which submits the attempt's result, if there is one, to the ledger. */
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void>;
   /** Returns a promise that the next claim must wait for, or null. */

@@ -8,9 +8,9 @@ import { FLAG } from '../ledger/rules/pack.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
-import { belongsTo, readList } from './additions.ts';
-import { unselectedIn, type AppliedSet } from './rules/kept.ts';
-import type { RequestOf } from './rules/state.ts';
+import { belongsTo, readAddedList } from './additions.ts';
+import { unselectedIn, type AppliedSet } from './rules/reused-set.ts';
+import type { SteeringRequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 
 type Kind = keyof ControlAdded;
@@ -25,7 +25,7 @@ const kindOf = (selector: Selector, item: NewItem): Kind => {
   return isSelected(state, selector.selection) ? 'open' : 'added';
 };
 
-const counted = (kinds: readonly Kind[]): ControlAdded => {
+const countKinds = (kinds: readonly Kind[]): ControlAdded => {
   const counts = { ...NOTHING };
   for (const kind of kinds) counts[kind] += 1;
   return counts;
@@ -54,7 +54,7 @@ export const predictAdd = (
   if (selector === null) return { ...NOTHING, added: items?.length ?? 0 };
   if (items === null) return { ...NOTHING, added: failedIn(selector, selector.selection).length };
   const kinds = items.map((item) => kindOf(selector, item));
-  return counted(kinds.map((kind) => (retryFailed && kind === 'failed' ? 'added' : kind)));
+  return countKinds(kinds.map((kind) => (retryFailed && kind === 'failed' ? 'added' : kind)));
 };
 
 /** Resolves to the number of items that are pending again. */
@@ -63,7 +63,7 @@ const retry = async (selector: Selector, items: readonly string[]): Promise<numb
   return outcomes.filter(({ kind }) => kind === 'moved').length;
 };
 
-export const selectKept = (selector: Selector, kept: AppliedSet): Promise<void> => {
+export const selectReused = (selector: Selector, kept: AppliedSet): Promise<void> => {
   for (const item of unselectedIn(selector.states, kept)) selector.kept.note(item);
   return selector.kept.write();
 };
@@ -74,18 +74,18 @@ export const selectKept = (selector: Selector, kept: AppliedSet): Promise<void> 
  */
 export const applyAdd = async (
   { ports, run, selector, results, selectsDone }: SteeredLedger,
-  { addition, retryFailed, selections }: RequestOf<'add'>,
+  { addition, retryFailed, selections }: SteeringRequestOf<'add'>,
   position: number,
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
-  const { items, kept } = await readList(ports, run.epoch, addition);
+  const { items, kept } = await readAddedList(ports, run.epoch, addition);
   // `kept` lists completed Python calls whose results are reused. Such calls produce no further
   // items, so they can be selected even without `selectsDone`. The exception is a request that also
   // targets the future selection of queued batch jobs, because the calls then belong only to that
   // selection.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
-    await selectKept(selector, kept);
+    await selectReused(selector, kept);
   }
   await fenceShardsOf(
     selector,
@@ -112,7 +112,7 @@ export const applyAdd = async (
   );
   const isReopened = (item: NewItem, kind: Kind): boolean =>
     (kind === 'failed' && retryFailed) || (kind !== 'open' && kindOf(selector, item) !== kind);
-  return counted(
+  return countKinds(
     items.map((item, at) => {
       const kind = before[at] ?? 'added';
       return isReopened(item, kind) ? 'added' : kind;
@@ -122,7 +122,7 @@ export const applyAdd = async (
 
 export const applyRetry = async (
   { selector }: SteeredLedger,
-  { selection }: RequestOf<'retry'>,
+  { selection }: SteeringRequestOf<'retry'>,
   position: number,
 ): Promise<ControlAdded> => {
   await selector.markApplied(position - 1, selector.states.keys());

@@ -3,7 +3,7 @@
  * stored request refers to it. Its items then belong to every selection with the same input
  * options, so that repeating the job's original command line also resumes the added items.
  */
-import { capabilityMark, marksOfValues } from '../../base/records/capabilities.ts';
+import { capabilityMark, capabilityMarksForValues } from '../../base/records/capabilities.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { acceptedAdditions } from '../../base/records/legacy/steering.ts';
@@ -14,8 +14,8 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord, type ReadPorts } from '../../base/async/record-reader.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import type { AppliedSet, KeptSet } from './rules/kept.ts';
-import { itemRequests, type LogEnd } from './log.ts';
+import type { AppliedSet, ReusedSet } from './rules/reused-set.ts';
+import { readItemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
 
 const BOUND = { maxBytes: ADDITION_BYTES_MAX };
@@ -31,7 +31,7 @@ export const storeAddition = async (
   { directory, random }: { readonly directory: SharedDirectory; readonly random: Random },
   epoch: string,
   items: readonly NewItem[],
-  kept?: KeptSet,
+  kept?: ReusedSet,
 ): Promise<string> => {
   const tooMany = new FlockstepError(
     'E_USAGE',
@@ -50,7 +50,7 @@ export const storeAddition = async (
   if (bytes.length > BOUND.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
   if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
-  for (const mark of marksOfValues(items)) await directory.makeDirectory(mark);
+  for (const mark of capabilityMarksForValues(items)) await directory.makeDirectory(mark);
   await directory.makeDirectory(layout.additions(epoch));
   await directory.createOnce(layout.addition(epoch, digest), bytes, BOUND);
   return digest;
@@ -80,7 +80,7 @@ const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
 };
 
 /** Reads and validates a stored list. Throws E_RECORD if it is missing or damaged. */
-export const readList = async (
+export const readAddedList = async (
   ports: ReadPorts,
   epoch: string,
   digest: string,
@@ -99,7 +99,7 @@ export const readAddition = async (
   ports: ReadPorts,
   epoch: string,
   digest: string,
-): Promise<NewItem[]> => (await readList(ports, epoch, digest)).items;
+): Promise<NewItem[]> => (await readAddedList(ports, epoch, digest)).items;
 
 export interface AdditionsRun {
   readonly epoch: string;
@@ -124,7 +124,7 @@ export const belongsTo = async (
 };
 
 /** Yields the lists that belong to a run, considering only requests up to log position `until`. */
-export async function* additionsOf(
+export async function* readAdditionsOfRun(
   ports: ReadPorts,
   run: AdditionsRun,
   { end, until }: { readonly end: LogEnd; readonly until: number },
@@ -133,13 +133,13 @@ export async function* additionsOf(
   const { epoch } = run;
   const names = await listInJob(directory, epoch, layout.additions(epoch));
   const additions = acceptedAdditions(names ?? []);
-  for (const { request, position } of await itemRequests(ports, end, 0))
+  for (const { request, position } of await readItemRequests(ports, end, 0))
     if (request.kind === 'add' && position <= until) additions.push(request);
   if (additions.length === 0) return;
   const belongs = await belongsTo(directory, run);
   for (const { addition, selections } of additions) {
     if (!belongs(selections)) continue;
-    const { items, kept } = await readList(ports, epoch, addition);
+    const { items, kept } = await readAddedList(ports, epoch, addition);
     const storedIn = Math.min(...selections);
     const isForeign = (selection: number): boolean => selection > storedIn && !belongs([selection]);
     yield { items, kept: kept && { ...kept, isForeign } };

@@ -11,16 +11,16 @@ import type { ControlApplied } from '../../base/records/generated/control-applie
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import { applyAdd, applyRetry } from './add.ts';
 import { applyCancel } from './cancel.ts';
-import { itemRequests, type LogEnd } from './log.ts';
+import { readItemRequests, type LogEnd } from './log.ts';
 import type { SteeredLedger } from './target.ts';
 
 /** The effect of a request. It is empty if another process applied the request. */
-export type Effect = Pick<ControlApplied, 'outcomes' | 'counts'>;
+export type RequestEffect = Pick<ControlApplied, 'outcomes' | 'counts'>;
 
 const applyOne = async (
   given: SteeredLedger,
   { request, position }: StoredRequest,
-): Promise<Effect> => {
+): Promise<RequestEffect> => {
   const target = { ...given, selector: given.selector.forRequest(position) };
   if (request.kind === 'cancel') return { outcomes: await applyCancel(target, request, position) };
   if (request.kind === 'retry') return { counts: await applyRetry(target, request, position) };
@@ -33,10 +33,10 @@ const applyOne = async (
 export const applyRequests = async (
   target: SteeredLedger,
   end: LogEnd,
-): Promise<Map<number, Effect>> => {
+): Promise<Map<number, RequestEffect>> => {
   const { ports, selector } = target;
-  const effects = new Map<number, Effect>();
-  for (const record of await itemRequests(ports, end, selector.applied)) {
+  const effects = new Map<number, RequestEffect>();
+  for (const record of await readItemRequests(ports, end, selector.applied)) {
     const { position } = record;
     // Shard 0 records which requests are fully applied. Bring it up to date first, because a stale
     // directory listing may have hidden its latest transactions.

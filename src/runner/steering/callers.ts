@@ -6,7 +6,7 @@ import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { rosterOf } from '../../coordinator/members/stored-view.ts';
+import { readMemberRoster } from '../../coordinator/members/stored-view.ts';
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { MemberWatch, type WatchPorts } from './member-watch.ts';
 
@@ -17,8 +17,12 @@ const POLL_MS = 250;
  * wrong key, and a rejection could not be authenticated, so `given` is first compared with the
  * fingerprint that they recorded at startup. Throws E_USAGE on a mismatch.
  */
-export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey): ClusterKey => {
-  const clusterKey = rosterOf(directory, view)?.clusterKey;
+export const resolveClusterKey = (
+  directory: SharedDirectory,
+  view: View,
+  given: ClusterKey,
+): ClusterKey => {
+  const clusterKey = readMemberRoster(directory, view)?.clusterKey;
   if (clusterKey === '') return null;
   if (clusterKey === undefined || clusterKey === keyFingerprint(given)) return given;
   const why =
@@ -30,7 +34,7 @@ export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey
  * Waits until every member of `view` has exited or is presumed dead. Resolves to false if `signal`
  * aborts or `givesUp` returns true first.
  */
-export const awaitEnd = async (
+export const awaitMembersGone = async (
   ports: WatchPorts,
   view: View,
   signal: AbortSignal,
@@ -48,11 +52,12 @@ export const awaitEnd = async (
  * True if the members of `view` run an old release that does not read stored requests (formats 1 to
  * 4). False if they all turn out to have exited or died before `signal` aborts.
  */
-export const hasEarlierMasters = async (
+export const hasLegacyMasters = async (
   ports: WatchPorts,
   view: View,
   signal: AbortSignal,
 ): Promise<boolean> => {
-  if ((rosterOf(ports.directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema) return false;
-  return !(await awaitEnd(ports, view, signal, (watch) => watch.hasSeenLife));
+  if ((readMemberRoster(ports.directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema)
+    return false;
+  return !(await awaitMembersGone(ports, view, signal, (watch) => watch.hasSeenLife));
 };

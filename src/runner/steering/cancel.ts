@@ -4,7 +4,7 @@
 import type { ControlCancelled } from '../../base/records/generated/control-cancelled.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
-import type { RequestOf } from './rules/state.ts';
+import type { SteeringRequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 
 export const CANCELLED = 'cancelled on request';
@@ -27,7 +27,7 @@ export const cancelOutcomeOf = (state: ItemState | undefined, position: number):
 
 export const applyCancel = async (
   { selector, onCancelled }: SteeredLedger,
-  { items }: RequestOf<'cancel'>,
+  { items }: SteeringRequestOf<'cancel'>,
   position: number,
 ): Promise<CancelOutcome[]> => {
   await fenceShardsOf(selector, position, items);

@@ -16,15 +16,20 @@ import {
 import { readRecord } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { wakeupPath, wakeRoot } from '../../coordinator/members/wakeup-file.ts';
-import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
+import { nextPollMs } from '../../coordinator/members/rules/intervals.ts';
 import { isRetirement, latestViewNumber, rankIn } from '../../coordinator/members/rules/view.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { callRoot } from '../../coordinator/rpc/index.ts';
-import { applyRequests, type Effect } from './apply.ts';
+import { applyRequests, type RequestEffect } from './apply.ts';
 import { cancelOutcomeOf, type CancelOutcome } from './cancel.ts';
 import { MemberWatch, type WatchPorts } from './member-watch.ts';
-import { isOnItems } from './rules/state.ts';
-import { storedSelector, storedTarget, type StoredLogs, type SteeredLedger } from './target.ts';
+import { isItemRequest } from './rules/state.ts';
+import {
+  openStoredSelector,
+  openStoredTarget,
+  type StoredLogs,
+  type SteeredLedger,
+} from './target.ts';
 
 export const REQUEST_PROCEDURE = 'flockstep.request';
 
@@ -36,7 +41,7 @@ const RETRY_MS = 250;
  * The confirmation when no master is left to handle the request. It reports the job as not live,
  * even if a master was seen alive earlier in the wait.
  */
-const ON_STORED = { isLive: false };
+const NO_LIVE_MASTER = { isLive: false };
 const RETIRED = { trouble: 'the job was retired in the meantime' };
 
 export interface ConfirmOptions {
@@ -51,7 +56,7 @@ export interface ConfirmOptions {
   readonly stored?: StoredLogs | undefined;
 }
 
-export interface Confirmation extends Effect {
+export interface Confirmation extends RequestEffect {
   /** True if a master was alive. */
   readonly isLive: boolean;
   /** True if a master sent no heartbeat for its member TTL, without having recorded its exit. */
@@ -80,9 +85,9 @@ export const exitStatusOf = ({ trouble, outcomes = [] }: Confirmation, isPartial
  */
 const withoutDropped = (view: View, latest: View | null): View => {
   if (latest === null || latest.view <= view.view) return view;
-  const isKept = ({ incarnation }: View['members'][number]): boolean =>
+  const isStillMember = ({ incarnation }: View['members'][number]): boolean =>
     rankIn(latest, incarnation) !== null;
-  return { ...view, members: view.members.filter(isKept) };
+  return { ...view, members: view.members.filter(isStillMember) };
 };
 
 class Confirmer {
@@ -106,7 +111,7 @@ class Confirmer {
   async run(): Promise<Confirmation> {
     let found: Partial<Confirmation>;
     try {
-      const awaited = isOnItems(this.record.request) ? this.awaitApplied() : this.awaitObeyed();
+      const awaited = isItemRequest(this.record.request) ? this.awaitApplied() : this.awaitObeyed();
       found = (await awaited) ?? {
         trouble: `the masters did not answer ${String(this.options.signal.reason)}`,
       };
@@ -184,9 +189,11 @@ class Confirmer {
       const isOwn = view?.epoch === this.record.state.epoch;
       // A queued job has no view yet. At most, there is the retirement marker of the previous job
       // in this directory.
-      if (view === null || (isRetirement(view) && !isOwn)) return ON_STORED;
+      if (view === null || (isRetirement(view) && !isOwn)) return NO_LIVE_MASTER;
       if (isRetirement(view) || !isOwn) return RETIRED;
-      const effect = this.watch.isOver(view) ? await this.applyStored(view) : await this.ask(view);
+      const effect = this.watch.isOver(view)
+        ? await this.applyStored(view)
+        : await this.askRoot(view);
       if (effect !== null) return effect;
       await this.ports.clock.sleep(RETRY_MS, signal);
     } while (!signal.aborted);
@@ -200,12 +207,12 @@ class Confirmer {
   private async applyStored(view: View): Promise<Partial<Confirmation> | null> {
     const { ports, record, options } = this;
     if (ports.directory.listFresh(layout.state(view.epoch))?.includes('job.json') !== true)
-      return ON_STORED;
+      return NO_LIVE_MASTER;
     try {
-      const target = await storedTarget(ports, view, options.results ?? {}, options.stored);
-      if (target === null) return ON_STORED;
+      const target = await openStoredTarget(ports, view, options.results ?? {}, options.stored);
+      if (target === null) return NO_LIVE_MASTER;
       const effect = (await applyRequests(target, record)).get(record.position);
-      if (effect !== undefined) return { ...effect, ...ON_STORED };
+      if (effect !== undefined) return { ...effect, ...NO_LIVE_MASTER };
       return await this.readEffect(
         view,
         target.selector.states.map(({ number }) => number),
@@ -220,7 +227,7 @@ class Confirmer {
    * Asks root to apply the request, and returns the effect, or null if root did not apply it. Gives
    * up as soon as no master is left to answer.
    */
-  private async ask(first: View): Promise<Effect | null> {
+  private async askRoot(first: View): Promise<RequestEffect | null> {
     const over = new AbortController();
     let view = first;
     const watchMembers = async (): Promise<void> => {
@@ -254,10 +261,10 @@ class Confirmer {
    * Reads the effect of a request that another process applied. Only the effect of a cancel can be
    * recovered from the ledger.
    */
-  private async readEffect(view: View, positions: readonly number[]): Promise<Effect> {
+  private async readEffect(view: View, positions: readonly number[]): Promise<RequestEffect> {
     const { request, position } = this.record;
     if (request.kind !== 'cancel') return {};
-    const selector = await storedSelector(this.ports, view, {
+    const selector = await openStoredSelector(this.ports, view, {
       positions,
       stored: this.options.stored,
     });

@@ -10,7 +10,7 @@ import type { HeldCancel } from '../ledger/rules/requests.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { readAddition } from './additions.ts';
 import { CANCELLED } from './cancel.ts';
-import { itemRequests, type LogEnd, type LogPorts } from './log.ts';
+import { readItemRequests, type LogEnd, type LogPorts } from './log.ts';
 
 /** Returns the cancellations that are still in effect, by item name. */
 export const readHeldCancels = async (
@@ -21,7 +21,7 @@ export const readHeldCancels = async (
   const { epoch, hasHeldCancels } = end.state;
   if (hasHeldCancels !== true) return held;
   const listed = await lastListedSelection(ports.directory, epoch);
-  for (const { request, position } of await itemRequests(ports, end, 0)) {
+  for (const { request, position } of await readItemRequests(ports, end, 0)) {
     if (request.kind === 'retry') held.clear();
     if (request.kind === 'add' && request.retryFailed && held.size > 0)
       for (const { name } of await readAddition(ports, epoch, request.addition))

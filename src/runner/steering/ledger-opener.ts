@@ -10,21 +10,21 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';
 import type { LedgerOpener, LedgerPorts } from '../ledger/types.ts';
 import type { RequestFollower } from './follower.ts';
-import { appendRequest, type Appending } from './log.ts';
+import { appendRequest, type AppendOptions } from './log.ts';
 import type { RequestState } from './rules/state.ts';
 import { createShards } from '../ledger/deferred.ts';
 
 /** Thrown to abandon the append if another entry has already opened the ledger or a later view. */
 class AlreadyDecided extends Error {}
 
-export const ledgerOpener = (ports: LedgerPorts, log: RequestFollower): LedgerOpener => ({
+export const createLedgerOpener = (ports: LedgerPorts, log: RequestFollower): LedgerOpener => ({
   isOpenIn: (view) => (log.end.state.ledgerSince ?? Infinity) <= view,
   open: async (job, view) => {
     const isDecided = (state: RequestState): boolean => {
       if (state.retired === true) throw new FlockstepError('E_EVICTED', EVICTED_TEXT);
       return state.ledgerSince !== undefined || state.view > view;
     };
-    const entry: Appending['entry'] = (state, position) => {
+    const entry: AppendOptions['entry'] = (state, position) => {
       log.take({ position, state });
       if (isDecided(log.end.state)) throw new AlreadyDecided();
       return { request: { kind: 'open' }, facts: { ledgerSince: view } };

@@ -21,11 +21,11 @@ import { STORED_REQUEST, type StoredRequest } from '../../base/records/record-ki
 import { highestNumber } from '../../base/records/segment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { damagedRecord, readRecord, listNames } from '../../base/async/record-reader.ts';
+import { damagedRecord, readRecord, listWithRetry } from '../../base/async/record-reader.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import {
-  nextState,
+  nextRequestState,
   NO_REQUESTS,
   stateOfNewJob,
   type RequestState,
@@ -68,7 +68,7 @@ const readUnlessMoved = async (
     return await readRequest(ports, position);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    if ((await listNames(ports.directory, layout.requests)).includes(`${position}.json`))
+    if ((await listWithRetry(ports.directory, layout.requests)).includes(`${position}.json`))
       throw error;
     return null;
   }
@@ -78,7 +78,7 @@ export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd>
   if (position === 0) return EMPTY_LOG;
   const record = await readUnlessMoved(ports, position);
   if (record !== null) return record;
-  const earlier = (await listNames(ports.directory, layout.requests)).filter(
+  const earlier = (await listWithRetry(ports.directory, layout.requests)).filter(
     (name) => Number.parseInt(name, 10) < position,
   );
   return { position, state: (await readAt(ports, highestNumber(earlier, REQUEST_NAME))).state };
@@ -86,11 +86,11 @@ export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd>
 
 /** Returns the last position in a new directory listing. Even a new listing may be stale. */
 export const listedPosition = async (directory: SharedDirectory): Promise<number> =>
-  highestNumber(await listNames(directory, layout.requests), REQUEST_NAME);
+  highestNumber(await listWithRetry(directory, layout.requests), REQUEST_NAME);
 
 const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promise<LogEnd> => {
   if (end.state.epoch === epoch) return end;
-  const paused = hasPauseMark(await listNames(directory, layout.state(epoch)));
+  const paused = hasPauseMark(await listWithRetry(directory, layout.state(epoch)));
   return { position: end.position, state: stateOfNewJob(end.state, { epoch, paused }) };
 };
 
@@ -109,7 +109,7 @@ const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): 
  * Reads the job's item requests (`cancel`, `add` and retry) from just after position `after` up to
  * `end`, in log order.
  */
-export const itemRequests = async (
+export const readItemRequests = async (
   ports: LogPorts,
   end: LogEnd,
   after: number,
@@ -124,7 +124,7 @@ export const itemRequests = async (
   return records.toReversed();
 };
 
-export interface Entry {
+export interface RequestEntry {
   readonly request: SteeringRequest;
   /** Fields of the state that the writer sets in addition to those that follow from the request. */
   readonly facts?: Partial<RequestState>;
@@ -140,7 +140,7 @@ export interface Appended {
  * Throws if another job has started in this directory. A slow writer for a retired job must not
  * overwrite the new job's state.
  */
-const checkStillThere = async (ports: LogPorts, epoch: string): Promise<void> => {
+const checkSameJob = async (ports: LogPorts, epoch: string): Promise<void> => {
   if (((await latestView(ports))?.epoch ?? epoch) === epoch) return;
   const text = 'another job has started in this directory, so the request had no effect';
   throw new FlockstepError('E_UNANSWERED', text);
@@ -175,7 +175,7 @@ const create = async (
   }
 };
 
-export interface Appending {
+export interface AppendOptions {
   /**
    * The job's epoch, or null if there is no job yet, as when stopping masters that are still
    * waiting for each other.
@@ -185,7 +185,7 @@ export interface Appending {
    * Builds the entry from the state at the end of the log. It is called again after a lost race,
    * and may throw to abandon the append.
    */
-  readonly entry: (state: RequestState, position: number) => Entry;
+  readonly entry: (state: RequestState, position: number) => RequestEntry;
   /**
    * If true, an error after which the record may exist is reported as E_OUTCOME_UNKNOWN. Other
    * errors are unchanged.
@@ -201,21 +201,21 @@ export interface Appending {
 
 export const appendRequest = async (
   ports: WritingPorts,
-  { epoch, entry, isForUser = false, applied = 0 }: Appending,
+  { epoch, entry, isForUser = false, applied = 0 }: AppendOptions,
 ): Promise<Appended> => {
   const { directory, clock, random } = ports;
   await directory.makeDirectory(layout.requests);
   for (let known = 0; ;) {
     const end = await readAt(ports, Math.max(known, await listedPosition(directory)));
     const isOtherJob = epoch !== null && end.state.epoch !== '' && end.state.epoch !== epoch;
-    if (isOtherJob) await checkStillThere(ports, epoch);
+    if (isOtherJob) await checkSameJob(ports, epoch);
     const { state: before } = epoch === null ? end : await inJob(ports, end, epoch);
     const position = end.position + 1;
     const isFiller = position <= applied;
-    const { request, facts }: Entry = isFiller
+    const { request, facts }: RequestEntry = isFiller
       ? { request: { kind: 'open' } }
       : entry(before, end.position);
-    const state = { ...nextState(before, request, position), ...facts };
+    const state = { ...nextRequestState(before, request, position), ...facts };
     const body = {
       schema: 'flockstep-request-v1' as const,
       position,

@@ -5,8 +5,8 @@
  */
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
-import { paceFor } from '../../coordinator/members/rules/pace.ts';
-import { memberTtlOf } from '../../coordinator/members/stored-view.ts';
+import { memberIntervalsFor } from '../../coordinator/members/rules/intervals.ts';
+import { readMemberTtl } from '../../coordinator/members/stored-view.ts';
 import type { LogPorts } from './log.ts';
 import { RegisterWatch, type LivenessPorts } from './register-watch.ts';
 
@@ -77,8 +77,8 @@ export class MemberWatch {
       // A master that was presumed dead gets a new watch, because its presence in a later view
       // shows that it is alive.
       if (known !== undefined && !isOver(known)) continue;
-      const ttlMs = memberTtlOf(directory, { run: view.run, members: [member] });
-      const { beatMs } = paceFor(ttlMs, false);
+      const ttlMs = readMemberTtl(directory, { run: view.run, members: [member] });
+      const { beatMs } = memberIntervalsFor(ttlMs, false);
       const isListed = names.has(`${incarnation}.json`);
       this.watched.set(incarnation, new RegisterWatch(ports, member, { beatMs, ttlMs, isListed }));
     }

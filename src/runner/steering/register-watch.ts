@@ -8,10 +8,10 @@
  *
  * Guarantee: a file left by a dead master never makes it appear alive, whatever the file contains.
  */
-import { isLost } from '../../coordinator/members/pace.ts';
+import { isLost } from '../../coordinator/members/intervals.ts';
 import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator/members/peers.ts';
-import { BEAT_MS_MAX, paceFor } from '../../coordinator/members/rules/pace.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { BEAT_MS_MAX, memberIntervalsFor } from '../../coordinator/members/rules/intervals.ts';
+import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { VISIBILITY_DEADLINE_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
@@ -104,7 +104,7 @@ export class RegisterWatch {
     // Read the age after the first poll. In the opposite order, a write between the two reads would
     // be missed by both.
     this.ageMs = isListed ? this.readAgeMs() : null;
-    this.judge(this.sinceMs);
+    this.updateLiveness(this.sinceMs);
   }
 
   get isMissing(): boolean {
@@ -121,13 +121,13 @@ export class RegisterWatch {
     // the master.
     const now = this.ports.clock.now();
     pollQuietly(this.register);
-    this.judge(now);
+    this.updateLiveness(now);
     return this;
   }
 
-  private judge(now: number): void {
+  private updateLiveness(now: number): void {
     this.isStopped &&= this.ports.isStopped?.(this.member) === true;
-    if (hasEnded(this.register.frame)) this.liveness = 'ended';
+    if (hasMasterExited(this.register.frame)) this.liveness = 'ended';
     else if (this.isLost(now)) this.liveness = 'lost';
     else if (this.register.hasMoved) this.liveness = 'alive';
     else this.liveness = this.isSilent(now) ? 'silent' : 'unknown';
@@ -150,7 +150,7 @@ export class RegisterWatch {
     const watchedMs = register.silentForMs(now);
     // Use the file's age only after watching long enough to see a live master's heartbeat, in case
     // file times are wrong.
-    const isWatched = watchedMs > paceFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
+    const isWatched = watchedMs > memberIntervalsFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
     const earlierMs = isWatched && !register.hasMoved ? (this.ageMs ?? 0) : 0;
     return isLost(watchedMs + earlierMs, ttlMs, () => this.isMissing);
   }
@@ -158,11 +158,11 @@ export class RegisterWatch {
   private readAgeMs(): number | null {
     const { directory, clockLeadMs } = this.ports;
     const hasOneClock = directory.hasOneClock?.() === true;
-    if (!this.isLocal && (!hasOneClock || hasEnded(this.register.frame))) return null;
+    if (!this.isLocal && (!hasOneClock || hasMasterExited(this.register.frame))) return null;
     const reading = directory.examine(this.register.file.path, REGISTER_BYTES_MAX);
     const ageMs = reading.kind === 'bytes' ? (reading.ageMs ?? null) : null;
     if (ageMs === null) return null;
-    if (hasEnded(this.register.frame) || Math.abs(ageMs) < RECENT_MS)
+    if (hasMasterExited(this.register.frame) || Math.abs(ageMs) < RECENT_MS)
       return this.isLocal ? Math.max(0, ageMs) : null;
     const leadMs = clockLeadMs?.() ?? (this.isLocal ? 0 : null);
     return leadMs === null ? null : Math.max(0, ageMs - leadMs);

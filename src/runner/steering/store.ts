@@ -10,17 +10,17 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { lastListedSelection, lastSelection } from '../ledger/selection/selections.ts';
 import { storeAddition } from './additions.ts';
-import { appendRequest, type Appended, type Entry, type WritingPorts } from './log.ts';
-import type { KeptSet } from './rules/kept.ts';
+import { appendRequest, type Appended, type RequestEntry, type WritingPorts } from './log.ts';
+import type { ReusedSet } from './rules/reused-set.ts';
 import type { RequestState } from './rules/state.ts';
 
 const store = (
   ports: WritingPorts,
   epoch: string | null,
-  entry: (state: RequestState) => Entry,
+  entry: (state: RequestState) => RequestEntry,
   applied?: number,
 ): Promise<Appended> => {
-  const unlessRetired = (state: RequestState): Entry => {
+  const unlessRetired = (state: RequestState): RequestEntry => {
     const wanted = entry(state);
     if (state.retired !== true || wanted.request.kind === 'stop') return wanted;
     throw new FlockstepError(
@@ -124,7 +124,7 @@ export const storeAdd = async (
   ports: WritingPorts,
   epoch: string,
   items: readonly NewItem[],
-  options: AddOptions & { readonly kept?: KeptSet },
+  options: AddOptions & { readonly kept?: ReusedSet },
 ): Promise<Appended> => {
   const addition = await storeAddition(ports, epoch, items, options.kept);
   try {

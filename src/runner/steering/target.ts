@@ -17,7 +17,7 @@ import type { ShardLog } from '../ledger/shard/shard.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import type { AdditionsRun } from './additions.ts';
 import { RequestFollower } from './follower.ts';
-import { ledgerOpener } from './ledger-opener.ts';
+import { createLedgerOpener } from './ledger-opener.ts';
 import type { LogPorts } from './log.ts';
 
 export interface SteeredLedger {
@@ -85,7 +85,7 @@ interface Reading {
  * least up to its entry in `positions`. A write throws E_EVICTED once a later view has written to
  * the shard, because the masters of that view would not notice the change [P-247].
  */
-export const storedSelector = async (
+export const openStoredSelector = async (
   ports: LedgerPorts,
   { epoch, view }: Pick<View, 'epoch' | 'view'>,
   { positions = [], stored = new StoredLogs() }: Reading = {},
@@ -120,7 +120,7 @@ const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs):
   const job = await readJob(ports, epoch);
   if (!isLedgerDeferred(job)) return;
   const requests = new RequestFollower();
-  const opener = ledgerOpener(ports, requests);
+  const opener = createLedgerOpener(ports, requests);
   await opener.open(job, view);
   const { state } = requests.end;
   if (state.view !== view || !opener.isOpenIn(view)) return;
@@ -137,14 +137,14 @@ const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs):
  * Opens the stored ledger for applying requests. Returns null if the last run ended before
  * recording its view in every shard, because each transaction must belong to a view.
  */
-export const storedTarget = async (
+export const openStoredTarget = async (
   ports: LedgerPorts,
   view: View,
   results: SteeredLedger['results'],
   stored = new StoredLogs(),
 ): Promise<SteeredLedger | null> => {
   await openDeferred(ports, view, stored);
-  const selector = await storedSelector(ports, view, { stored });
+  const selector = await openStoredSelector(ports, view, { stored });
   if (selector.states.some((state) => state.view === 0)) return null;
   return {
     ports,

@@ -23,7 +23,7 @@ import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/rec
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { SimulatedDirectory } from './directory.ts';
-import { joinPath } from './files.ts';
+import { joinSimulatedPath } from './files.ts';
 import { readListed, SimulatedOutputFiles } from './output-files.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -108,7 +108,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     const { persist = <T>(step: () => Promise<T>): Promise<T> => step() } = share;
     // Retries reads that fail with a transient error, as host/inputs/files/reader.ts does during an
     // outage.
-    const outlast = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
+    const readWithRetry = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
       retryOutcome(persist, read, (found) =>
         found?.kind === 'refused' ? momentaryErrnoIn(found.text) : '',
       );
@@ -117,7 +117,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       share.listed?.(name);
       if (only !== undefined ? !only(name) : rankOfOrigin(name, size) !== rank) continue;
       await this.context.pass(`scan ${name}`);
-      const entry = await outlast(async () => {
+      const entry = await readWithRetry(async () => {
         let found = this.scanFile(name);
         // Imitates retryInputRead in host/fs/content.ts.
         for (let again = 0; again < 3 && found?.kind === 'refused'; again += 1)
@@ -230,10 +230,10 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
   private walk(directory: SimulatedDirectory, path: string): string[] {
     const found: string[] = [];
     const names = (directory.listFresh(path) ?? []).filter((name) => !name.startsWith('.'));
-    const folders = directory.directoriesAmong(path, names);
+    const subdirectories = directory.directoriesAmong(path, names);
     for (const name of names) {
-      const child = joinPath(path, name);
-      if (folders.has(name)) found.push(...this.walk(directory, child));
+      const child = joinSimulatedPath(path, name);
+      if (subdirectories.has(name)) found.push(...this.walk(directory, child));
       else found.push(child);
     }
     return found.sort();

@@ -27,7 +27,7 @@ import {
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
-import { joinPath, memoize, splitPath, type FileNode, type Node } from './files.ts';
+import { joinSimulatedPath, memoize, splitPath, type FileNode, type Node } from './files.ts';
 import { tornRead } from './torn-read.ts';
 import { decodeLine } from '../../coordinator/members/rules/register.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
@@ -75,7 +75,7 @@ export class SimulatedDirectory implements SharedDirectory {
     const parts = splitPath(path);
     if (path.startsWith('/') || parts.some((part) => part === '.' || part === '..'))
       throw new FlockstepError('E_INVARIANT', `${path} is not a path below the shared directory`);
-    return joinPath(this.root, ...parts);
+    return joinSimulatedPath(this.root, ...parts);
   });
   private temporaryCount = 0;
 
@@ -190,7 +190,7 @@ export class SimulatedDirectory implements SharedDirectory {
       this.requireParent(path, 'make-directory');
       files.makeDirectory(client, this.full(path), { durable });
     });
-    const keptFrames: string[] = [];
+    const retainedFrames: string[] = [];
     return {
       write: (frame, sequence) => {
         const name = `${path}/${sequence}.json`;
@@ -199,9 +199,9 @@ export class SimulatedDirectory implements SharedDirectory {
           const node = files.newFile(client, frame, { durable, path: name });
           if (!files.link(client, this.full(name), node, { durable }))
             throw this.context.storeFailure('EEXIST', 'trail-write', name);
-          keptFrames.push(this.full(name));
-          while (keptFrames.length > FRAME_FILES_KEPT)
-            files.unlink(client, keptFrames.shift() ?? '');
+          retainedFrames.push(this.full(name));
+          while (retainedFrames.length > FRAME_FILES_KEPT)
+            files.unlink(client, retainedFrames.shift() ?? '');
         });
       },
     };

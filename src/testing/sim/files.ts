@@ -11,13 +11,13 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { Faults } from './faults.ts';
-import { History, isSeenByAll, type Version } from './history.ts';
+import { VersionHistory, isSeenByAll, type Version } from './history.ts';
 import type { SeededRandom } from './random.ts';
 
 export interface FileNode {
   readonly kind: 'file';
   readonly inode: number;
-  readonly content: History<Uint8Array>;
+  readonly content: VersionHistory<Uint8Array>;
   /**
    * The line length if the file is a register (a master's state file, with two fixed-size lines),
    * otherwise null.
@@ -28,7 +28,7 @@ export interface FileNode {
 export interface DirectoryNode {
   readonly kind: 'directory';
   readonly inode: number;
-  readonly entries: Map<string, History<Node | null>>;
+  readonly entries: Map<string, VersionHistory<Node | null>>;
 }
 
 export type Node = FileNode | DirectoryNode;
@@ -66,7 +66,8 @@ export const memoize = <T>(compute: (text: string) => T): ((text: string) => T) 
 /** Memoized, because the same paths are looked up repeatedly. */
 const partsOf: (path: string) => readonly string[] = memoize(splitPath);
 
-export const joinPath = (...parts: string[]): string => parts.filter((part) => part).join('/');
+export const joinSimulatedPath = (...parts: string[]): string =>
+  parts.filter((part) => part).join('/');
 
 const parentOf = memoize((path): { parent: string; name: string } => {
   const parts = splitPath(path);
@@ -86,7 +87,7 @@ export class SimulatedFiles {
   private readonly random: SeededRandom;
   private readonly clock: { readonly now: number };
   private readonly negatives: NegativeEntries[];
-  private readonly unsynced: Set<History<unknown>>[];
+  private readonly unsynced: Set<VersionHistory<unknown>>[];
   private nextInode = 1_000;
 
   constructor(parts: {
@@ -194,7 +195,7 @@ export class SimulatedFiles {
     // The first version is empty and visible to all, so that other clients can read the file before
     // its content arrives.
     const first = this.version<Uint8Array>(EMPTY, { ...change, client: ADMINISTRATOR });
-    const content = new History(first);
+    const content = new VersionHistory(first);
     content.push(version);
     if (!options.durable) this.unsynced[client]?.add(content);
     return { kind: 'file', inode: this.nextInode++, content, registerCapacity: null };
@@ -247,9 +248,12 @@ export class SimulatedFiles {
   }
 
   /** Makes all versions so far survive a crash of their writer. */
-  sync(client: number, history: History<never> | History<Uint8Array> | History<Node | null>): void {
+  sync(
+    client: number,
+    history: VersionHistory<never> | VersionHistory<Uint8Array> | VersionHistory<Node | null>,
+  ): void {
     history.makeDurable();
-    this.unsynced[client]?.delete(history as History<unknown>);
+    this.unsynced[client]?.delete(history as VersionHistory<unknown>);
   }
 
   syncName(client: number, path: string): void {
@@ -356,13 +360,13 @@ export class SimulatedFiles {
       if (lost === undefined) continue;
       this.faults.note('lost at crash', `${dropped.length} changes`);
       if (lost.value instanceof Uint8Array)
-        this.keepPrefix(history as History<Uint8Array>, lost.value);
+        this.keepPrefix(history as VersionHistory<Uint8Array>, lost.value);
     }
     this.unsynced[client]?.clear();
   }
 
   /** Keeps a random prefix of the first lost write, which may have reached the disk in part. */
-  private keepPrefix(history: History<Uint8Array>, lost: Uint8Array): void {
+  private keepPrefix(history: VersionHistory<Uint8Array>, lost: Uint8Array): void {
     const before = history.latest.value;
     const end = this.random.below(lost.length + 1);
     const bytes = Uint8Array.from(before.length > end ? before : lost.subarray(0, end));
@@ -383,11 +387,13 @@ export class SimulatedFiles {
     const version = this.version(node, change);
     let entry = directory.entries.get(name);
     if (entry === undefined) {
-      entry = new History<Node | null>(this.version<Node | null>(null, administrator('names', '')));
+      entry = new VersionHistory<Node | null>(
+        this.version<Node | null>(null, administrator('names', '')),
+      );
       directory.entries.set(name, entry);
     }
     entry.push(version);
-    if (!change.durable) this.unsynced[change.client]?.add(entry as History<unknown>);
+    if (!change.durable) this.unsynced[change.client]?.add(entry as VersionHistory<unknown>);
   }
 
   private version<T>(value: T, change: Change): Version<T> {
@@ -445,7 +451,7 @@ export class SimulatedFiles {
   }
 
   /** Forgets a removed name once no client sees it. */
-  private purge(directory: DirectoryNode, name: string, entry: History<Node | null>): void {
+  private purge(directory: DirectoryNode, name: string, entry: VersionHistory<Node | null>): void {
     const { latest } = entry;
     if (latest.value === null && latest.durable && isSeenByAll(latest, this.clock.now))
       directory.entries.delete(name);

@@ -21,10 +21,10 @@ export interface Version<T> {
 export const isSeenByAll = ({ lateUntilMs }: Version<unknown>, nowMs: number): boolean =>
   lateUntilMs === null || Math.max(...lateUntilMs.values()) <= nowMs;
 
-const SUPERSEDED_KEPT = 2;
-const UNSYNCED_KEPT = 64;
+const SUPERSEDED_RETAINED = 2;
+const UNSYNCED_RETAINED = 64;
 
-export class History<T> {
+export class VersionHistory<T> {
   private versions: Version<T>[];
 
   constructor(first: Version<T>) {
@@ -96,10 +96,10 @@ export class History<T> {
       // writeback.
       Math.max(
         this.versions.findLastIndex((version) => version.durable || version.observed),
-        this.versions.length - UNSYNCED_KEPT,
+        this.versions.length - UNSYNCED_RETAINED,
       ),
     );
-    const first = Math.max(0, needed - SUPERSEDED_KEPT);
+    const first = Math.max(0, needed - SUPERSEDED_RETAINED);
     if (first > 0) this.versions.splice(0, first);
   }
 }

@@ -9,8 +9,8 @@ import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import type { SimulatedDirectory } from './directory.ts';
-import { joinPath, splitPath, type FileNode } from './files.ts';
-import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
+import { joinSimulatedPath, splitPath, type FileNode } from './files.ts';
+import { parseJournalGenerations, segmentsIn } from '../../base/records/journal-names.ts';
 
 const EMPTY = new Uint8Array(0);
 
@@ -38,7 +38,7 @@ class SimulatedSegment implements SegmentHandle {
   }
 
   async append(bytes: Uint8Array): Promise<void> {
-    const path = joinPath(this.place.path, this.leaf);
+    const path = joinSimulatedPath(this.place.path, this.leaf);
     const before = this.length;
     try {
       await this.context.perform('append', path, () => this.grow(bytes));
@@ -52,7 +52,7 @@ class SimulatedSegment implements SegmentHandle {
   }
 
   async sync(): Promise<void> {
-    await this.context.perform('sync', joinPath(this.place.path, this.leaf), () =>
+    await this.context.perform('sync', joinSimulatedPath(this.place.path, this.leaf), () =>
       this.context.files.sync(this.context.client, this.node.content),
     );
   }
@@ -60,9 +60,9 @@ class SimulatedSegment implements SegmentHandle {
   async name({ life, index }: SegmentName): Promise<void> {
     const { client, files } = this.context;
     const target = `${life}.${index}.ndjson`;
-    await this.context.perform('rename', joinPath(this.place.path, target), () => {
-      files.link(client, joinPath(this.place.full, target), this.node, { durable: false });
-      files.unlink(client, joinPath(this.place.full, this.leaf));
+    await this.context.perform('rename', joinSimulatedPath(this.place.path, target), () => {
+      files.link(client, joinSimulatedPath(this.place.full, target), this.node, { durable: false });
+      files.unlink(client, joinSimulatedPath(this.place.full, this.leaf));
     });
     this.leaf = target;
     this.isNamed = true;
@@ -70,7 +70,7 @@ class SimulatedSegment implements SegmentHandle {
 
   async close(): Promise<void> {
     if (!this.isNamed)
-      this.context.files.unlink(this.context.client, joinPath(this.place.full, this.leaf));
+      this.context.files.unlink(this.context.client, joinSimulatedPath(this.place.full, this.leaf));
   }
 
   private grow(bytes: Uint8Array): void {
@@ -110,7 +110,7 @@ export class SimulatedJournalFiles implements JournalFiles {
     this.context = context;
     this.directory = parts.directory;
     this.path = parts.path;
-    this.full = joinPath(parts.root, parts.path);
+    this.full = joinSimulatedPath(parts.root, parts.path);
   }
 
   async prepare(): Promise<void> {
@@ -120,7 +120,7 @@ export class SimulatedJournalFiles implements JournalFiles {
   }
 
   lives(): number[] {
-    return livesIn(this.names('lives'));
+    return parseJournalGenerations(this.names('lives'));
   }
 
   segments(): SegmentName[] {
@@ -148,7 +148,7 @@ export class SimulatedJournalFiles implements JournalFiles {
     const leaf = `.${name}-${this.count}-${this.context.scheduler.now}`;
     const node = await this.context.perform('write', `${this.path}/${leaf}`, () => {
       const made = files.newFile(client, EMPTY, { durable: false, path: leaf });
-      files.link(client, joinPath(this.full, leaf), made, { durable: false });
+      files.link(client, joinSimulatedPath(this.full, leaf), made, { durable: false });
       return made;
     });
     return new SimulatedSegment(this.context, { path: this.path, full: this.full }, node, leaf);
@@ -158,7 +158,7 @@ export class SimulatedJournalFiles implements JournalFiles {
     const { client, files } = this.context;
     await this.context.perform('sync-name', this.path, () => {
       for (const name of files.pristineNames(this.full) ?? [])
-        files.syncName(client, joinPath(this.full, name));
+        files.syncName(client, joinSimulatedPath(this.full, name));
     });
   }
 

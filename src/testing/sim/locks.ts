@@ -20,7 +20,7 @@ import type {
 } from '../../base/ports/locks.ts';
 import { SimulatedCrash, type ProcessContext } from './context.ts';
 import type { Faults, LockMode } from './faults.ts';
-import { joinPath, splitPath, type DirectoryNode, type FileNode } from './files.ts';
+import { joinSimulatedPath, splitPath, type DirectoryNode, type FileNode } from './files.ts';
 import { LOCK_KINDS, type LockKind } from '../../base/records/lock-kinds.ts';
 import { lockCallFailed } from '../../base/records/lock-texts.ts';
 
@@ -155,7 +155,7 @@ export class SimulatedLocks implements LockPort {
 
   async open(path: string, options: OpenLockOptions): Promise<LockDescriptor> {
     await this.context.pass(`open ${path}`);
-    const parts = splitPath(joinPath(this.root, path));
+    const parts = splitPath(joinSimulatedPath(this.root, path));
     const directory = this.context.files.lookup(this.context.client, parts.slice(0, -1).join('/'));
     if (directory?.kind !== 'directory') throw this.context.storeFailure('ENOENT', 'open', path);
     return this.openIn(directory, parts[parts.length - 1] as string, path, options);
@@ -163,10 +163,10 @@ export class SimulatedLocks implements LockPort {
 
   async anchor(path: string, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
     await this.context.pass(`anchor ${path}`);
-    const node = this.context.files.lookup(this.context.client, joinPath(this.root, path));
+    const node = this.context.files.lookup(this.context.client, joinSimulatedPath(this.root, path));
     if (node === null) throw this.context.storeFailure('ENOENT', 'anchor', path);
     if (node.kind !== 'directory') throw this.context.storeFailure('ENOTDIR', 'anchor', path);
-    const pathOf = (name: string): string => joinPath(path, name);
+    const pathOf = (name: string): string => joinSimulatedPath(path, name);
     return {
       identity: this.identityOf(node.inode),
       openLock: async (name) => {

@@ -19,7 +19,7 @@ import type {
 import { contentDigest } from '../../base/records/content.ts';
 import type { ProcessContext } from './context.ts';
 import { SimulatedDirectory } from './directory.ts';
-import { joinPath, splitPath, type FileNode, type Node } from './files.ts';
+import { joinSimulatedPath, splitPath, type FileNode, type Node } from './files.ts';
 
 const POLL_MS = 20;
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
@@ -88,11 +88,11 @@ export class SimulatedOutputFiles implements OutputFiles {
 
   async walk(path: string, entriesMax: number): Promise<TreeEntry[] | null> {
     await this.#context.pass(`walk ${path}`);
-    const namesBelow = (folder: string): string[] =>
-      (this.#directory.listFresh(joinPath(path, folder)) ?? [])
-        .map((leaf) => joinPath(folder, leaf))
+    const namesBelow = (subdirectory: string): string[] =>
+      (this.#directory.listFresh(joinSimulatedPath(path, subdirectory)) ?? [])
+        .map((leaf) => joinSimulatedPath(subdirectory, leaf))
         .flatMap((name) =>
-          this.#directory.isDirectory(joinPath(path, name)) ? namesBelow(name) : [name],
+          this.#directory.isDirectory(joinSimulatedPath(path, name)) ? namesBelow(name) : [name],
         );
     const names = namesBelow('').toSorted();
     if (names.length > entriesMax) return null;
@@ -285,6 +285,6 @@ export class SimulatedOutputFiles implements OutputFiles {
   }
 
   #full(path: string): string {
-    return joinPath(this.#root, path);
+    return joinSimulatedPath(this.#root, path);
   }
 }

@@ -12,7 +12,7 @@ const REQUESTS: Partial<Record<FileOperation, number>> = {
 };
 
 /** Load older than this is forgotten. No process lags this far behind another. */
-const KEPT_MS = 60_000;
+const RETENTION_MS = 60_000;
 const SWEEP_SIZE = 100_000;
 
 export class ServerLoad {
@@ -27,7 +27,7 @@ export class ServerLoad {
     this.answered.set(moment, (this.answered.get(moment) ?? 0) + requests);
     if (this.answered.size > SWEEP_SIZE)
       for (const known of this.answered.keys())
-        if (known < atMs - KEPT_MS) this.answered.delete(known);
+        if (known < atMs - RETENTION_MS) this.answered.delete(known);
     return Math.max(0, moment - atMs);
   }
 }

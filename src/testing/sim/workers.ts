@@ -7,7 +7,7 @@
  * hang, a result be delivered again later, or a worker ignore STOP.
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { digestOf } from '../../library/agent/completion.ts';
+import { streamDigestOf } from '../../library/agent/completion.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import type {
   Assignment,
@@ -66,7 +66,7 @@ interface Worker {
 const toBytes = (content: Uint8Array | string | undefined): Uint8Array =>
   typeof content === 'string' ? Buffer.from(content, 'utf8') : (content ?? new Uint8Array(0));
 
-const keptOf = (bytes: Uint8Array): string =>
+const headOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.subarray(0, STDOUT_KEPT_BYTES)).toString('base64');
 
 const tailOf = (bytes: Uint8Array): string =>
@@ -242,10 +242,10 @@ export class SimulatedWorkers implements WorkerPool {
       ...(execution.lackedMemory && { lackedMemory: true }),
       startError: execution.startError ?? null,
       durationMs: Math.round(this.context.scheduler.now - worker.startedMs),
-      stdout: digestOf(stdout),
-      stderr: digestOf(stderr),
-      stdoutBase64: keptOf(stdout),
-      stderrBase64: keptOf(stderr),
+      stdout: streamDigestOf(stdout),
+      stderr: streamDigestOf(stderr),
+      stdoutBase64: headOf(stdout),
+      stderrBase64: headOf(stderr),
       stdoutTailBase64: tailOf(stdout),
       stderrTailBase64: tailOf(stderr),
     };

@@ -1,6 +1,6 @@
 /** False retries: the number of one request with the work of another. */
 import assert from 'node:assert/strict';
-import { openCall, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { parseSealedCall, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { matchAnswer } from '../../../src/coordinator/rpc/rules/requester/match.ts';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -95,7 +95,7 @@ const sameWork: Row = {
       peer.as('alice', ['users'], 'host-z').text([session.header(0, 1), ...work]),
     ];
     // Keys of the whole envelope in another order.
-    const opened = openCall(texts[0] ?? '');
+    const opened = parseSealedCall(texts[0] ?? '');
     assert(opened.ok);
     const { digest: _digest, schema, epoch, steps, ...rest } = opened.value;
     texts.push(sealCall({ steps, ...rest, epoch, schema }));

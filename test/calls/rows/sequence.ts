@@ -1,6 +1,6 @@
 /** The sequence check. */
 import assert from 'node:assert/strict';
-import { STATUS, statusName, type Status } from '../../../src/coordinator/rpc/rules/status.ts';
+import { STATUS, statusName, type RpcStatus } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,
@@ -189,7 +189,7 @@ const position: Row = {
 };
 
 /** Faults in the order in which they are looked for, and how a request gets each. */
-const FAULTS: readonly (readonly [string, Status])[] = [
+const FAULTS: readonly (readonly [string, RpcStatus])[] = [
   ['session', STATUS.BADSESSION],
   ['operations', STATUS.TOO_MANY_OPS],
   ['size', STATUS.REQ_TOO_BIG],

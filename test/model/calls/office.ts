@@ -3,7 +3,7 @@
  * what may lie there, judged after every single change.
  */
 import assert from 'node:assert/strict';
-import { stemOf } from '../../../src/coordinator/rpc/folders.ts';
+import { stemOf } from '../../../src/coordinator/rpc/mail-directories.ts';
 import { OPENING_REPLIES_MAX } from '../../../src/coordinator/rpc/publisher.ts';
 import { parseMailName } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';

@@ -11,8 +11,11 @@ import {
   workDigestOf,
 } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { refusalWithdrawn } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
-import type { Answer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
-import { applyChanges, type Change } from '../../../src/coordinator/rpc/rules/replier/table.ts';
+import type { ReplierAnswer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
+import {
+  applyChanges,
+  type CallTableChange,
+} from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import { statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
 import { EPOCH, LIMITS, REPLIER, REQUESTER, reduce } from './replier-rules.ts';
@@ -54,7 +57,7 @@ export class Openings {
     this.#onMade = onMade;
   }
 
-  #control(step: string, args: object): Answer {
+  #control(step: string, args: object): ReplierAnswer {
     // The sender has taken its calls back, and the driver their refusals.
     for (const stray of this.stray) refusalWithdrawn(this.#world.state, REQUESTER, stray);
     this.stray.clear();
@@ -66,7 +69,7 @@ export class Openings {
     return admission.answer;
   }
 
-  #settle(answer: Answer): void {
+  #settle(answer: ReplierAnswer): void {
     if (answer.as === 'refusal') refusalWithdrawn(this.#world.state, REQUESTER, answer.name);
     for (const step of this.#world.settle(answer)) assert.fail(`control waits: ${step}`);
   }
@@ -132,7 +135,7 @@ export class Openings {
   }
 
   /** The commit of a creation is durable, whatever happens to its reply. */
-  #created(args: object, body: string, answer: Answer, before: readonly number[]): void {
+  #created(args: object, body: string, answer: ReplierAnswer, before: readonly number[]): void {
     this.#creation = (this.#creation + 1) >>> 0;
     this.#lastCreation = { args, body };
     const result = answer.reply.body?.results[0]?.result as { session?: string } | null;
@@ -142,7 +145,7 @@ export class Openings {
     assert.ok(!this.#given.has(session), 'an id is given once');
     this.#given.add(session);
     this.#onMade(session, before);
-    const placed = before.map((sequence, slot): Change => {
+    const placed = before.map((sequence, slot): CallTableChange => {
       const record = { sequence, state: 'free' as const, workDigest: '', body: '' };
       return { kind: 'slot', session, slot, record };
     });

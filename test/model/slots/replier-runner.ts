@@ -7,7 +7,7 @@ import { bodyText, mailNameText, sealCall } from '../../../src/coordinator/rpc/r
 import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
 import { expire } from '../../../src/coordinator/rpc/rules/replier/leases.ts';
 import { enforce, setTarget } from '../../../src/coordinator/rpc/rules/replier/resize.ts';
-import type { Answer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
+import type { ReplierAnswer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
 import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
 import {
@@ -310,7 +310,7 @@ export class Runner {
     for (const step of effective) this.#expected.set(markOf(request, step), 1);
   }
 
-  #published(answer: Answer): void {
+  #published(answer: ReplierAnswer): void {
     const { header, body } = answer.reply;
     if (answer.as !== 'reply' || header === null || body === null) return;
     const place = `${header.session}.${header.slot}.${header.sequence}`;

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { admit } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
 import {
-  applied,
+  recordApplied,
   feed,
   finish,
   nextStep,
@@ -18,8 +18,8 @@ import {
 } from '../../../src/coordinator/rpc/rules/replier/journal.ts';
 import { recover, restarted } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
 import {
-  type Admission,
-  type Answer,
+  type AdmissionDecision,
+  type ReplierAnswer,
   type ReplierRules,
   type ReplierState,
   type StepToRun,
@@ -29,7 +29,7 @@ import {
   applyChanges,
   emptyTable,
   type CallTable,
-  type Change,
+  type CallTableChange,
 } from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import { outcomeOf, REQUESTER, reduce, type Counts } from './replier-rules.ts';
 
@@ -76,7 +76,7 @@ export class ReplierWorld {
   crashes = 0;
   readonly reached = new Set<string>();
   readonly sabotage: Sabotage;
-  onPublish: (answer: Answer) => void = () => undefined;
+  onPublish: (answer: ReplierAnswer) => void = () => undefined;
   onDurable: (point: Point) => void = () => undefined;
   #position = JOURNAL_START;
 
@@ -95,16 +95,16 @@ export class ReplierWorld {
     throw new Crash(`${moment} ${point}`);
   }
 
-  #durableOf(changes: readonly Change[]): readonly Change[] {
+  #durableOf(changes: readonly CallTableChange[]): readonly CallTableChange[] {
     if (this.sabotage !== 'only kept replies are durable') return changes;
     return changes.filter((change) => change.kind !== 'slot' || change.record.state !== 'uncached');
   }
 
-  commit(given: readonly Change[], point: Point): void {
+  commit(given: readonly CallTableChange[], point: Point): void {
     const changes = this.#durableOf(given);
     if (changes.length === 0) return;
     if (this.sabotage === 'slot and effect in two commits' && point === 'commit') {
-      const isSlot = ({ kind }: Change): boolean => kind === 'slot';
+      const isSlot = ({ kind }: CallTableChange): boolean => kind === 'slot';
       const effects = changes.filter((change) => !isSlot(change));
       if (effects.length > 0 && effects.length < changes.length) {
         this.#append(effects, point);
@@ -124,7 +124,7 @@ export class ReplierWorld {
     this.#at(point, 'after');
   }
 
-  #append(changes: readonly Change[], point: Point): void {
+  #append(changes: readonly CallTableChange[], point: Point): void {
     const next = commitLine(this.#position, changes);
     this.lines.push(next.line);
     this.#position = next.position;
@@ -140,14 +140,14 @@ export class ReplierWorld {
     this.#at('compact', 'after');
   }
 
-  admit(name: string, text: string): Admission {
+  admit(name: string, text: string): AdmissionDecision {
     const bytes = Buffer.byteLength(text);
     const mail = { kind: 'text' as const, text, bytes };
     return admit(this.state, { from: REQUESTER, name, mail }, this.nowMs);
   }
 
   /** Takes an admitted request to its end; pauses where the rules of the driver let it wait. */
-  *execute(admission: Extract<Admission, { kind: 'execute' }>): Work {
+  *execute(admission: Extract<AdmissionDecision, { kind: 'execute' }>): Work {
     const { state } = this;
     const { run, intent } = admission;
     this.commit(intent, 'intent');
@@ -173,7 +173,7 @@ export class ReplierWorld {
     return step.procedure === 'count' || step.procedure === 'mark' ? { mark: step.mark } : null;
   }
 
-  *settle(answer: Answer): Work {
+  *settle(answer: ReplierAnswer): Work {
     if (this.sabotage === 'publishes before the commit') this.publish(answer);
     this.commit(answer.changes, 'commit');
     for (const change of answer.changes) {
@@ -189,10 +189,10 @@ export class ReplierWorld {
     if (this.sabotage === 'redo does not ask for the mark' || !this.marked.has(mark))
       this.marked.set(mark, (this.marked.get(mark) ?? 0) + 1);
     this.#at(apply, 'after');
-    this.commit(applied(this.state, mark), thenCommit);
+    this.commit(recordApplied(this.state, mark), thenCommit);
   }
 
-  publish(answer: Answer): void {
+  publish(answer: ReplierAnswer): void {
     this.#at('publish', 'before');
     this.onPublish(answer);
     this.#at('publish', 'after');

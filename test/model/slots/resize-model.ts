@@ -5,9 +5,9 @@
  */
 import {
   FREE_SLOT,
-  judge,
+  evaluateSlotRequest,
   type SlotRecord,
-} from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+} from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import { statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Model, Move } from './search.ts';
 import { LIMITS } from './restart-world.ts';
@@ -239,7 +239,7 @@ const answered = (world: ResizeWorld, call: Call, tells: boolean): Partial<Resiz
 
 const pick = (variant: ResizeVariant, world: ResizeWorld, call: Call, add: Add): void => {
   const action = `pick ${call.slot}.${call.sequence}.${call.issue}`;
-  const verdict = judge(
+  const verdict = evaluateSlotRequest(
     world.records[call.slot] ?? null,
     { ...LIMITS, slots: 2, enforcedHighest: world.enforced },
     {

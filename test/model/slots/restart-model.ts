@@ -3,7 +3,7 @@
  * crashes between any two durable acts, lost files, and files that come back. Written from the rules
  * alone; the verdict on each request is the product's own.
  */
-import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import { successor } from '../../../src/coordinator/rpc/rules/sequence.ts';
 import { statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Model } from './search.ts';

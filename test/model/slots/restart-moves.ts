@@ -1,5 +1,5 @@
 /** What the requester's and the replier's moves of the model of one slot share. */
-import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import type { Move } from './search.ts';
 import {
   sessionOf,

@@ -1,11 +1,11 @@
 /** The variants of the model of one slot: ours and other sound ones, and one for each known mistake. */
-import { judge } from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+import { evaluateSlotRequest } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import { successor } from '../../../src/coordinator/rpc/rules/sequence.ts';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Budget, Judged, PlanStep, Situation, Variant } from './restart-world.ts';
 
 const product = ({ record, limits, request }: Situation): Judged => ({
-  verdict: judge(record, limits, request),
+  verdict: evaluateSlotRequest(record, limits, request),
 });
 
 const budget: Budget = {

@@ -7,7 +7,7 @@ import type {
   SlotRecord,
   SlotRequest,
   SlotDecision,
-} from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+} from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 
 /** One durable act of the replier for a request, or the end of its publishing. */
 export type PlanStep =

@@ -4,7 +4,7 @@
  */
 import type * as fc from 'fast-check';
 import { recover } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
-import type { CallTable, Reducer } from '../../../src/coordinator/rpc/rules/replier/table.ts';
+import type { CallTable, EffectReducer } from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import type { JournalPort } from '../../../src/base/ports/journal.ts';
 import type {
   Announcement,
@@ -129,7 +129,7 @@ export class ScheduledJournal implements JournalPort {
   }
 
   /** What a crash would leave now. */
-  tableOf(reduce: Reducer): CallTable {
+  tableOf(reduce: EffectReducer): CallTable {
     const recovery = recover({ lines: this.#durable, isCut: false }, { life: 9, reduce });
     if (recovery.kind !== 'recovered') throw new Error(recovery.reason);
     return recovery.table;

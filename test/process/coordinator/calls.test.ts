@@ -9,8 +9,12 @@ import { RealDirectory } from '../../../src/host/fs/directory.ts';
 import { RealClock } from '../../../src/host/process/clock.ts';
 import { realRandom } from '../../../src/host/process/random.ts';
 import { Requester } from '../../../src/coordinator/rpc/requester.ts';
-import { isVerified, signed } from '../../../src/coordinator/rpc/rules/authentication.ts';
-import { openCall, openReply, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { isVerified, signEnvelope } from '../../../src/coordinator/rpc/rules/authentication.ts';
+import {
+  parseSealedCall,
+  parseSealedReply,
+  sealCall,
+} from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { AUTH, REJECT } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { CallResult, ResumedCallTold } from '../../../src/coordinator/rpc/service.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
@@ -215,7 +219,7 @@ const refusalOf = async (run: Run, text: string): Promise<Reply> => {
     const refusal = mail.announced().find((each) => each.kind === 'refusal' && each.name === name);
     const reading = refusal === undefined ? null : mail.read(refusal, 1 << 20);
     if (reading?.kind === 'text') {
-      const opened = openReply(reading.text);
+      const opened = parseSealedReply(reading.text);
       assert.ok(opened.ok, reading.text);
       await mail.withdraw('rank-0', 'call', name);
       return opened.value;
@@ -238,7 +242,7 @@ test('a process outside the view: with the right key it is answered, without it 
     const intruder = requesterOf(run, wrong, mail);
     const post = mail.post.bind(mail);
     mail.post = (to, kind, name, text) => {
-      const opened = openCall(text);
+      const opened = parseSealedCall(text);
       if (opened.ok) sent ??= opened.value;
       return post(to, kind, name, text);
     };
@@ -256,7 +260,7 @@ test('a process outside the view: with the right key it is answered, without it 
     });
     assert.ok(isVerified(refusal, key));
     const principal = { flavor: 1, body: { machine: '', id: 'rank-1', groups: [] } };
-    const posing = signed({ ...body, credential: principal }, key);
+    const posing = signEnvelope({ ...body, credential: principal }, key);
     assert.equal((await refusalOf(run, sealCall(posing))).denied?.authentication, AUTH.TOOWEAK);
   }
   assert.deepEqual(run.marks(), ['echo'], 'nothing else was executed');

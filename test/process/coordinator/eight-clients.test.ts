@@ -21,7 +21,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount, type CountingMount } from '../../../bench/counting-mount.ts';
-import { paceFor } from '../../../src/coordinator/members/rules/pace.ts';
+import { memberIntervalsFor } from '../../../src/coordinator/members/rules/intervals.ts';
 import { bindfsMissing } from '../../support/mounts.ts';
 import { cliArgv, publishedResults, start, type Started } from '../targets/support.ts';
 import { SerialQueue } from '../../../src/base/async/queues.ts';
@@ -34,7 +34,7 @@ import { untilListed } from '../../support/listed.ts';
 const SIZES = isLong ? [3, 8, 16] : [8];
 const TTL_S = isLong ? 30 : 12;
 const RENEW_S = isLong ? 60 : 0;
-const BEAT_S = paceFor(1000 * TTL_S, false).beatMs / 1000;
+const BEAT_S = memberIntervalsFor(1000 * TTL_S, false).beatMs / 1000;
 const ITEMS_EACH = isLong ? 500 : 10;
 /** The end of a bag is not what an item costs. */
 const COUNTED_PART = 0.9;

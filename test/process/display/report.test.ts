@@ -4,8 +4,8 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
-import { packedReport } from '../../../src/display/html/columns.ts';
-import { pageOf } from '../../../src/display/html/page.ts';
+import { packReport } from '../../../src/display/html/columns.ts';
+import { renderReportPage } from '../../../src/display/html/page.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import { openBrowser, openReport } from '../../support/browser.ts';
@@ -170,9 +170,9 @@ test(
       state: 'finished',
     } as const;
     const reported = { events: () => [], commands: [], machines: [], proof: '' };
-    const data = packedReport({ ...facts, ...reported, results: manyResults() });
+    const data = packReport({ ...facts, ...reported, results: manyResults() });
     const page = readFileSync(join(repository, 'dist/src/report/page.html'), 'utf8');
-    const text = await pageOf(page, data);
+    const text = await renderReportPage(page, data);
     assert.ok(text.length < 5_000_000, `${text.length} bytes`);
     writeFileSync(file, text);
     const { page: tab } = await show(t, file);

@@ -8,7 +8,10 @@ import {
   JOURNAL_START,
   snapshotLine,
 } from '../../../src/coordinator/rpc/rules/replier/journal.ts';
-import { emptyTable, type Change } from '../../../src/coordinator/rpc/rules/replier/table.ts';
+import {
+  emptyTable,
+  type CallTableChange,
+} from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import { postedLine, settledLine } from '../../../src/coordinator/rpc/rules/requester/outbox.ts';
 import { sealRecord, sealText } from '../../../src/base/records/envelope.ts';
 import { CALL_LIFE } from '../../../src/base/records/generated/call-life.ts';
@@ -26,7 +29,7 @@ const segment = (context: TestContext, lines: readonly string[], end = '\n'): st
 
 describe('journals of calls', () => {
   const session = sessionOf(1, 1);
-  const changes: Change[][] = [
+  const changes: CallTableChange[][] = [
     [
       { kind: 'client', client: { ...clientOf(1), confirmed: true } },
       { kind: 'session', record: session },
@@ -35,7 +38,7 @@ describe('journals of calls', () => {
     [{ kind: 'slot', session: session.session, slot: 1, record: slotOf(1) }],
     [{ kind: 'effect', procedure: 'sum', effect: { add: 1 } }],
   ];
-  const linesOf = (history: readonly Change[][]): string[] => {
+  const linesOf = (history: readonly CallTableChange[][]): string[] => {
     let position = JOURNAL_START;
     return history.map((each) => {
       const made = commitLine(position, each);

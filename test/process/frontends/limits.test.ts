@@ -5,26 +5,32 @@ import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { addedThreads } from '../../../src/host/process/thread-pool.ts';
-import { whyTooLow } from '../../../src/jobs/site/process-limits.ts';
+import { validateProcessLimits } from '../../../src/jobs/site/process-limits.ts';
 import { golden } from '../../support/golden.ts';
 import { makeFixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 
 test('the required limits grow with the number of masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
-  assert.equal(whyTooLow({ masters: 64, workers: 64 }, plenty), '');
+  assert.equal(validateProcessLimits({ masters: 64, workers: 64 }, plenty), '');
   const one = { masters: 1, workers: 1 };
-  assert.equal(whyTooLow(one, { files: 256, processes: 100 }), '');
+  assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), '');
   assert.match(
-    whyTooLow(one, { ...plenty, files: 64 }),
+    validateProcessLimits(one, { ...plenty, files: 64 }),
     /only 64 files .* need 96 \(ulimit -n 96\)/,
   );
-  assert.match(whyTooLow({ masters: 1, workers: 64 }, { ...plenty, files: 256 }), /ulimit -n 416/);
-  golden(t, whyTooLow(one, { ...plenty, processes: 20 }));
-  assert.match(whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }), /4 masters/);
+  assert.match(
+    validateProcessLimits({ masters: 1, workers: 64 }, { ...plenty, files: 256 }),
+    /ulimit -n 416/,
+  );
+  golden(t, validateProcessLimits(one, { ...plenty, processes: 20 }));
+  assert.match(
+    validateProcessLimits({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }),
+    /4 masters/,
+  );
   const threads = 4 * (37 + addedThreads(4));
   for (const processes of [threads - 1, threads]) {
-    const why = whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes });
+    const why = validateProcessLimits({ masters: 4, workers: 1 }, { ...plenty, processes });
     assert.equal(why === '', processes === threads, 'the thread pools of the masters count');
   }
 });

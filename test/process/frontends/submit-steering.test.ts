@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { awaitEnd } from '../../../src/library/api/status/wait.ts';
+import { waitForJob } from '../../../src/library/api/status/wait.ts';
 import { inLongForm } from '../../support/long.ts';
 import { withRequestFault } from '../steering-helpers.ts';
 import { setUp, type SubmitFixture } from '../submit-fixture.ts';
@@ -141,7 +141,7 @@ test('a paused job gives back all its nodes without using up replacements, and r
   // `wait` shows a status only if it has found that the job goes on.
   const shown = new AbortController();
   const waiter = { onStatus: () => shown.abort(), signal: shown.signal };
-  await assert.rejects(awaitEnd(join(fixture.root, 'flockstep-out/.flockstep'), waiter), {
+  await assert.rejects(waitForJob(join(fixture.root, 'flockstep-out/.flockstep'), waiter), {
     name: 'AbortError',
   });
   assert.match((await call('flockstep resume')).stdout, /2 batch jobs submitted/);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { StatusFollower } from '../../../src/library/api/status/follower.ts';
-import { awaitEnd } from '../../../src/library/api/status/wait.ts';
+import { waitForJob } from '../../../src/library/api/status/wait.ts';
 import { steeredJob } from '../steering-helpers.ts';
 
 test('wait goes on after it has found a master silent twice in a row, within its TTL', async (t) => {
@@ -23,7 +23,7 @@ test('wait goes on after it has found a master silent twice in a row, within its
     judgements = 0;
   };
   try {
-    const ended = awaitEnd(join(job.path, 'flockstep-out/.flockstep'), {
+    const ended = waitForJob(join(job.path, 'flockstep-out/.flockstep'), {
       signal: enough.signal,
       onStatus,
     });

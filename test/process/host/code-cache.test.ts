@@ -5,11 +5,11 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import {
-  openFolder,
+  openCacheDirectory,
   readCode,
   removeOldFiles,
   writeCode,
-} from '../../../src/host/loader/code-folder.ts';
+} from '../../../src/host/loader/cache-directory.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import {
   capture,
@@ -172,11 +172,11 @@ test('a file that is truncated, renamed, open to others or a link is not read', 
 test('a folder that others can read or replace, or a link, is not used', async (t) => {
   const { cwd, folder, run, files } = makeSite(t);
   fs.chmodSync(cwd, 0o777);
-  assert.equal(openFolder(cwd), null);
+  assert.equal(openCacheDirectory(cwd), null);
   fs.chmodSync(cwd, 0o1777);
-  assert.equal(openFolder(cwd), folder);
+  assert.equal(openCacheDirectory(cwd), folder);
   fs.chmodSync(folder, 0o750);
-  assert.equal(openFolder(cwd), null);
+  assert.equal(openCacheDirectory(cwd), null);
   fs.rmdirSync(folder);
   fs.symlinkSync(fs.mkdtempSync(join(cwd, 'target-')), folder);
   assert.equal(await run(), 'compiled 1');

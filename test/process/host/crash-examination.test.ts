@@ -18,17 +18,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
-import { titleOf, type Diagnosis } from '../../../src/base/records/exploration/bugs.ts';
+import { bugTitleOf, type CrashDiagnosis } from '../../../src/base/records/exploration/bugs.ts';
 import type { CoverageBuild } from '../../../src/base/records/exploration/options.ts';
 import { BatchExaminer } from '../../../src/host/fuzzing/crashes/batch.ts';
-import { causeOf } from '../../../src/host/fuzzing/crashes/cause.ts';
-import { Examiner } from '../../../src/host/fuzzing/crashes/examine.ts';
+import { classifyCrash } from '../../../src/host/fuzzing/crashes/cause.ts';
+import { CrashExaminer } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { shellWord, reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { minimize } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { Processes } from '../../../src/host/fuzzing/crashes/processes.ts';
 import { withSanitizerBuild } from '../../../src/host/fuzzing/crashes/sanitizer-build.ts';
 import { findSymbolizers, Symbolizer } from '../../../src/host/fuzzing/crashes/symbolizer.ts';
-import { Target } from '../../../src/host/fuzzing/crashes/target.ts';
+import { TargetRunner } from '../../../src/host/fuzzing/crashes/target.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { flockstep, makeFixture } from '../cli-helpers.ts';
@@ -85,15 +85,15 @@ const buildOf = (argv: string[], more: Partial<CoverageBuild> = {}): CoverageBui
   ...more,
 });
 
-const diagnosisOf = async (build: CoverageBuild, text: string): Promise<Diagnosis> => {
+const diagnosisOf = async (build: CoverageBuild, text: string): Promise<CrashDiagnosis> => {
   const found = await examine(build, fileWith(text), fresh());
   return found === 'unreproduced' ? { type: found, frames: [] } : found;
 };
 const title = async (build: CoverageBuild, text = ''): Promise<string> =>
-  titleOf(await diagnosisOf(build, text));
+  bugTitleOf(await diagnosisOf(build, text));
 
 test('each crash has its own whole report, from one session of gdb', { skip }, async () => {
-  const examiner = new Examiner(buildOf([plain()]), fresh(), new Processes());
+  const examiner = new CrashExaminer(buildOf([plain()]), fresh(), new Processes());
   const titles: string[] = [];
   const sessions = new Set<number>();
   try {
@@ -102,7 +102,7 @@ test('each crash has its own whole report, from one session of gdb', { skip }, a
       const report = readFileSync(diagnosis.report?.path ?? '');
       assert.equal(diagnosis.report?.content, hash('sha256', report));
       assert.match(report.toString(), /^gdb: SIG.*errors\.c:\d+$/ms);
-      titles.push(titleOf(diagnosis));
+      titles.push(bugTitleOf(diagnosis));
       for (const pid of processesWith(plain())) sessions.add(pid);
     }
   } finally {
@@ -135,7 +135,7 @@ test('the sanitizer build comes first, but its leak hides no crash', { skip }, a
   const variables = ['ASAN_OPTIONS=detect_leaks=1:log_path=/none:symbolize=0:exitcode=0'];
   const build = buildOf([plain(), '@@'], { sanitizerArgv, variables });
   const found = await diagnosisOf(build, 'u');
-  assert.equal(titleOf(found), 'heap-use-after-free in use_freed (errors.c:14)');
+  assert.equal(bugTitleOf(found), 'heap-use-after-free in use_freed (errors.c:14)');
   assert.equal(found.isOfSanitizerBuild, true);
   assert.match(readFileSync(found.report?.path ?? '', 'utf8'), /freed by.* in release /s);
   assert.equal(await title(build, 'i1'), 'signed-integer-overflow in parse (errors.c:43)');
@@ -150,11 +150,11 @@ const causeWith = async (tools: string[], program: string, text: string): Promis
   const copy = join(mkdtempSync(`${root}/`), 'app');
   copyFileSync(program, copy);
   const processes = new Processes();
-  const target = new Target(buildOf([copy, '@@']), false, fresh(), processes);
+  const target = new TargetRunner(buildOf([copy, '@@']), false, fresh(), processes);
   const run = await target.run(fileWith(text));
   await target.close();
-  const report = await new Symbolizer(processes, tools).symbolized(run.report);
-  const { type, frames } = causeOf({ report, messages: run.messages, ending: '' });
+  const report = await new Symbolizer(processes, tools).symbolize(run.report);
+  const { type, frames } = classifyCrash({ report, messages: run.messages, ending: '' });
   return [type, ...frames.map((frame) => frame.function)].join(' ');
 };
 
@@ -204,7 +204,7 @@ test('a stored crash is tried with its own variables, and then with those of the
   t.after(() => delete process.env['MALLOC_PERTURB_']);
   const variables = ['MALLOC_PERTURB_=7'];
   const program = script('[ "$(cat)" != "$MALLOC_PERTURB_" ] || kill -KILL $$');
-  const examiner = new Examiner(buildOf([program], { variables }), fresh(), new Processes());
+  const examiner = new CrashExaminer(buildOf([program], { variables }), fresh(), new Processes());
   t.after(() => examiner.close());
   const crashesWith = async (text: string, former: string[]) =>
     (await examiner.examine(fileWith(text), former)).examined?.diagnosis.variables;
@@ -312,7 +312,7 @@ test('a report is found in a directory with both kinds of quotes', { skip }, asy
   const build = buildOf([asan(), '@@']);
   const diagnosis = await examine(build, fileWith('d'), directory);
   assert.ok(typeof diagnosis === 'object' && diagnosis.frames.length > 0);
-  assert.equal(titleOf(diagnosis), titleOf(await diagnosisOf(build, 'd')));
+  assert.equal(bugTitleOf(diagnosis), bugTitleOf(await diagnosisOf(build, 'd')));
 });
 
 test('an examined program ends when its master is killed', async (t) => {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { openCoverageBuild } from '../../../src/host/fuzzing/coverage/coverage-build.ts';
-import { warningsOfHiddenBuilds } from '../../../src/host/fuzzing/coverage/hidden-builds.ts';
+import { checkForScriptBuilds } from '../../../src/host/fuzzing/coverage/hidden-builds.ts';
 import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
@@ -221,9 +221,9 @@ test(
     assert.deepEqual(others, []);
     const openBehindEnv = () => openCoverageBuild(['env', 'A=b', job.path('build'), '@@'], 60_000);
     const before = await openBehindEnv();
-    assert.deepEqual(await warningsOfHiddenBuilds(before), []);
+    assert.deepEqual(await checkForScriptBuilds(before), []);
     const interpreted = { ...before, sanitizerArgv: ['/bin/sh', job.path('cover')] };
-    assert.match((await warningsOfHiddenBuilds(interpreted)).join(), /^--sanitizer-build: /);
+    assert.match((await checkForScriptBuilds(interpreted)).join(), /^--sanitizer-build: /);
     fs.appendFileSync(job.path('build'), 'rebuilt');
     assert.notEqual((await openBehindEnv()).digest, before.digest);
   },

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isListed } from '../../../src/host/doctor/locks.ts';
+import { isInProcLocks } from '../../../src/host/doctor/locks.ts';
 import { imitateSlurm } from '../imitated-slurm.ts';
 import { command } from '../../support/command.ts';
 import { linesIn, temporaryDirectory } from '../../support/fs.ts';
@@ -31,5 +31,5 @@ test('submit queues a job in a directory with a large inode number', async (cont
 
 test('doctor finds the lock of a file with a large inode number', () => {
   const listing = '1: FLOCK  ADVISORY  WRITE 7 00:01:18446744073709551615 0 EOF';
-  assert.ok(isListed(listing, { device: 1n, inode: -1n }));
+  assert.ok(isInProcLocks(listing, { device: 1n, inode: -1n }));
 });

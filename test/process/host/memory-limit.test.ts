@@ -11,7 +11,7 @@ import { settingsOf } from '../../../src/library/options/settings.ts';
 import { bugsOf } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
-import { familyOf, type Diagnosis } from '../../../src/base/records/exploration/bugs.ts';
+import { familyOf, type CrashDiagnosis } from '../../../src/base/records/exploration/bugs.ts';
 import type { CoverageBuild } from '../../../src/base/records/exploration/options.ts';
 import { placementOf } from '../../../src/jobs/site/launcher.ts';
 import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
@@ -120,9 +120,9 @@ for (const kind of ['plain', 'asan'] as const) {
   const lacks = skip || (kind === 'plain' && missingPrograms({ gdb: 'gdb' }));
   test(`two places that take too much are two bugs (${kind})`, { skip: lacks }, async (t) => {
     const files = await measure(t, buildOf(kind), ['Table', 'List']);
-    const [table, list] = files.map(({ examination }) => examination as Diagnosis);
+    const [table, list] = files.map(({ examination }) => examination as CrashDiagnosis);
     assert.deepEqual(
-      [table, list].map((each) => familyOf(each as Diagnosis)),
+      [table, list].map((each) => familyOf(each as CrashDiagnosis)),
       ['grow_table', 'grow_list'].map((name) => `["out-of-memory","${name}","run","main"]`),
     );
     const report = readFileSync(table?.report?.path ?? '', 'utf8');
@@ -154,13 +154,13 @@ test('a run in which ASan has given no stack is repeated', { skip }, async (t) =
   writeFileSync(`${directory}/app`, script, { mode: 0o755 });
   const build = { ...buildOf('asan'), argv: [`${directory}/app`, '@@'] };
   const diagnosis = await examine(build, inputOf(t, 'List'), scratchDirectory(t));
-  assert.equal(familyOf(diagnosis as Diagnosis), '["out-of-memory","grow_list","run","main"]');
+  assert.equal(familyOf(diagnosis as CrashDiagnosis), '["out-of-memory","grow_list","run","main"]');
 });
 
 test('only the coverage build decides whether a crash is out of memory', { skip }, async (t) => {
   const build = { ...buildOf('plain'), sanitizerArgv: [program('asan'), '@@'] };
   const diagnosis = await examine(build, inputOf(t, 'Quarantined blocks'), scratchDirectory(t));
-  assert.equal((diagnosis as Diagnosis).type, 'SIGABRT');
+  assert.equal((diagnosis as CrashDiagnosis).type, 'SIGABRT');
 });
 
 /** A job with these seeds, and `./executor` with this script. */

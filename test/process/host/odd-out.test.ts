@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { collect, CollectionBudget } from '../../../src/host/fs/collect.ts';
+import { removeWithinBudget, CollectionBudget } from '../../../src/host/fs/collect.ts';
 import { command } from '../../support/command.ts';
 import { makeFixture, reportIn, waitUntil, type Fixture } from '../cli-helpers.ts';
 
@@ -78,7 +78,7 @@ test('collecting removes a tree of any depth, also in several parts', async (t) 
   const statuses: number[] = [];
   while (statuses.length < 9 && statuses.at(-1) !== 0) {
     const budget = new CollectionBudget({ filesMax: 25, secondsMax: 60 }, () => 0);
-    await collect(root, budget);
+    await removeWithinBudget(root, budget);
     statuses.push(budget.exitCode);
   }
   assert.deepEqual(statuses, [68, 68, 0]);

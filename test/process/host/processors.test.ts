@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Neighbours } from '../../../src/host/workers/neighbours.ts';
-import { Pinning, allowedProcessors, tasksetHere } from '../../../src/host/workers/pinning.ts';
+import { Pinning, allowedCpus, locateTaskset } from '../../../src/host/workers/pinning.ts';
 import { threadVariables } from '../../../src/host/workers/thread-variables.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { waitUntil } from '../../support/wait.ts';
@@ -54,8 +54,8 @@ test('on an imitated host, small commands get different cores and large ones who
     const core = Number(/cpu(\d+)/.exec(path)?.[1]) % 4;
     return path.endsWith('online') ? '0-6\n' : `${core},${core + 4}\n`;
   };
-  assert.deepEqual(allowedProcessors(true, read), [0, 1, 4, 5, 6]);
-  assert.deepEqual(allowedProcessors(false, read), [0, 4, 1, 5, 6]);
+  assert.deepEqual(allowedCpus(true, read), [0, 1, 4, 5, 6]);
+  assert.deepEqual(allowedCpus(false, read), [0, 4, 1, 5, 6]);
 });
 
 test('pooled processors are taken all at once, and lent to one command at a time', () => {
@@ -73,7 +73,7 @@ test(
   { skip },
   async (t) => {
     const place = temporaryDirectory(t);
-    const pin = { program: tasksetHere(undefined), all: allowedProcessors(true).slice(0, 2) };
+    const pin = { program: locateTaskset(undefined), all: allowedCpus(true).slice(0, 2) };
     const neighbours = (): Neighbours => new Neighbours([place]);
     const resources = { job: 'job', command: ['sh'], cpus: 1, pin, neighbours };
     const first = await startPool(t, { starter: 'python', resources });
@@ -91,7 +91,7 @@ test(
 );
 
 test('--pin stays within the affinity of the master', { skip }, async (t) => {
-  const last = allowedProcessors(true).at(-1);
+  const last = allowedCpus(true).at(-1);
   const options = { cwd: temporaryDirectory(t), before: `taskset -pc ${last} $$ >/dev/null` };
   const words = ['--quiet', '--print', '--pin', '--', ...shell(AFFINITY), ':::', 'a', 'b'];
   const ended = await flockstep(t, ['run', '--workers', '2', ...words], options).ended;
@@ -116,7 +116,7 @@ test(
   { skip },
   async (t) => {
     const cwd = temporaryDirectory(t);
-    const before = `taskset -pc ${allowedProcessors(true).slice(0, 2).join(',')} $$ >/dev/null`;
+    const before = `taskset -pc ${allowedCpus(true).slice(0, 2).join(',')} $$ >/dev/null`;
     const run = (output: string, script: string) => {
       const flags = ['--quiet', '--pin', '--workers', '2', '--output', output];
       return flockstep(t, ['run', ...flags, '--', ...shell(script), ':::', 'a'], { cwd, before });

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { digestOf, ExportGuard } from '../../../src/jobs/export/guard.ts';
+import { exportDigestOf, ExportGuard } from '../../../src/jobs/export/guard.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
 import { command } from '../../support/command.ts';
 import { bindfsMissing, MountFixture } from '../../support/mounts.ts';
@@ -273,7 +273,7 @@ test('a file that grows while it is compared belongs to the user', async (t) => 
   const bytes = Buffer.from('result\n');
   await tree.put('f', { bytes });
   const guard = new ExportGuard(tree, [
-    { item: '', of: '', paths: ['f'], digests: [digestOf({ bytes })] },
+    { item: '', of: '', paths: ['f'], digests: [exportDigestOf({ bytes })] },
   ]);
   // A client with cached attributes shows the old size until the file has been read.
   const cached = tree.statusOf('f');

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { isCollection, type Collection } from '../../../src/base/records/generated/collection.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { CollectionBudget, collect } from '../../../src/host/fs/collect.ts';
+import { CollectionBudget, removeWithinBudget } from '../../../src/host/fs/collect.ts';
 import { golden } from '../../support/golden.ts';
 import {
   flockstep,
@@ -130,7 +130,7 @@ test('a master that stalls beyond the TTL of its job runs the item again, and it
   await waitUntil(() => processFacts(running.child.pid ?? 0).state === 'stopped', 'the stop');
   const { ports } = await openJob(join(fixture.output, '.flockstep'), 'status');
   const clock = skippingClock();
-  await survey({ ...ports, clock, output: null, removeTree: collect }, null);
+  await survey({ ...ports, clock, output: null, removeTree: removeWithinBudget }, null);
   const collected = await command(['gc', fixture.output, '--yes']);
   const stages = treeOf(join(fixture.output, '.flockstep-stage'));
   running.child.kill('SIGCONT');
@@ -249,9 +249,9 @@ test('gc reports what it cannot remove, continues, and exits 66', async (t) => {
   const { path } = makeFixture(t, 2);
   const budget = new CollectionBudget({ filesMax: 1000, secondsMax: 1000 }, () => 0);
   // The kernel lets nobody remove this one.
-  await collect('/proc/version', budget);
-  await collect(join(path, 'in'), budget);
-  await collect(join(path, 'absent'), budget);
+  await removeWithinBudget('/proc/version', budget);
+  await removeWithinBudget(join(path, 'in'), budget);
+  await removeWithinBudget(join(path, 'absent'), budget);
   assert.deepEqual([budget.exitCode, budget.failures.length, budget.removed], [66, 1, 3]);
   assert.ok(!existsSync(join(path, 'in')));
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { awaitedBy } from '../../../src/jobs/batch/earlier-steps.ts';
+import { findBatchDependencies } from '../../../src/jobs/batch/earlier-steps.ts';
 import { runProgram } from '../../../src/jobs/batch/program.ts';
 import { StoredSubmission } from '../../../src/jobs/batch/submission.ts';
 import { pbs } from '../../../src/jobs/batch/systems/pbs.ts';
@@ -50,7 +50,7 @@ test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they 
     Object.assign(first, {
       system: { ...system, queue: () => Promise.resolve([{ ...queued, isStuck }]) },
     });
-    assert.deepEqual(await awaitedBy(second, () => Promise.resolve(first)), awaited);
+    assert.deepEqual(await findBatchDependencies(second, () => Promise.resolve(first)), awaited);
   }
 });
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { makeLargeJob } from '../../../bench/large-job.ts';
 import { openCoordinationForReading, openForReading } from '../../../src/host/fs/open.ts';
-import { collect } from '../../../src/host/fs/collect.ts';
+import { removeWithinBudget } from '../../../src/host/fs/collect.ts';
 import { checkIdle } from '../../../src/jobs/gc/removal.ts';
 import { survey } from '../../../src/jobs/gc/survey.ts';
 import { openJob, portsOf } from '../../../src/jobs/reader/open.ts';
@@ -127,7 +127,7 @@ test('P-280: gc removes nothing that a silent master or another job may need', a
   const ports = {
     ...portsOf(openCoordinationForReading(output.hostPath('.flockstep'))),
     output,
-    removeTree: collect,
+    removeTree: removeWithinBudget,
   };
   const found = await survey(ports, 0);
   await checkIdle(ports, found);

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { DryRun } from '../../../src/base/records/generated/dry-run.ts';
-import { groupsOf, JOB_FLAGS } from '../../../src/library/options/flags.ts';
+import { groupFlags, JOB_FLAGS } from '../../../src/library/options/flags.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { put } from '../../unit/support/inputs.ts';
@@ -52,7 +52,7 @@ const NOT_COMPARED = ['feedback', 'once-per-content', 'placeholder', 'workdir', 
 
 test('each input option is in a line', () => {
   const words = new Set(LINES.flatMap(([, line]) => line.split(' ')));
-  const absent = groupsOf(JOB_FLAGS)
+  const absent = groupFlags(JOB_FLAGS)
     .filter(({ subject }) => ['inputs', 'parameters', 'pipelines'].includes(subject))
     .flatMap(({ flags }) => flags.filter((flag) => !words.has(`--${flag}`)));
   assert.deepEqual(absent, NOT_COMPARED);

@@ -5,7 +5,11 @@ import { once } from 'node:events';
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { goneFailure, LockHelper, type Call } from '../../../src/host/fs/locks/lock-helper.ts';
+import {
+  goneFailure,
+  LockHelper,
+  type LockProcessCall,
+} from '../../../src/host/fs/locks/lock-helper.ts';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
 import { probeCapabilities } from '../../../src/host/fs/mount/probes.ts';
 import { taskLimitText } from '../../../src/host/process/task-limits.ts';
@@ -60,7 +64,9 @@ test('a lock process that gets no threads is no fault of the file system', async
   const probe = (free: number): Promise<unknown> => {
     const limit = taskLimitText({ name: 'ulimit -u', max: 50, free });
     const ended = goneFailure(`opening it: the lock process ended with SIGABRT; ${limit}`);
-    context.mock.method(LockHelper.prototype, 'submit', (call: Call) => call.reject(ended));
+    context.mock.method(LockHelper.prototype, 'submit', (call: LockProcessCall) =>
+      call.reject(ended),
+    );
     return probeCapabilities({ stateRoot: root, publicationRoot: root, locks });
   };
   await assert.rejects(probe(2), { code: 'E_LIMIT', message: /^the lock process .*ulimit -u\)$/ });

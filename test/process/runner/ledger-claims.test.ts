@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { RealDirectory } from '../../../src/host/fs/directory.ts';
 import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { makeLedger } from '../../../src/runner/ledger/selection/job-record.ts';
+import { createLedger } from '../../../src/runner/ledger/selection/job-record.ts';
 import { incarnationOf, newItem, seeded } from '../../support/ledger-world.ts';
 import { realLedger, type ChildOptions } from '../ledger-child.ts';
 import { isLong } from '../../support/long.ts';
@@ -81,7 +81,7 @@ const scene = (context: TestContext): Scene => {
 
 const importItems = async (directory: string, view: number, members: string[], count: number) => {
   const origin = '0'.repeat(32);
-  await makeLedger(new RealDirectory(directory), { epoch, shards: SHARDS, origin });
+  await createLedger(new RealDirectory(directory), { epoch, shards: SHARDS, origin });
   const ledger = realLedger({
     directory,
     epoch,

@@ -10,7 +10,7 @@ import {
   environmentName,
   type FlagName,
   type FlagSpec,
-  groupsOf,
+  groupFlags,
 } from '../../../src/library/options/flags.ts';
 import {
   paragraphs,
@@ -22,7 +22,7 @@ import { EXIT_STATUSES } from '../../../src/frontends/terminal/exit-statuses.ts'
 import {
   flagHelp,
   flagUsage,
-  usageOf,
+  usageLineOf,
   visibleFlags,
 } from '../../../src/frontends/cli/help/help.ts';
 import { wrap } from '../../../src/display/text/format.ts';
@@ -72,8 +72,8 @@ const flagNames = (command: CommandSpec, quote: string): string[] => {
     names.map((name) => `${quote}--${name}${quote}`);
   const lacking = JOB_FLAGS.filter((name) => !flags.includes(name));
   if (lacking.length > JOB_FLAGS.length / 2) return quoted(flags);
-  const missing = groupsOf(lacking).flatMap((part) => {
-    const isWhole = !groupsOf(flags).some(({ title }) => title === part.title);
+  const missing = groupFlags(lacking).flatMap((part) => {
+    const isWhole = !groupFlags(flags).some(({ title }) => title === part.title);
     return isWhole ? [`the group ${part.title}`] : quoted(part.flags);
   });
   const exceptions = missing.length === 0 ? '' : `, except ${missing.join(', ')}`;
@@ -96,7 +96,7 @@ const commandSection = (command: CommandSpec): string[] => {
   return [
     `### ${command.name}`,
     '',
-    ...prose(`\`${usageOf(command)}\`: ${sentence(command.summary)}`),
+    ...prose(`\`${usageLineOf(command)}\`: ${sentence(command.summary)}`),
     '',
     ...description.flatMap((paragraph) => [...prose(paragraph), '']),
     ...(flags.length === 0 ? [] : [...prose(`Options: ${flags.join(', ')}.${schema}`), '']),
@@ -146,7 +146,7 @@ export const cliMarkdown = (): string =>
     '',
     VALUES,
     '',
-    ...groupsOf(Object.keys(FLAGS) as FlagName[]).flatMap(({ title, flags }) => [
+    ...groupFlags(Object.keys(FLAGS) as FlagName[]).flatMap(({ title, flags }) => [
       `### ${title}`,
       '',
       ...flags.flatMap((name) => prose(`- \`${flagUsage(name)}\`: ${aboutFlag(name)}`, '  ')),
@@ -188,7 +188,7 @@ const roff = (text: string): string =>
     .replace(/^([.'])/, '\\&$1');
 
 const manCommand = (command: CommandSpec): string[] => [
-  `.SS ${roff(usageOf(command))}`,
+  `.SS ${roff(usageLineOf(command))}`,
   roff(sentence(command.summary)),
   ...command.description.flatMap((paragraph) => ['.PP', roff(paragraph)]),
   '.PP',
@@ -222,7 +222,7 @@ export const manPage = (): string =>
     ...COMMANDS.flatMap(manCommand),
     '.SH OPTIONS',
     VALUES,
-    ...groupsOf(Object.keys(FLAGS) as FlagName[]).flatMap(({ title, flags }) => [
+    ...groupFlags(Object.keys(FLAGS) as FlagName[]).flatMap(({ title, flags }) => [
       `.SS ${roff(title)}`,
       ...flags.flatMap(manFlag),
     ]),

@@ -4,7 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openText, sealText, type RecordKind } from '../../../src/base/records/envelope.ts';
+import {
+  parseSealedRecord,
+  sealText,
+  type RecordKind,
+} from '../../../src/base/records/envelope.ts';
 import { golden } from '../../support/golden.ts';
 
 interface Anything {
@@ -17,7 +21,7 @@ const KIND: RecordKind<Anything> = {
   why: () => 'unlikely',
 };
 const reasonOf = (text: string): string => {
-  const opened = openText(text, KIND);
+  const opened = parseSealedRecord(text, KIND);
   return opened.ok ? '' : opened.reason;
 };
 const nest = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);

@@ -15,13 +15,13 @@ import {
   type HostFacts,
   suspicionOf,
   mountDiagnoses,
-  optionOf,
+  mountOptionOf,
   optionsThatMatter,
   versionOf,
   withLikelyCause,
 } from '../../../src/base/mounts/mount-diagnoses.ts';
 import { golden } from '../../support/golden.ts';
-import { decodeFailure } from '../../../src/base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../../src/base/records/proof-failure.ts';
 
 const NFS = 'rsize=1048576,wsize=1048576,namlen=255';
 const NFS_TIMES = 'proto=tcp,timeo=600,retrans=2,sec=sys';
@@ -164,9 +164,9 @@ describe('findings of a mount', () => {
   });
 
   it('read options whole, and the last of two', () => {
-    assert.equal(optionOf('rw,nolocks,local_lock=all', 'nolock'), null);
-    assert.equal(optionOf('vers=3,vers=4.2', 'vers'), '4.2');
-    assert.equal(optionOf('rw,noac', 'noac'), '');
+    assert.equal(mountOptionOf('rw,nolocks,local_lock=all', 'nolock'), null);
+    assert.equal(mountOptionOf('vers=3,vers=4.2', 'vers'), '4.2');
+    assert.equal(mountOptionOf('rw,noac', 'noac'), '');
     assert.equal(versionOf(mountFrom('nfs4 s:/ rw,vers=4.1')), '4.1');
     assert.deepEqual(optionsThatMatter(mountFrom('nfs4 s:/ rw,vers=4.1,rsize=4096,hard,addr=s')), [
       'vers=4.1',
@@ -242,7 +242,7 @@ describe('the likely cause of a refused lock', () => {
 
   it('is not made up where the mounts say nothing', () => {
     assert.equal(withLikelyCause(ACQUIRED, factsOf(FINE, FINE)), ACQUIRED);
-    assert.equal(suspicionOf(new Map(), decodeFailure(ACQUIRED)), null);
+    assert.equal(suspicionOf(new Map(), decodeProofFailure(ACQUIRED)), null);
   });
 
   it('is not that a disk is local, when all masters are on that host', (t) => {

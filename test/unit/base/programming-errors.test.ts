@@ -9,7 +9,7 @@ import { deferred } from '../../../src/base/async/queues.ts';
 import { check } from '../../../src/base/errors/assert.ts';
 import { storeError } from '../../../src/base/errors/errors.ts';
 import { callForeign, unlessFailing } from '../../../src/base/errors/expected-failures.ts';
-import { jsonTextOf } from '../../../src/base/strings/json.ts';
+import { tryStringifyJson } from '../../../src/base/strings/json.ts';
 import { RealClock } from '../../../src/host/process/clock.ts';
 import { withSourcePositions } from '../../../src/host/process/stack-traces.ts';
 import { controlOf } from '../../../src/library/api/defaults.ts';
@@ -37,7 +37,7 @@ test('a failed assertion of the pure rules is not ignored', () => {
 
 test('JSON that is nested too deeply to be written again is damage, not a bug', () => {
   const depth = 100_000;
-  assert.equal(jsonTextOf(JSON.parse('['.repeat(depth) + ']'.repeat(depth)) as object), null);
+  assert.equal(tryStringifyJson(JSON.parse('['.repeat(depth) + ']'.repeat(depth)) as object), null);
 });
 
 test("a TypeError in a program's callback is not blamed on flockstep", () => {

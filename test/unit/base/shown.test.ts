@@ -2,14 +2,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { shortened } from '../../../src/base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../../src/base/strings/error-text.ts';
 import { isFrame, whyFrame } from '../../../src/base/records/generated/frame.ts';
 import { registerCapacityBytes } from '../../../src/base/records/limits.ts';
 import { FRAME, type Frame } from '../../../src/base/records/record-kinds.ts';
 import { OwnRegister } from '../../../src/coordinator/members/register.ts';
-import { latestIn, newFrameState } from '../../../src/coordinator/members/rules/register.ts';
+import {
+  parseLatestRecord,
+  newFrameState,
+} from '../../../src/coordinator/members/rules/register.ts';
 import { LatestFailures } from '../../../src/runner/master/latest-failures.ts';
-import { busyOfAll, WorkStatus } from '../../../src/runner/scheduler/work-status.ts';
+import { totalBusyWorkers, WorkStatus } from '../../../src/runner/scheduler/work-status.ts';
 
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text)) - 2;
 
@@ -17,7 +20,7 @@ test('a text is cut to so many bytes of JSON, and whole where it fits', () => {
   const texts = fc.oneof(fc.string({ unit: 'binary', maxLength: 200 }), fc.string());
   fc.assert(
     fc.property(texts, fc.integer({ min: 3, max: 60 }), fc.boolean(), (text, most, isEnd) => {
-      const short = shortened(text, most, isEnd ? 'end' : 'beginning');
+      const short = truncateToJsonBytes(text, most, isEnd ? 'end' : 'beginning');
       assert.ok(jsonBytes(short) <= most);
       const clean = text.replaceAll('\0', '?');
       if (jsonBytes(clean) <= most) return assert.equal(short, clean);
@@ -26,7 +29,7 @@ test('a text is cut to so many bytes of JSON, and whole where it fits', () => {
     }),
     { seed: 1 },
   );
-  assert.equal(shortened('a/long/name-17.txt', 12, 'end'), '…me-17.txt');
+  assert.equal(truncateToJsonBytes('a/long/name-17.txt', 12, 'end'), '…me-17.txt');
 });
 
 const HOSTILE = '\u001b]0;owned\u0007\u{1f600}"\\'.repeat(400);
@@ -94,9 +97,9 @@ test('root tells how many workers of all masters are at work, or nothing', () =>
   const frames = [null, { work: work({ ...word, busy: 3 }) }, { work: work({ ...word, busy: 1 }) }];
   const peersOf = (ranks: readonly number[]) =>
     ({ ranks, frame: (rank: number) => frames[rank] ?? null }) as never;
-  assert.equal(busyOfAll(2, peersOf([1, 2])), 6);
-  assert.equal(busyOfAll(2, peersOf([])), 2);
-  assert.equal(busyOfAll(2, peersOf([1, 3])), null, 'one has said nothing yet');
+  assert.equal(totalBusyWorkers(2, peersOf([1, 2])), 6);
+  assert.equal(totalBusyWorkers(2, peersOf([])), 2);
+  assert.equal(totalBusyWorkers(2, peersOf([1, 3])), null, 'one has said nothing yet');
 });
 
 test('a full register omits only its display fields', () => {
@@ -112,7 +115,7 @@ test('a full register omits only its display fields', () => {
   });
   const frameOf = (): Frame => {
     const line = written.at(-1) ?? new Uint8Array();
-    const opened = latestIn(Buffer.concat([line, line]), FRAME);
+    const opened = parseLatestRecord(Buffer.concat([line, line]), FRAME);
     assert.ok(opened?.ok === true && isFrame(opened.value), whyFrame());
     return opened.value;
   };

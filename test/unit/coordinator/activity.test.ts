@@ -1,7 +1,7 @@
 /** Whether a program with an open receive counts as idle, by the processor time that it uses. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Activity, type GroupOperation } from '../../../src/coordinator/group/activity.ts';
+import { ProgramActivity, type GroupOperation } from '../../../src/coordinator/group/activity.ts';
 
 /** The idle time after each second, given the processor time that the program uses in it. */
 const idleTimes = (
@@ -10,7 +10,7 @@ const idleTimes = (
   held: readonly { id: number }[] = [],
 ): number[] => {
   let [nowMs, usedMs] = [0, 0];
-  const activity = new Activity(
+  const activity = new ProgramActivity(
     { now: () => nowMs, wall: () => nowMs, sleep: async () => {} },
     {
       awaitsItem: () => false,

@@ -2,8 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answersOf, replyIn } from '../../../src/coordinator/group/round-answers.ts';
-import { PLAIN_BARRIER, type ToRoot } from '../../../src/coordinator/group/round-keeper.ts';
-import { announcementOfBulletin, bodyOf } from '../../../src/coordinator/rpc/rules/bulletin.ts';
+import {
+  PLAIN_BARRIER,
+  type RootRequest,
+} from '../../../src/coordinator/group/round-coordinator.ts';
+import {
+  announcementOfBulletin,
+  verifiedBulletinBody,
+} from '../../../src/coordinator/rpc/rules/bulletin.ts';
 
 const A = 'a'.repeat(32);
 const B = 'b'.repeat(32);
@@ -14,7 +20,7 @@ const DONE = {
   outcome: { number: 5, view: 2, kind: 'values', value: { text: '[]' } },
 } as const;
 
-const give = (changes: Partial<typeof POSITION> = {}): ToRoot => ({
+const give = (changes: Partial<typeof POSITION> = {}): RootRequest => ({
   type: 'give',
   position: { ...POSITION, ...changes },
   attempt: 0,
@@ -31,7 +37,7 @@ test('P-315: a member takes only an outcome to which it has contributed', () => 
 });
 
 test('P-315: a withdrawal waits for its own answer', () => {
-  const request: ToRoot = { type: 'withdraw', position: POSITION, fault: null };
+  const request: RootRequest = { type: 'withdraw', position: POSITION, fault: null };
   const other = { from: B, request: give(), reply: DONE };
   assert.equal(replyIn(answersOf([other]), request, MEMBER), null);
   assert.deepEqual(
@@ -52,10 +58,13 @@ test('P-314: a bulletin counts only unchanged, from its member and under the clu
   const key = Buffer.alloc(32, 1);
   const bulletin = { from: A, number: 1, body: give() };
   const entry = announcementOfBulletin(bulletin, key);
-  assert.deepEqual(bodyOf(entry, A, key), give());
-  assert.equal(bodyOf(entry, B, key), null);
+  assert.deepEqual(verifiedBulletinBody(entry, A, key), give());
+  assert.equal(verifiedBulletinBody(entry, B, key), null);
   for (const other of [null, Buffer.alloc(32, 2)])
-    assert.equal(bodyOf(announcementOfBulletin(bulletin, other), A, key), null);
+    assert.equal(verifiedBulletinBody(announcementOfBulletin(bulletin, other), A, key), null);
   for (const change of [{ body: give({ serial: 8 }) }, { verifier: null }])
-    assert.equal(bodyOf({ ...entry, envelope: { ...entry.envelope, ...change } }, A, key), null);
+    assert.equal(
+      verifiedBulletinBody({ ...entry, envelope: { ...entry.envelope, ...change } }, A, key),
+      null,
+    );
 });

@@ -1,29 +1,29 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
-  CARRIER_FRAMES,
-  CARRIER_LATE_MS,
-  CARRIER_WINDOW_MS,
-  carrierReport,
-  chooseCarrier,
+  COMPARISON_FRAMES,
+  WRITE_MODE_LATE_MS,
+  COMPARISON_WINDOW_MS,
+  writeModeReport,
+  chooseWriteMode,
   recordRead,
   NO_MEASUREMENT,
-  type Carrier,
-  type CarrierMeasurement,
-  type CarrierWay,
-} from '../../../src/coordinator/members/rules/carrier.ts';
+  type WriteMode,
+  type WriteModeMeasurement,
+  type SingleWriteMode,
+} from '../../../src/coordinator/members/rules/write-mode.ts';
 
 /** A look that took no time. */
 const look = (
-  sight: CarrierMeasurement,
-  way: CarrierWay,
+  sight: WriteModeMeasurement,
+  way: SingleWriteMode,
   sequence: number,
   atMs: number,
-  uses: Carrier = 'both',
-): CarrierMeasurement => recordRead(sight, { way, beganMs: atMs, endedMs: atMs, sequence, uses });
+  uses: WriteMode = 'both',
+): WriteModeMeasurement => recordRead(sight, { way, beganMs: atMs, endedMs: atMs, sequence, uses });
 
 /** Both ways show each frame at the same look, ten a second. */
-const seenBothWays = (frames: number, stepMs = 100): CarrierMeasurement => {
+const seenBothWays = (frames: number, stepMs = 100): WriteModeMeasurement => {
   let sight = NO_MEASUREMENT;
   for (let frame = 1; frame <= frames; frame++)
     for (const way of ['in-place', 'fresh-name'] as const)
@@ -33,13 +33,13 @@ const seenBothWays = (frames: number, stepMs = 100): CarrierMeasurement => {
 
 describe('what a reader says of the two ways (P-16)', () => {
   it('nothing, until it has compared long enough', () => {
-    assert.equal(carrierReport([], 0), 'unknown');
-    const sight = seenBothWays(CARRIER_FRAMES);
-    assert.equal(carrierReport([sight], 100 + CARRIER_WINDOW_MS - 1), 'unknown');
-    assert.equal(carrierReport([sight], 100 + CARRIER_WINDOW_MS), 'either');
-    assert.equal(carrierReport([seenBothWays(CARRIER_FRAMES - 1)], 10_000), 'unknown');
+    assert.equal(writeModeReport([], 0), 'unknown');
+    const sight = seenBothWays(COMPARISON_FRAMES);
+    assert.equal(writeModeReport([sight], 100 + COMPARISON_WINDOW_MS - 1), 'unknown');
+    assert.equal(writeModeReport([sight], 100 + COMPARISON_WINDOW_MS), 'either');
+    assert.equal(writeModeReport([seenBothWays(COMPARISON_FRAMES - 1)], 10_000), 'unknown');
     assert.equal(
-      carrierReport([sight, NO_MEASUREMENT], 10_000),
+      writeModeReport([sight, NO_MEASUREMENT], 10_000),
       'unknown',
       'of each of the others',
     );
@@ -48,11 +48,11 @@ describe('what a reader says of the two ways (P-16)', () => {
   it('fresh-name, when what a fresh name has shown is not in place much later', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 2, 10);
-    sight = look(sight, 'in-place', 1, 10 + CARRIER_LATE_MS - 1);
-    assert.equal(carrierReport([sight], 200), 'unknown');
-    sight = look(sight, 'in-place', 1, 10 + CARRIER_LATE_MS);
-    assert.equal(carrierReport([sight], 200), 'fresh-name');
-    assert.equal(carrierReport([seenBothWays(20), sight], 9_000), 'fresh-name', 'one is enough');
+    sight = look(sight, 'in-place', 1, 10 + WRITE_MODE_LATE_MS - 1);
+    assert.equal(writeModeReport([sight], 200), 'unknown');
+    sight = look(sight, 'in-place', 1, 10 + WRITE_MODE_LATE_MS);
+    assert.equal(writeModeReport([sight], 200), 'fresh-name');
+    assert.equal(writeModeReport([seenBothWays(20), sight], 9_000), 'fresh-name', 'one is enough');
   });
 
   it('in-place, when a name is missing whose successor stands in place', () => {
@@ -60,13 +60,13 @@ describe('what a reader says of the two ways (P-16)', () => {
     sight = look(sight, 'in-place', 2, 10);
     sight = look(sight, 'fresh-name', 1, 500);
     assert.equal(
-      carrierReport([sight], 500),
+      writeModeReport([sight], 500),
       'unknown',
       'the name of 2 may not have been made yet',
     );
     sight = look(sight, 'in-place', 3, 510);
-    sight = look(sight, 'fresh-name', 1, 510 + CARRIER_LATE_MS);
-    assert.equal(carrierReport([sight], 700), 'in-place');
+    sight = look(sight, 'fresh-name', 1, 510 + WRITE_MODE_LATE_MS);
+    assert.equal(writeModeReport([sight], 700), 'in-place');
   });
 
   it('nothing is proved by a reader that was stopped between two looks', () => {
@@ -74,34 +74,34 @@ describe('what a reader says of the two ways (P-16)', () => {
     // Stopped for ten seconds; then the first look shows it.
     sight = look(sight, 'in-place', 2, 10_000);
     sight = look(sight, 'fresh-name', 2, 10_000);
-    assert.equal(carrierReport([sight], 10_001), 'unknown');
+    assert.equal(writeModeReport([sight], 10_001), 'unknown');
   });
 
   it('a read that hung proves nothing', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     const hung = { beganMs: 1, endedMs: 9_000, sequence: 1, uses: 'both' as const };
     sight = recordRead(sight, { ...hung, way: 'in-place' });
-    assert.equal(carrierReport([sight], 9_000), 'unknown');
+    assert.equal(writeModeReport([sight], 9_000), 'unknown');
   });
 
   it('frames that went by fresh names alone are not missed in place', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 9, 10, 'fresh-name');
     sight = look(sight, 'in-place', 1, 900);
-    assert.equal(carrierReport([sight], 900), 'unknown');
+    assert.equal(writeModeReport([sight], 900), 'unknown');
   });
 
   it('the way that was late for less time, when both were', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     sight = look(sight, 'in-place', 1, 900);
     sight = look(sight, 'in-place', 2, 950);
-    assert.equal(carrierReport([sight], 950), 'fresh-name');
+    assert.equal(writeModeReport([sight], 950), 'fresh-name');
     sight = look(sight, 'in-place', 3, 960);
     sight = look(sight, 'fresh-name', 2, 1_200);
-    assert.equal(carrierReport([sight], 1_200), 'fresh-name');
+    assert.equal(writeModeReport([sight], 1_200), 'fresh-name');
     sight = look(sight, 'in-place', 4, 1_300);
     sight = look(sight, 'fresh-name', 2, 9_000);
-    assert.equal(carrierReport([sight], 9_000), 'in-place', 'fresh names have gone blind since');
+    assert.equal(writeModeReport([sight], 9_000), 'in-place', 'fresh names have gone blind since');
   });
 });
 
@@ -110,18 +110,21 @@ describe('what a writer uses (P-17)', () => {
 
   it('in place alone where every reader shares its client', () => {
     for (const readsQuickly of [true, false])
-      assert.equal(chooseCarrier({ elsewhere: 0, readsQuickly, reports: ['unknown'] }), 'in-place');
+      assert.equal(
+        chooseWriteMode({ elsewhere: 0, readsQuickly, reports: ['unknown'] }),
+        'in-place',
+      );
   });
 
   it('both ways until the clients are known, where reading asks a server', () => {
-    assert.equal(chooseCarrier({ elsewhere: null, readsQuickly: false, reports: [] }), 'both');
-    assert.equal(chooseCarrier({ elsewhere: null, readsQuickly: true, reports: [] }), 'in-place');
+    assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: false, reports: [] }), 'both');
+    assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: true, reports: [] }), 'in-place');
   });
 
   it('both ways until every reader has spoken, then what is late for nobody', () => {
     const uses = (...words: Parameters<typeof carrierChoice>[0]) => carrierChoice(words);
-    const carrierChoice = (words: Parameters<typeof chooseCarrier>[0]['reports']): Carrier =>
-      chooseCarrier({ ...known, reports: words });
+    const carrierChoice = (words: Parameters<typeof chooseWriteMode>[0]['reports']): WriteMode =>
+      chooseWriteMode({ ...known, reports: words });
     assert.equal(uses('unknown'), 'both');
     assert.equal(uses('fresh-name', 'unknown'), 'both');
     assert.equal(uses('either', 'either'), 'in-place');

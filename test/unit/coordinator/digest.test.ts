@@ -156,7 +156,7 @@ test('golden vectors: proof transcript', () => {
     [1, '3c4dc76fadd80a6f4bd7327b3790cb08435aecfb4d08a464a088db0ed77a39a9'],
   ]);
   assert.equal(vectors.proofTranscript.length, 5);
-  const facts = (vector: Vectors['proofTranscript'][number]): digest.ProofFacts => ({
+  const facts = (vector: Vectors['proofTranscript'][number]): digest.TranscriptFacts => ({
     epoch: vector.epoch,
     generation: BigInt(vector.generation),
     members: vector.members.map(([rank, client]) => ({ rank, client })),

@@ -9,7 +9,7 @@ import type { Evidence } from '../../../src/base/records/generated/evidence.ts';
 import { EVIDENCE } from '../../../src/base/records/record-kinds.ts';
 import {
   evidenceName,
-  evidenceKey,
+  parseEvidenceName,
   factsPayload,
   sealEvidence,
   serverOf,
@@ -280,9 +280,9 @@ test('facts fit a register, however long they are', () => {
 
 test('records are named by view and generation', () => {
   const key = { view: 12, generation: 2n ** 63n - 1n };
-  assert.deepEqual(evidenceKey(evidenceName(key)), key);
+  assert.deepEqual(parseEvidenceName(evidenceName(key)), key);
   for (const name of ['1.json', '0.1.json', '1.01.json', '1.1.json.tmp', 'x.1.json', '-1.1.json'])
-    assert.equal(evidenceKey(name), null, name);
+    assert.equal(parseEvidenceName(name), null, name);
 });
 
 test('a series with a foreign, missing, misnamed or impossible member is found out', async (t) => {

@@ -8,7 +8,10 @@ import type { LockReply } from '../../../src/base/records/generated/lock-reply.t
 import type { View } from '../../../src/base/records/record-kinds.ts';
 import type { GroupContext } from '../../../src/coordinator/group/context.ts';
 import { LockRequester } from '../../../src/coordinator/group/locks/requester.ts';
-import { nextToken, TOKENS_PER_VIEW } from '../../../src/coordinator/group/locks/rules/table.ts';
+import {
+  nextLockToken,
+  TOKENS_PER_VIEW,
+} from '../../../src/coordinator/group/locks/rules/table.ts';
 import { LockServer } from '../../../src/coordinator/group/locks/server.ts';
 import { Rosters } from '../../../src/coordinator/group/rosters.ts';
 import type { CallResult } from '../../../src/coordinator/rpc/index.ts';
@@ -71,10 +74,10 @@ const memberOf = (id: string) => {
 };
 
 test('P-266: a token never reaches the range of the next view, or exceeds the safe integers', () => {
-  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 2, 1), 2 * TOKENS_PER_VIEW - 1);
-  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 1, 1), null);
-  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 1, 2), 2 * TOKENS_PER_VIEW + 1);
-  assert.equal(nextToken(0, 9_007_200), null);
+  assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 2, 1), 2 * TOKENS_PER_VIEW - 1);
+  assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 1, 1), null);
+  assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 1, 2), 2 * TOKENS_PER_VIEW + 1);
+  assert.equal(nextLockToken(0, 9_007_200), null);
 });
 
 test('P-268: a grant from a former root is ignored', async () => {

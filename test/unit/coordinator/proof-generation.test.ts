@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lockRecord, proofTranscript } from '../../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { noFiles } from '../../../src/coordinator/proof/descriptors.ts';
+import { emptyProvedFiles } from '../../../src/coordinator/proof/descriptors.ts';
 import type { ProofInput } from '../../../src/coordinator/proof/prove.ts';
 import { PHASE_NAMES } from '../../../src/coordinator/proof/rules/phases.ts';
 import { golden } from '../../support/golden.ts';
@@ -284,7 +284,7 @@ test('P-44: a lock file that was rewritten between two generations fails the sec
   for (const file of [0, 1, 2]) {
     const disk = new Disk();
     const masters = ['a', 'b', 'c'].map((client) => {
-      const proved = noFiles();
+      const proved = emptyProvedFiles();
       return { client, overrides: (input: ProofInput) => ({ ...input, proved }) };
     });
     const first = await runGeneration({ masters, disk });

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { Wakeup } from '../../../src/base/ports/wakeup.ts';
-import { noFiles } from '../../../src/coordinator/proof/descriptors.ts';
+import { emptyProvedFiles } from '../../../src/coordinator/proof/descriptors.ts';
 import type { ProofResult } from '../../../src/coordinator/proof/rules/result.ts';
 import { openExchangeMasters } from '../support/exchange-masters.ts';
 import {
@@ -142,7 +142,7 @@ test('P-33 all masters reach the same verdict if any operation throws on any of 
 
 test('a lock file that was exchanged between two generations is found over registers too', async (context) => {
   const disk = new Disk();
-  const proved = RANKS.map(noFiles);
+  const proved = RANKS.map(emptyProvedFiles);
   const clock = new VirtualClock();
   const generation = async (number: bigint): Promise<readonly ProofResult[]> => {
     const masters = await openExchangeMasters(context, 3, { clock, wakeup: wakeupOf(clock) });
@@ -155,7 +155,7 @@ test('a lock file that was exchanged between two generations is found over regis
         overrides: (input) => ({
           ...input,
           exchange: masters[rank]?.exchange ?? input.exchange,
-          proved: proved[rank] ?? noFiles(),
+          proved: proved[rank] ?? emptyProvedFiles(),
         }),
       })),
     });

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proofTranscript, type ProofFacts } from '../../../src/coordinator/proof/rules/digest.ts';
+import {
+  proofTranscript,
+  type TranscriptFacts,
+} from '../../../src/coordinator/proof/rules/digest.ts';
 import {
   failedMessage,
   membershipMessage,
@@ -8,34 +11,34 @@ import {
   transcriptMessage,
 } from '../../../src/coordinator/proof/rules/messages.ts';
 import {
-  admitMembership,
-  admitPhase,
-  admitTranscripts,
+  evaluateMembership,
+  evaluatePhase,
+  evaluateTranscripts,
   expectedCounts,
   areHoldersOf,
   locksOf,
   PHASE_NAMES,
   LOCK_PHASES,
   topologyOf,
-  WAYS,
+  READ_METHODS,
   freeLockOwnersOf,
-  type Member,
-  type Phase,
-  type Progress,
+  type ProofMember,
+  type ProofPhase,
+  type ProofProgress,
 } from '../../../src/coordinator/proof/rules/phases.ts';
 import {
-  bindingError,
+  describeRootMismatch,
   failedResult,
   preconditionError,
   unverifiedResult,
-  verificationRefusal,
+  validateProofEvidence,
   verifiedResult,
-  type Evidence,
+  type ProofEvidence,
 } from '../../../src/coordinator/proof/rules/result.ts';
 import { LOCAL_OPERATIONS } from '../../../src/base/ports/identity.ts';
 import { golden } from '../../support/golden.ts';
 
-const member = (rank: number, client: string, synthetic = false): Member => ({
+const member = (rank: number, client: string, synthetic = false): ProofMember => ({
   rank,
   client,
   synthetic,
@@ -45,9 +48,9 @@ const ID = (digit: string): string => digit.repeat(32);
 
 const FIRST = { generation: 0n, isWhole: false };
 
-const started = (clients: readonly string[]): Progress => {
+const started = (clients: readonly string[]): ProofProgress => {
   const ranks = clients.map((_, rank) => rank);
-  const admitted = admitMembership(
+  const admitted = evaluateMembership(
     ranks,
     clients.map((client, rank) => membershipMessage(member(rank, client), '')),
     FIRST,
@@ -57,22 +60,28 @@ const started = (clients: readonly string[]): Progress => {
 };
 
 /** The words of a phase in which nothing is wrong. */
-const rightWords = (progress: Progress, phase: Phase): ReturnType<typeof passedMessage>[] => {
+const rightWords = (
+  progress: ProofProgress,
+  phase: ProofPhase,
+): ReturnType<typeof passedMessage>[] => {
   const { members, representatives } = progress.topology;
   return members.map(({ rank }) => {
     const says = representatives.includes(rank);
     if (says && phase === 'prepare') return passedMessage(rank, { nonce: ID(String(rank)) });
     if (says && phase === 'released') return passedMessage(rank, { nonce: ID('f') });
-    if (says && phase === 'reacquired') return passedMessage(rank, { ways: WAYS });
+    if (says && phase === 'reacquired') return passedMessage(rank, { ways: READ_METHODS });
     return passedMessage(rank);
   });
 };
 
-const walk = (progress: Progress, change?: (phase: Phase, words: unknown[]) => unknown[]) => {
+const walk = (
+  progress: ProofProgress,
+  change?: (phase: ProofPhase, words: unknown[]) => unknown[],
+) => {
   let current = progress;
   for (const phase of LOCK_PHASES) {
     const words = rightWords(current, phase);
-    const admitted = admitPhase(current, phase, change?.(phase, words) ?? words);
+    const admitted = evaluatePhase(current, phase, change?.(phase, words) ?? words);
     if (!admitted.ok) return { error: admitted.error, progress: current };
     current = admitted.progress;
   }
@@ -174,7 +183,7 @@ test('a walk through all phases reaches exactly the expected counts', () => {
     assert.equal(error, '');
     const { representatives } = progress.topology;
     assert.deepEqual(progress.counts, expectedCounts(clients.length, representatives.length));
-    assert.deepEqual(progress.ways, WAYS);
+    assert.deepEqual(progress.ways, READ_METHODS);
   }
 });
 
@@ -223,9 +232,9 @@ test('a missing, foreign or misplaced word is malformed, and named by rank', () 
 
 test('membership: shape, rank and the duty to know one’s client', () => {
   const words = [membershipMessage(member(0, 'a'), ''), membershipMessage(member(2, 'b'), '')];
-  assert.equal(admitMembership([0, 2], words, FIRST).ok, true);
+  assert.equal(evaluateMembership([0, 2], words, FIRST).ok, true);
   const refused = (payloads: unknown[]): string => {
-    const admitted = admitMembership([0, 2], payloads, FIRST);
+    const admitted = evaluateMembership([0, 2], payloads, FIRST);
     return admitted.ok ? '' : admitted.error;
   };
   assert.match(refused([words[0], membershipMessage(member(1, 'b'), '')]), /from master 2$/);
@@ -244,7 +253,7 @@ test('the transcript commit is unanimous in generation and transcript', () => {
   const own = { generation: 5n, transcript: 'a'.repeat(64) };
   const right = [0, 1].map((rank) => transcriptMessage(rank, 5n, own));
   const verdict = (payloads: unknown[]): string => {
-    const admitted = admitTranscripts(topology, own, payloads);
+    const admitted = evaluateTranscripts(topology, own, payloads);
     return admitted.ok ? '' : admitted.error;
   };
   assert.equal(verdict(right), '');
@@ -261,7 +270,7 @@ test('the transcript commit is unanimous in generation and transcript', () => {
 });
 
 test('the transcript binds generation, topology and every count', () => {
-  const base: ProofFacts = {
+  const base: TranscriptFacts = {
     epoch: EPOCH,
     generation: 1n,
     members: [
@@ -274,7 +283,7 @@ test('the transcript binds generation, topology and every count', () => {
     releaseChecks: 2,
     identityChecks: 2,
   };
-  const changes: Partial<ProofFacts>[] = [
+  const changes: Partial<TranscriptFacts>[] = [
     { epoch: 'cd'.repeat(32) },
     { generation: 2n },
     {
@@ -300,7 +309,7 @@ test('the transcript binds generation, topology and every count', () => {
   assert.equal(new Set(digests).size, 10);
 });
 
-const evidence = (): Evidence => ({
+const evidence = (): ProofEvidence => ({
   capability: { operations: LOCAL_OPERATIONS, roots: [] },
   members: [member(0, 'a'), member(1, 'b'), member(2, 'b')],
   representatives: [0, 1],
@@ -315,12 +324,12 @@ const evidence = (): Evidence => ({
 });
 
 test('the upgrade gate lets complete evidence through and names what is missing', (t) => {
-  assert.equal(verificationRefusal(evidence()), '');
+  assert.equal(validateProofEvidence(evidence()), '');
   const without = (name: string) => ({
     operations: LOCAL_OPERATIONS.filter((each) => each !== name),
     roots: [],
   });
-  const cases: Partial<Evidence>[] = [
+  const cases: Partial<ProofEvidence>[] = [
     { capability: null },
     { capability: without('advisory_lock_exclusion') },
     { capability: without('advisory_lock_release') },
@@ -344,7 +353,7 @@ test('the upgrade gate lets complete evidence through and names what is missing'
     { identityChecks: 2 },
     { ways: [] },
   ];
-  for (const change of cases) golden(t, verificationRefusal({ ...evidence(), ...change }));
+  for (const change of cases) golden(t, validateProofEvidence({ ...evidence(), ...change }));
 });
 
 test('results: only gated evidence is verified, only one client is clean without', () => {
@@ -407,8 +416,8 @@ test('local preconditions are told in a fixed order', () => {
 test('the binding check compares each root, and the set of roots', (t) => {
   const root = { label: 'state root', device: '1', inode: '2' };
   const output = { label: 'publication root', device: '1', inode: '9' };
-  assert.equal(bindingError([root, output], [output, root]), '');
-  golden(t, bindingError([root], [{ ...root, inode: '3' }]));
-  golden(t, bindingError([root, output], [root]));
-  golden(t, bindingError([root], [root, output]));
+  assert.equal(describeRootMismatch([root, output], [output, root]), '');
+  golden(t, describeRootMismatch([root], [{ ...root, inode: '3' }]));
+  golden(t, describeRootMismatch([root, output], [root]));
+  golden(t, describeRootMismatch([root], [root, output]));
 });

@@ -8,13 +8,13 @@ import { configurationDigest } from '../../../src/runner/master/configuration.ts
 import type { Roster } from '../../../src/base/records/generated/roster.ts';
 import type { View } from '../../../src/base/records/generated/view.ts';
 import {
-  judgeJoin,
-  judgeRendezvous,
-  type Candidate,
+  decideJoin,
+  decideRendezvous,
+  type RendezvousCandidate,
   type PreviousMember,
   type RendezvousSnapshot,
 } from '../../../src/coordinator/members/rules/rendezvous.ts';
-import { latestViewNumber, viewFault } from '../../../src/coordinator/members/rules/view.ts';
+import { latestViewNumber, validateView } from '../../../src/coordinator/members/rules/view.ts';
 import { golden } from '../../support/golden.ts';
 import { defaults } from '../../model/cluster.ts';
 
@@ -38,10 +38,14 @@ const roster = (index: number, change: Partial<Roster> = {}): Roster => ({
   ...change,
 });
 
-const candidate = (r: Roster, live = true): Candidate => ({ roster: r, live, failure: null });
+const candidate = (r: Roster, live = true): RendezvousCandidate => ({
+  roster: r,
+  live,
+  failure: null,
+});
 
 const sight = (
-  candidates: Candidate[],
+  candidates: RendezvousCandidate[],
   change: Partial<RendezvousSnapshot> = {},
 ): RendezvousSnapshot => ({
   self: candidates[0]?.roster ?? roster(0),
@@ -70,7 +74,7 @@ const previousView = (
 
 test('P-20: rank 0 proposes once all are live, in rank order; others wait for it', () => {
   const both = [candidate(roster(0)), candidate(roster(1))];
-  const judged = judgeRendezvous(sight(both));
+  const judged = decideRendezvous(sight(both));
   assert.equal(judged.kind, 'propose');
   assert.deepEqual(
     judged.kind === 'propose' && judged.members.map((member) => [member.rank, member.incarnation]),
@@ -79,18 +83,18 @@ test('P-20: rank 0 proposes once all are live, in rank order; others wait for it
       [1, id(1)],
     ],
   );
-  assert.equal(judgeRendezvous(sight([...both].reverse())).kind, 'wait');
+  assert.equal(decideRendezvous(sight([...both].reverse())).kind, 'wait');
 });
 
 test('P-21: a roster record of a dead process does not count', () => {
-  const judged = judgeRendezvous(sight([candidate(roster(0)), candidate(roster(1), false)]));
+  const judged = decideRendezvous(sight([candidate(roster(0)), candidate(roster(1), false)]));
   assert.equal(judged.kind, 'wait');
 });
 
 test('P-22: two live masters of one rank are refused by name, by each of them', (t) => {
   const twins = [candidate(roster(0)), candidate(roster(1)), candidate(roster(2, { rank: 1 }))];
   for (const self of twins) {
-    const judged = judgeRendezvous(sight(twins, { self: self.roster }));
+    const judged = decideRendezvous(sight(twins, { self: self.roster }));
     assert.equal(judged.kind === 'refuse' && judged.code, 'E_IN_USE');
     golden(t, judged.kind === 'refuse' ? judged.text : '');
   }
@@ -98,18 +102,18 @@ test('P-22: two live masters of one rank are refused by name, by each of them', 
 
 test('P-23: a live previous view refuses, a silent one is waited for, a gone one is superseded', (t) => {
   const both = [candidate(roster(0)), candidate(roster(1))];
-  const alive = judgeRendezvous(sight(both, { previous: previousView('other', 'alive') }));
+  const alive = decideRendezvous(sight(both, { previous: previousView('other', 'alive') }));
   assert.equal(alive.kind === 'refuse' && alive.code, 'E_IN_USE');
   golden(t, alive.kind === 'refuse' ? alive.text : '');
-  const same = judgeRendezvous(sight(both, { previous: previousView('r', 'alive') }));
+  const same = decideRendezvous(sight(both, { previous: previousView('r', 'alive') }));
   assert.equal(same.kind === 'refuse' && same.code, 'E_IN_USE');
   golden(t, same.kind === 'refuse' ? same.text : '');
   assert.equal(
-    judgeRendezvous(sight(both, { previous: previousView('other', 'unknown') })).kind,
+    decideRendezvous(sight(both, { previous: previousView('other', 'unknown') })).kind,
     'wait',
   );
   assert.equal(
-    judgeRendezvous(sight(both, { previous: previousView('other', 'gone') })).kind,
+    decideRendezvous(sight(both, { previous: previousView('other', 'gone') })).kind,
     'propose',
   );
 });
@@ -121,12 +125,12 @@ test('P-24: another size, option or epoch is refused by name', (t) => {
     { epoch: 'a'.repeat(64) },
     { rank: null },
   ] as const) {
-    const judged = judgeRendezvous(sight([candidate(roster(0)), candidate(roster(1, change))]));
+    const judged = decideRendezvous(sight([candidate(roster(0)), candidate(roster(1, change))]));
     assert.equal(judged.kind === 'refuse' && judged.code, 'E_RENDEZVOUS');
     golden(t, judged.kind === 'refuse' ? judged.text : '');
   }
   const asked = roster(0, { epoch: 'f'.repeat(64) });
-  const judged = judgeRendezvous(
+  const judged = decideRendezvous(
     sight([candidate(asked)], { previous: previousView('r', 'gone') }),
   );
   assert.equal(judged.kind === 'refuse' && judged.code, 'E_EPOCH');
@@ -151,7 +155,7 @@ test('P-24: options that masters must share are refused by their names, and no o
   };
   const self = announced(0);
   const judged = (other: Roster): string[] => {
-    const met = judgeRendezvous(sight([candidate(self), candidate(other)]));
+    const met = decideRendezvous(sight([candidate(self), candidate(other)]));
     const previous = previousView('r', 'alive');
     assert.ok(previous);
     const view = { ...previous.view, configuration: other.configuration };
@@ -161,7 +165,7 @@ test('P-24: options that masters must share are refused by their names, and no o
       member: other,
       requiresRun: false,
     };
-    return [met, judgeJoin(sightOfJoiner)].map((each) =>
+    return [met, decideJoin(sightOfJoiner)].map((each) =>
       each.kind === 'refuse' ? `${each.code} ${each.text}` : each.kind,
     );
   };
@@ -189,7 +193,7 @@ test('P-24: options that masters must share are refused by their names, and no o
   golden(t, refusals.join());
   const [first, second] = [0, 1].map((rank) => roster(rank, { configuration: proving(rank) }));
   assert.ok(first && second);
-  const met = judgeRendezvous(sight([candidate(first), candidate(second)]));
+  const met = decideRendezvous(sight([candidate(first), candidate(second)]));
   assert.equal(met.kind === 'refuse' && met.code, 'E_RENDEZVOUS');
   golden(t, met.kind === 'refuse' ? met.text : '');
 });
@@ -198,17 +202,20 @@ test('P-25: without ranks the order is that of the incarnations; a supernumerary
   const free = [3, 1, 2].map((index) => candidate(roster(index, { rank: null })));
   const [third, first] = [free[0], free[1]];
   assert.ok(third && first);
-  const judged = judgeRendezvous(sight(free, { self: first.roster }));
+  const judged = decideRendezvous(sight(free, { self: first.roster }));
   assert.deepEqual(
     judged.kind === 'propose' && judged.members.map((member) => member.incarnation),
     [id(1), id(2)],
   );
-  assert.equal(judgeRendezvous(sight(free, { self: third.roster })).kind, 'wait');
+  assert.equal(decideRendezvous(sight(free, { self: third.roster })).kind, 'wait');
 });
 
 test('a failing candidate takes the others with it', (t) => {
-  const failed: Candidate = { ...candidate(roster(1)), failure: { code: 'E_STORE', text: 'disk' } };
-  const judged = judgeRendezvous(sight([candidate(roster(0)), failed]));
+  const failed: RendezvousCandidate = {
+    ...candidate(roster(1)),
+    failure: { code: 'E_STORE', text: 'disk' },
+  };
+  const judged = decideRendezvous(sight([candidate(roster(0)), failed]));
   assert.equal(judged.kind, 'refuse');
   golden(t, judged.kind === 'refuse' ? judged.text : '');
 });
@@ -221,8 +228,8 @@ test('view numbers: foreign names are ignored; a view must be what its name says
   );
   const view = previousView('r', 'gone')?.view;
   assert.ok(view);
-  assert.equal(viewFault(view, 3), '');
-  assert.match(viewFault(view, 4), /named 4/);
+  assert.equal(validateView(view, 3), '');
+  assert.match(validateView(view, 4), /named 4/);
   const twice = { ...view, members: [...view.members, { ...view.members[0], rank: 1 }] } as View;
-  assert.match(viewFault(twice, 3), /twice/);
+  assert.match(validateView(twice, 3), /twice/);
 });

@@ -15,15 +15,15 @@ import {
   newestOf,
   nextRequest,
   renewalMetrics,
-  renewalOf,
+  initialRenewalState,
   renewalTiming,
   renewed,
-  requestRefusal,
-  resultRefusal,
+  validateRenewalRequest,
+  validateRenewalResult,
   type RenewalState,
 } from '../../../src/coordinator/proof/rules/renewal.ts';
 import {
-  bindingError,
+  describeRootMismatch,
   failedResult,
   unverifiedResult,
   verifiedResult,
@@ -57,7 +57,7 @@ const proofOf = (clients = ['a', 'b'], roots = [ROOT], synthetic = false): Proof
 };
 
 const started = (change: Partial<RenewalState> = {}): RenewalState => ({
-  ...renewalOf({ epoch: EPOCH, view: VIEW, timing: TIMING, first: proofOf() }, 10),
+  ...initialRenewalState({ epoch: EPOCH, view: VIEW, timing: TIMING, first: proofOf() }, 10),
   ...change,
 });
 
@@ -95,7 +95,7 @@ test('P-92: a request for any generation but the next one of this view is refuse
   const state = renewed(started(), 20, 15);
   const request = nextRequest(state);
   assert.equal(request.generation, '2');
-  assert.equal(requestRefusal(state, JSON.parse(JSON.stringify(request))), '');
+  assert.equal(validateRenewalRequest(state, JSON.parse(JSON.stringify(request))), '');
   for (const [asking, other] of [
     [started(), 'generation'],
     [renewed(state, 20, 20), 'generation'],
@@ -103,10 +103,13 @@ test('P-92: a request for any generation but the next one of this view is refuse
     [{ ...state, epoch: OTHER }, 'epoch'],
     [{ ...state, timing: { ...TIMING, jitterFraction: 0.1 } }, 'configuration'],
   ] as const)
-    assert.equal(requestRefusal(state, nextRequest(asking)), `the request is of another ${other}`);
+    assert.equal(
+      validateRenewalRequest(state, nextRequest(asking)),
+      `the request is of another ${other}`,
+    );
   // A request of an earlier life under the name of this view.
   const earlier = { ...nextRequest({ ...state, view: OTHER }), view: VIEW };
-  assert.equal(requestRefusal(state, earlier), 'the request is of another token');
+  assert.equal(validateRenewalRequest(state, earlier), 'the request is of another token');
   const { token: _token, ...rest } = request;
   for (const value of [
     null,
@@ -118,11 +121,11 @@ test('P-92: a request for any generation but the next one of this view is refuse
     { ...request, extra: 1 },
     ...[2, '02', '0', true].map((generation) => ({ ...request, generation })),
   ])
-    assert.equal(requestRefusal(state, value), 'the request is malformed');
+    assert.equal(validateRenewalRequest(state, value), 'the request is malformed');
 });
 
 test('P-95: only a proof of the same clients and capability renews', (t) => {
-  const refusal = (result: ProofResult) => resultRefusal(started(), result);
+  const refusal = (result: ProofResult) => validateRenewalResult(started(), result);
   assert.equal(refusal(proofOf()), '');
   const clients = 'clients changed without the agreement of the view';
   for (const others of [
@@ -162,12 +165,12 @@ test('P-99: the failed generation that others tell of is counted if it is the ne
 
 test('P-99: changed mount options of a root are reported with their differences', (t) => {
   const root = { ...ROOT, mount: 'nfs4 s:/x rw,hard' };
-  assert.equal(bindingError([root], [{ ...root }]), '');
+  assert.equal(describeRootMismatch([root], [{ ...root }]), '');
   assert.equal(
-    bindingError([root], [{ ...root, mount: 'nfs4 s:/x rw,soft' }]),
+    describeRootMismatch([root], [{ ...root, mount: 'nfs4 s:/x rw,soft' }]),
     'state root was mounted anew: had hard, has soft',
   );
-  golden(t, bindingError([root], [{ ...root, inode: '2' }]));
+  golden(t, describeRootMismatch([root], [{ ...root, inode: '2' }]));
 });
 
 test('the metrics of a view, with the views before it apart', () => {

@@ -2,14 +2,18 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { scheduledDelaySeconds } from '../../../src/coordinator/proof/rules/digest.ts';
-import { isDue, renewalOf, renewed } from '../../../src/coordinator/proof/rules/renewal.ts';
+import {
+  isDue,
+  initialRenewalState,
+  renewed,
+} from '../../../src/coordinator/proof/rules/renewal.ts';
 
 const EPOCH = 'ab'.repeat(32);
 
 test('the delay is drawn from epoch and generation alone, and due to the bit', () => {
   const timing = { intervalSeconds: 60, timeoutSeconds: 2, jitterFraction: 0.1 };
   const first = { members: [], capability: null };
-  let state = renewalOf({ epoch: EPOCH, view: 'cd'.repeat(32), timing, first }, 0);
+  let state = initialRenewalState({ epoch: EPOCH, view: 'cd'.repeat(32), timing, first }, 0);
   const seen = new Set<number>();
   for (let generation = 1n; generation <= 50n; generation++) {
     const delay = state.nextDelaySeconds;

@@ -1,7 +1,7 @@
 /** When a master counts as lost: after its TTL, or sooner where its process is gone from the observer's host. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLost } from '../../../src/coordinator/members/pace.ts';
+import { isLost } from '../../../src/coordinator/members/intervals.ts';
 
 const [here, gone] = [() => false, () => true];
 

@@ -11,7 +11,10 @@ import {
 } from '../../../src/runner/ledger/rules/shard-owners.ts';
 import { REGISTER_PAGE_BYTES } from '../../../src/base/records/limits.ts';
 import { PeerRegister, Peers } from '../../../src/coordinator/members/peers.ts';
-import { nextPollMs, paceFor } from '../../../src/coordinator/members/rules/pace.ts';
+import {
+  nextPollMs,
+  memberIntervalsFor,
+} from '../../../src/coordinator/members/rules/intervals.ts';
 import { encodeLine, newFrameState } from '../../../src/coordinator/members/rules/register.ts';
 
 const SILENT_MS = 1_000;
@@ -152,10 +155,13 @@ test('whether a member has read its own shards, whatever it knows of others', ()
 });
 
 test('the pace follows from the member TTL where a server is asked', () => {
-  assert.deepEqual(paceFor(30_000, true), { beatMs: 250, pollMs: 250 });
-  assert.deepEqual(paceFor(30_000, false), { beatMs: 3_750, pollMs: 2_500 });
-  assert.deepEqual(paceFor(2_000, false), { beatMs: 250, pollMs: 250 });
-  assert.deepEqual(paceFor(3_600_000, false), { beatMs: 5_000, pollMs: (2 / 3) * 5_000 });
+  assert.deepEqual(memberIntervalsFor(30_000, true), { beatMs: 250, pollMs: 250 });
+  assert.deepEqual(memberIntervalsFor(30_000, false), { beatMs: 3_750, pollMs: 2_500 });
+  assert.deepEqual(memberIntervalsFor(2_000, false), { beatMs: 250, pollMs: 250 });
+  assert.deepEqual(memberIntervalsFor(3_600_000, false), {
+    beatMs: 5_000,
+    pollMs: (2 / 3) * 5_000,
+  });
   const bounds = { leastMs: 25, mostMs: 2_000 };
   assert.deepEqual(
     [0, 800, 100_000].map((waitedMs) => nextPollMs(waitedMs, bounds)),

@@ -7,7 +7,7 @@ import {
   allLeave,
   endsJob,
   neededChange,
-  transitionFault,
+  validateViewTransition,
   turnOf,
   type MemberStatus,
   type MemberState,
@@ -109,7 +109,7 @@ test('P-171 a view that does not follow is refused by name', (t) => {
     next([0, 1, 2], cause([], [], [])),
     next([7], founded),
   ])
-    assert.equal(transitionFault(before, view), '');
+    assert.equal(validateViewTransition(before, view), '');
   const table: View[] = [
     next([1], { ...founded, joined: [name(1)] }),
     next([0, 2], cause([], [], [1]), { view: 3 }),
@@ -124,7 +124,7 @@ test('P-171 a view that does not follow is refused by name', (t) => {
     next([2, 0], cause([], [], [1])),
     next([0, 1, 2, 5], cause([], [], [])),
   ];
-  for (const view of table) golden(t, transitionFault(before, view));
+  for (const view of table) golden(t, validateViewTransition(before, view));
 });
 
 test('P-182 failures of one master alone do not end the job', () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VISIBILITY_DEADLINE_MS } from '../../../src/base/records/limits.ts';
 import {
-  admitVisibility,
+  applyVisibilityStep,
   beginVisibility,
   verifyVisibility,
   visibilityOf,
@@ -30,7 +30,7 @@ const run = (
     const words = Array.from({ length: size }, (_, rank) =>
       visibilityMessage(rank, say(rank, step)),
     );
-    const admitted = admitVisibility(progress, step, words);
+    const admitted = applyVisibilityStep(progress, step, words);
     assert.ok(admitted.ok, admitted.ok ? '' : admitted.error);
     progress = admitted.progress;
   }
@@ -118,7 +118,7 @@ test('words that are malformed or of another rank end it', () => {
   const [step] = visibilitySteps([0, 1]);
   assert.ok(step);
   const good = [visibilityMessage(0, { name: NONCE }), visibilityMessage(1)];
-  assert.ok(admitVisibility(beginVisibility([0, 1]), step, good).ok);
+  assert.ok(applyVisibilityStep(beginVisibility([0, 1]), step, good).ok);
   for (const words of [
     [good[1], good[0]],
     [good[0], { ...good[1], extra: 1 }],
@@ -126,7 +126,7 @@ test('words that are malformed or of another rank end it', () => {
     [{ ...good[0], name: '../x' }, good[1]],
     [],
   ])
-    assert.equal(admitVisibility(beginVisibility([0, 1]), step, words).ok, false);
+    assert.equal(applyVisibilityStep(beginVisibility([0, 1]), step, words).ok, false);
 });
 
 test('an impossible stored measurement is reported', (t) => {

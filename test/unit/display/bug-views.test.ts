@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
-import type { FoundInput } from '../../../src/jobs/reader/exploration/campaign.ts';
+import type { FindingInput } from '../../../src/jobs/reader/exploration/campaign.ts';
 import { BugNotices } from '../../../src/display/monitoring/bug-notices.ts';
-import type { Notice } from '../../../src/display/monitoring/notify.ts';
+import type { JobNotification } from '../../../src/display/monitoring/notify.ts';
 import type { Campaign } from '../../../src/base/records/exploration/entry.ts';
 import {
   BUGS_SHOWN,
-  bugsSection,
+  renderBugsSection,
   REPORT_BYTES_SHOWN,
   REPORTS_SHOWN,
   type BugFacts,
@@ -17,9 +17,9 @@ import {
   campaignBrief,
   campaignLines,
   findingsHint,
-  shownTitle,
+  formatBugTitle,
 } from '../../../src/display/text/campaign.ts';
-import { metricsText, NO_FIGURES } from '../../../src/display/text/metrics.ts';
+import { formatMetrics, NO_FIGURES } from '../../../src/display/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../../support/prometheus.ts';
 
 const ID = '0123456789abcdef';
@@ -62,15 +62,15 @@ test('the hint names `findings` whenever that has something to list', () => {
 });
 
 test('a title is one printable line, and a long one keeps its type and its place', () => {
-  assert.equal(shownTitle('a\u001b[2J\nb'), 'a?[2J?b');
-  const long = shownTitle(`SEGV in ${'𝒳'.repeat(900)} (app.c:12)`);
+  assert.equal(formatBugTitle('a\u001b[2J\nb'), 'a?[2J?b');
+  const long = formatBugTitle(`SEGV in ${'𝒳'.repeat(900)} (app.c:12)`);
   assert.match(long, /^SEGV in 𝒳+…𝒳+ \(app\.c:12\)$/u);
   assert.equal(Array.from(long).length, 160);
 });
 
 const metricsOf = (campaign: Campaign) =>
   parsePrometheus(
-    metricsText({
+    formatMetrics({
       labels: { master: '0' },
       figures: NO_FIGURES,
       items: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
@@ -97,7 +97,7 @@ test('metrics count bugs, and a title stays the value of its label', () => {
 });
 
 test('bugs that come while a notice is sent share the next one', async () => {
-  const sent: Notice[] = [];
+  const sent: JobNotification[] = [];
   let endFirst = (): void => undefined;
   const first = new Promise<void>((resolve) => (endFirst = resolve));
   const notices = new BugNotices((notice) => (sent.push(notice), first), 'out');
@@ -136,14 +136,14 @@ const bugOf = (more: Partial<Bug> = {}): Bug => {
     foundAt: 0,
     fixedAt: null,
     movedTo: [],
-    inputs: [smallest as FoundInput],
-    smallest: smallest as FoundInput,
+    inputs: [smallest as FindingInput],
+    smallest: smallest as FindingInput,
     ...more,
   };
 };
 
 const sectionOf = (bugs: Bug[], readHead: BugFacts['readHead'] = () => Buffer.from('the stack')) =>
-  bugsSection({ bugs, campaign: GROUPED, place: 'out', readHead });
+  renderBugsSection({ bugs, campaign: GROUPED, place: 'out', readHead });
 
 test('the report shows open bugs first, each with its facts and its folded report', () => {
   const others = [

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { messageBeforeBacktrace } from '../../../src/base/strings/failure-message.ts';
-import { FailureCauses, type Failure } from '../../../src/display/text/causes.ts';
+import { FailureCauses, type GroupableFailure } from '../../../src/display/text/causes.ts';
 
 /** CI lacks these runtimes, so it has their output in the form of process/display/runtime-messages.test.ts. */
 const OUTPUTS: readonly (readonly [string, string])[] = [
@@ -43,7 +43,7 @@ test('a backtrace that the program has outlived, or that has lost its message, g
     assert.equal(messageBeforeBacktrace(output), null);
 });
 
-const causesOf = (failures: readonly Partial<Failure>[]): string[] => {
+const causesOf = (failures: readonly Partial<GroupableFailure>[]): string[] => {
   const causes = new FailureCauses();
   const usual = { name: 'x', values: [], reason: 'exit status 1', finding: null, message: '' };
   const found = new Set(failures.map((each) => causes.add({ ...usual, ...each })));
@@ -64,7 +64,7 @@ test('numbers, paths and ids are no part of a cause, and the exit status is', ()
 
 test('failures have one cause, however their items are called', () => {
   const names = ['ann', 'file', 'b', '7', '1000', 's12', 'mols/x/', 'case-7.smt2'];
-  const causesFor = (failure: (name: string) => Partial<Failure>): string[] =>
+  const causesFor = (failure: (name: string) => Partial<GroupableFailure>): string[] =>
     causesOf(names.map((name) => ({ name, ...failure(name) })));
   assert.deepEqual(
     causesFor(() => ({ message: 'cannot open a file after 7 tries' })),

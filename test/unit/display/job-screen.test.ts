@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isStatus, whyStatus, type Status } from '../../../src/base/records/generated/status.ts';
-import { widthOf } from '../../../src/base/strings/columns.ts';
+import { displayWidthOf } from '../../../src/base/strings/columns.ts';
 import { refusalWarnings } from '../../../src/display/text/allocations.ts';
 import {
   entriesOf,
@@ -11,9 +11,9 @@ import {
   outputLines,
   divideRows,
   type JobScreen,
-  type Line,
+  type ScreenLine,
 } from '../../../src/display/text/job-screen.ts';
-import { statusText } from '../../../src/display/text/status-text.ts';
+import { formatStatus } from '../../../src/display/text/status-text.ts';
 import { golden } from '../../support/golden.ts';
 import { excludeHostAdviceOf } from '../../../src/jobs/batch/systems/known.ts';
 
@@ -85,8 +85,8 @@ const SCREEN: JobScreen = {
   remark: '',
 };
 
-const textsOf = (lines: readonly Line[]): string[] => lines.map(({ text }) => text);
-const rowOf = (lines: readonly Line[], what: string): string =>
+const textsOf = (lines: readonly ScreenLine[]): string[] => lines.map(({ text }) => text);
+const rowOf = (lines: readonly ScreenLine[], what: string): string =>
   textsOf(lines).find((text) => text.includes(what)) ?? assert.fail(`no line with ${what}`);
 
 test('a screen is as large as the terminal, and says what matters at every size', (t) => {
@@ -94,7 +94,7 @@ test('a screen is as large as the terminal, and says what matters at every size'
   for (const size of SIZES) {
     const lines = jobLines(SCREEN, size);
     assert.equal(lines.length, size.rows);
-    for (const { text } of lines) assert.ok(widthOf(text) <= size.columns, text);
+    for (const { text } of lines) assert.ok(displayWidthOf(text) <= size.columns, text);
     golden(t, textsOf(lines).join('\n'));
   }
 });
@@ -148,25 +148,25 @@ test('the heading above failures is whole, however short the names are', () => {
   const failures = [{ ...failure(1), name: '7' }];
   const status = { ...STATUS, failures };
   assert.match(rowOf(jobLines({ ...SCREEN, status }, SIZES[0]), 'why'), /^ {2}failed item {2}/);
-  assert.match(statusText(status, 80), /\n {2}failed item {2}/);
+  assert.match(formatStatus(status, 80), /\n {2}failed item {2}/);
 });
 
 test('status prints the same information once', (t) => {
-  const text = statusText(STATUS, 100);
+  const text = formatStatus(STATUS, 100);
   assert.match(text, /\b500 done, 10 failed, 490 left of 1000\b/);
   golden(t, text);
-  for (const line of text.split('\n')) assert.ok(widthOf(line) <= 100, line);
+  for (const line of text.split('\n')) assert.ok(displayWidthOf(line) <= 100, line);
   const left = MASTERS.map((each) => ({ ...each, alive: false, lifecycle: 'left' }));
   const { failures: _, ...rest } = STATUS;
-  const over = statusText({ ...rest, state: 'done', masters: left }, 100);
+  const over = formatStatus({ ...rest, state: 'done', masters: left }, 100);
   assert.equal(over.split('\n').length, 5, 'fifty masters that have left are one line');
 });
 
 test('committed items count as done, even without a running master', (t) => {
   const items = { items: 40, pending: 32, leased: 2, committing: 6, done: 0, failed: 0 };
   const status: Status = { ...STATUS, state: 'resumable', items };
-  assert.match(statusText(status, 100), /\b6 done, 0 failed, 34 left of 40\b/);
-  golden(t, statusText(status, 100));
+  assert.match(formatStatus(status, 100), /\b6 done, 0 failed, 34 left of 40\b/);
+  golden(t, formatStatus(status, 100));
   assert.match(rowOf(jobLines({ ...SCREEN, status }, SIZES[0]), ' items'), / 6 of 40 items/);
 });
 
@@ -184,7 +184,7 @@ test('an output is shown from its end; help fits the smallest terminal', () => {
 
 test('a job that is stopping says so, and has no time left', (t) => {
   const masters = MASTERS.map((each) => ({ ...each, lifecycle: 'draining' }));
-  const lines = statusText({ ...STATUS, masters }, 100).split('\n');
+  const lines = formatStatus({ ...STATUS, masters }, 100).split('\n');
   assert.match(lines[0] ?? '', /stopping/);
   assert.doesNotMatch(lines[1] ?? '', /\d (s|min|h)\b/);
   golden(t, lines.slice(0, 2).join('\n'));

@@ -10,7 +10,7 @@ import {
   type FinalCounts,
 } from '../../../src/display/monitoring/metrics-file.ts';
 import { FiguresPublisher } from '../../../src/frontends/run/figures.ts';
-import { metricsText, type Figures } from '../../../src/display/text/metrics.ts';
+import { formatMetrics, type Figures } from '../../../src/display/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../../support/prometheus.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -33,7 +33,7 @@ const JOB = { figures: FIGURES, items: ITEMS, recent: { ended: 1, ms: 4_000 } };
 
 test('each name is read back, whatever the label holds', () => {
   for (const output of ['/out', 'a "b" \\n c', 'line\nbreak', '\\', 'ümlaut']) {
-    const text = metricsText({
+    const text = formatMetrics({
       ...JOB,
       labels: { output, master: '0' },
       proofAgeSeconds: 12.5,
@@ -51,7 +51,7 @@ test('each name is read back, whatever the label holds', () => {
 test('unknown values are omitted', () => {
   const known = { ...JOB, labels: { output: 'o' } };
   const samples = parsePrometheus(
-    metricsText({ ...known, proofAgeSeconds: null, exitStatus: null }),
+    formatMetrics({ ...known, proofAgeSeconds: null, exitStatus: null }),
   );
   assert.equal(valueOf(samples, 'flockstep_ended'), 0);
   for (const name of ['flockstep_exit_status', 'flockstep_proof_age_seconds'])
@@ -75,7 +75,7 @@ test('a master that exited before seeing any item reports no items', () => {
   const items = { ...ITEMS, items: 0, pending: 0, leased: 0, done: 0, failed: 0 };
   const facts = { ...JOB, labels: {}, items, recent: null, proofAgeSeconds: null };
   const stateOf = (exitStatus: number): number | undefined =>
-    valueOf(parsePrometheus(metricsText({ ...facts, exitStatus })), 'flockstep_items', {
+    valueOf(parsePrometheus(formatMetrics({ ...facts, exitStatus })), 'flockstep_items', {
       state: 'pending',
     });
   assert.equal(stateOf(75), undefined);
@@ -138,7 +138,7 @@ test('the masters of a host share their renewals, and add up their calls', () =>
     [behind, RENEWALS].map((renewals) => ({ ...FIGURES, renewals, calls: CALLS })),
   );
   const samples = parsePrometheus(
-    metricsText({ ...JOB, figures, labels: { master: '0' }, proofAgeSeconds: 1, exitStatus: 70 }),
+    formatMetrics({ ...JOB, figures, labels: { master: '0' }, proofAgeSeconds: 1, exitStatus: 70 }),
   );
   const expected = {
     proof_generation: 2,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EndedItems, type EndedCommand } from '../../../src/display/monitoring/ended-items.ts';
-import { joblogLine } from '../../../src/display/monitoring/joblog.ts';
+import { formatJoblogLine } from '../../../src/display/monitoring/joblog.ts';
 import { InOrder } from '../../../src/display/monitoring/order.ts';
 import { requestedOutput } from '../../../src/frontends/run/outputs.ts';
 import { SharedTerminal } from '../../../src/frontends/run/terminal.ts';
@@ -71,9 +71,9 @@ const ended: EndedCommand = {
 
 test('a line of the job log has the columns of GNU parallel', () => {
   const line = "7\tnode?1\t1700000000.123\t     1.234\t0\t4\t3\t0\tsh -c 'a\0b'";
-  assert.equal(joblogLine(ended), line);
+  assert.equal(formatJoblogLine(ended), line);
   const reported = (about: Partial<EndedCommand>): string[] =>
-    joblogLine({ ...ended, exitStatus: null, ...about })
+    formatJoblogLine({ ...ended, exitStatus: null, ...about })
       .split('\t')
       .slice(6, 8);
   assert.deepEqual(reported({ signal: 'SIGKILL' }), ['0', '9']);

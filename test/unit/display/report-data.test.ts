@@ -1,19 +1,19 @@
 /** What the page of `report` is told: pure, from results and records to columns, figures and words. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JobFacts } from '../../../src/display/html/columns.ts';
+import type { ReportFacts } from '../../../src/display/html/columns.ts';
 import { reportData } from '../../support/report-data.ts';
-import { eventsOf, machinesOf } from '../../../src/display/html/events.ts';
+import { collectJobEvents, groupMachines } from '../../../src/display/html/events.ts';
 import {
   hostsOf,
   progressOf,
   spansOf,
-  timesOf,
+  computeDurationStatistics,
   totalsOf,
 } from '../../../src/display/html/figures.ts';
 import { headlineOf } from '../../../src/display/html/headline.ts';
-import { History } from '../../../src/display/html/history.ts';
-import { lanesOf } from '../../../src/display/html/lanes.ts';
+import { AttemptHistory } from '../../../src/display/html/history.ts';
+import { assignLanes } from '../../../src/display/html/lanes.ts';
 import { EVERYTHING, Selection } from '../../../src/display/html/selection.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
@@ -55,7 +55,7 @@ const result = (name: string, more: Partial<ItemResult> = {}): ItemResult => ({
   ...more,
 });
 
-const facts = (results: readonly ItemResult[], more: Partial<JobFacts> = {}): JobFacts => ({
+const facts = (results: readonly ItemResult[], more: Partial<ReportFacts> = {}): ReportFacts => ({
   results,
   attempts: [],
   madeAt: BEGAN + 60_000,
@@ -183,7 +183,7 @@ test('attempts before the last one are told of their host and lane, the last one
   );
   // Two masters of host a have a worker 1 each.
   assert.deepEqual(
-    lanesOf(data.hosts, spansOf(data)).map(({ host, lanes }) => [
+    assignLanes(data.hosts, spansOf(data)).map(({ host, lanes }) => [
       host,
       lanes.map((lane) => lane.length),
     ]),
@@ -197,7 +197,7 @@ test('attempts before the last one are told of their host and lane, the last one
 test('times: every item is in one bin, and the slowest come first', () => {
   const binsOf = (times: readonly number[]) => {
     const results = times.map((durationMs, index) => result(`i${index}`, { durationMs }));
-    return timesOf(reportData(facts(results)));
+    return computeDurationStatistics(reportData(facts(results)));
   };
   const { bins, medianMs, p99Ms, slowest, count } = binsOf([0, 1, 19, 20, 150, 150, 4000]);
   assert.deepEqual([count, medianMs, p99Ms, slowest[0]], [7, 20, 4000, 6]);
@@ -222,7 +222,7 @@ test('times: every item is in one bin, and the slowest come first', () => {
     [5, 10, 1],
     [240 * 3_600_000, Infinity, 1],
   ]);
-  assert.equal(timesOf(reportData(facts([]))).count, 0);
+  assert.equal(computeDurationStatistics(reportData(facts([]))).count, 0);
 });
 
 test('search covers every field of an item, and sorting uses natural order', () => {
@@ -284,7 +284,7 @@ const view = (number: number, hosts: readonly string[], cause: Partial<View['cau
 const dated = <T>(record: T, at: number | null): Dated<T> => ({ record, at });
 
 test('a lost master is listed with the items that it held', () => {
-  const history = new History();
+  const history = new AttemptHistory();
   const transaction = (number: number, operations: Transaction['operations']): Transaction =>
     ({ shard: 0, view: number, incarnation: 'of b', operations }) as unknown as Transaction;
   const [item, other] = ['1'.repeat(64), '2'.repeat(64)];
@@ -308,14 +308,18 @@ test('a lost master is listed with the items that it held', () => {
     losses: history.losses,
   };
   assert.deepEqual(
-    eventsOf(records, BEGAN + 10).map(({ at, kind, text }) => [(at ?? 0) - BEGAN, kind, text]),
+    collectJobEvents(records, BEGAN + 10).map(({ at, kind, text }) => [
+      (at ?? 0) - BEGAN,
+      kind,
+      text,
+    ]),
     [
       [0, 'view', '2 masters on a, b began'],
       [1, 'proof', 'lock: proved between 2 hosts'],
       [5, 'loss', '1 master on b lost, 1 item leased on b ran again'],
     ],
   );
-  const copied = eventsOf(records, BEGAN - 3_600_000).map(({ at }) => at);
+  const copied = collectJobEvents(records, BEGAN - 3_600_000).map(({ at }) => at);
   assert.deepEqual(copied, [null, null, null], 'files of a copy say nothing of the job');
 });
 
@@ -328,10 +332,13 @@ test('similar hosts are grouped', () => {
   const evidence = {
     members: [member('a', 'nas:/x'), member('b', 'nas:/x'), member('c', 'nas:/y')],
   } as unknown as Evidence;
-  assert.deepEqual(machinesOf([dated(view(1, ['a', 'b', 'c']), null)], [dated(evidence, null)]), [
-    { hosts: ['a', 'b'], masters: 2, kernel: 'Linux 6', mount: 'nas:/x nfs4 (rw)' },
-    { hosts: ['c'], masters: 1, kernel: 'Linux 6', mount: 'nas:/y nfs4 (rw)' },
-  ]);
+  assert.deepEqual(
+    groupMachines([dated(view(1, ['a', 'b', 'c']), null)], [dated(evidence, null)]),
+    [
+      { hosts: ['a', 'b'], masters: 2, kernel: 'Linux 6', mount: 'nas:/x nfs4 (rw)' },
+      { hosts: ['c'], masters: 1, kernel: 'Linux 6', mount: 'nas:/y nfs4 (rw)' },
+    ],
+  );
 });
 
 test('columns that are longer than a compressed block arrive whole', () => {
@@ -366,5 +373,8 @@ test('an earlier result is listed as such, and counts in no figure', () => {
   assert.equal(data.items.status, 'de');
   assert.equal(headlineOf(data, totals), 'Finished: 1 item done');
   assert.deepEqual([totals.earlier, totals.wallMs, totals.commandMs], [1, 1000, 1000]);
-  assert.deepEqual([timesOf(data).p99Ms, hostsOf(data)[0]?.commandMs], [1000, 1000]);
+  assert.deepEqual(
+    [computeDurationStatistics(data).p99Ms, hostsOf(data)[0]?.commandMs],
+    [1000, 1000],
+  );
 });

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { wantsColour, jsonText } from '../../../src/display/text/format.ts';
 import {
-  counterLine,
-  Progress,
+  formatCounterLine,
+  ProgressPrinter,
   progressMode,
   type ProgressMode,
 } from '../../../src/display/text/progress.ts';
-import { textLine, textReport } from '../../../src/display/text/report-text.ts';
+import { formatReportLine, textReport } from '../../../src/display/text/report-text.ts';
 import { reportOf } from '../../../src/jobs/reader/report-record.ts';
 import { isPayloadStatistics } from '../../../src/base/records/generated/payload-statistics.ts';
 import { isReport } from '../../../src/base/records/generated/report.ts';
@@ -186,7 +186,7 @@ test('text of an interrupted run says how far it is and how to go on', (t) => {
   const text = textReport(stopped, TEXT);
   assert.match(text, /\b18 done, 1 failed, 1 left\b.*exit 75/);
   golden(t, text);
-  golden(t, textLine(stopped, TEXT));
+  golden(t, formatReportLine(stopped, TEXT));
   const done = textReport(
     reportOf(outcome({ exitCode: 0 }, { failed: 0, failedItems: [] }), CONTEXT),
     TEXT,
@@ -232,10 +232,10 @@ const NO_COUNTS = { items: 0, done: 0, failed: 0, pending: 0, leased: 0, active:
 
 const watch = (
   mode: ProgressMode,
-): { progress: Progress; written: string[]; clock: { ms: number } } => {
+): { progress: ProgressPrinter; written: string[]; clock: { ms: number } } => {
   const written: string[] = [];
   const clock = { ms: 1000 };
-  const progress = new Progress({
+  const progress = new ProgressPrinter({
     mode,
     colour: false,
     now: () => clock.ms,
@@ -370,7 +370,7 @@ test('a master that has failed before it read the ledger prints no counts', () =
 
 test('counters of an empty job do not divide by zero', () => {
   assert.match(
-    counterLine({ ...COUNTERS, items: 0, done: 0, failed: 0 }, 0),
+    formatCounterLine({ ...COUNTERS, items: 0, done: 0, failed: 0 }, 0),
     /^\[-{20}\] 0\/0 items/,
   );
 });

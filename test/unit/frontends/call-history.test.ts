@@ -3,19 +3,23 @@ import assert from 'node:assert/strict';
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { Call } from '../../../src/frontends/executor/call.ts';
+import type { ExecutorCall } from '../../../src/frontends/executor/call.ts';
 import { CallHistory } from '../../../src/frontends/executor/history.ts';
 import { HOST_FAILED, Outcomes } from '../../../src/frontends/executor/outcomes.ts';
 import type { FlagValues } from '../../../src/library/options/flags.ts';
 import { namedFileOf } from '../../../src/host/inputs/named-files.ts';
 import type { EndedItem } from '../../../src/runner/ledger/shard/follower.ts';
-import { ARGUMENTS, callKeyOf, FUNCTION } from '../../../src/base/records/items/python-call.ts';
+import {
+  ARGUMENTS_PARAMETER,
+  callKeyOf,
+  FUNCTION_PARAMETER,
+} from '../../../src/base/records/items/python-call.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { ResultRecords } from '../../../src/jobs/store/records.ts';
 import { PythonFiles } from '../../../src/jobs/reader/states/python-files.ts';
 import type { Result } from '../../../src/base/records/result.ts';
 
-const CALL: Call = {
+const CALL: ExecutorCall = {
   id: 1,
   name: 'f(input)',
   identity: 'a'.repeat(32),
@@ -33,7 +37,7 @@ const TOKEN = 7;
 
 interface Change {
   readonly flags?: FlagValues;
-  readonly call?: Partial<Call>;
+  readonly call?: Partial<ExecutorCall>;
   /** Fields of the stored outcome. */
   readonly fields?: object;
   readonly exitStatus?: number;
@@ -63,8 +67,8 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
     stdout: { text: line, base64: null },
     stderr: {},
     parameters: [
-      { name: FUNCTION, value: 'f'.repeat(32) },
-      { name: ARGUMENTS, value: '[]' },
+      { name: FUNCTION_PARAMETER, value: 'f'.repeat(32) },
+      { name: ARGUMENTS_PARAMETER, value: '[]' },
     ],
   } as unknown as Result;
   const records = new ResultRecords(output);
@@ -87,7 +91,7 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   });
   history.note(ended);
   const call = { ...CALL, ...change.call };
-  await outcomes.readStored([history.likelyEnding(call) ?? []].flat());
+  await outcomes.readStored([history.predictReusedItem(call) ?? []].flat());
   const { kept, outcome, ...choice } = history.choose(call);
   if (kept === undefined) return choice;
   const doubt = outcome?.loss === undefined ? outcome?.doubt : 'loss';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXIT_STATUSES } from '../../../src/frontends/terminal/exit-statuses.ts';
 import {
-  groupsOf,
+  groupFlags,
   FLAGS,
   type FlagName,
   type FlagSpec,
@@ -14,7 +14,7 @@ import { errorText } from '../../../src/frontends/terminal/output.ts';
 import { ERRORS, FlockstepError, type ErrorCode } from '../../../src/base/errors/errors.ts';
 import type { Report } from '../../../src/base/records/generated/report.ts';
 import { textReport } from '../../../src/display/text/report-text.ts';
-import { splitLine } from '../../../src/library/options/arguments.ts';
+import { splitCommandLine } from '../../../src/library/options/arguments.ts';
 
 const COLUMNS = 80;
 const LINES = 24;
@@ -61,7 +61,7 @@ test('help with --all names every option of every command, in groups', () => {
   const run = helpFor({ command: COMMANDS[0] ?? null, isWhole: true }, 60);
   for (const title of ['Inputs', 'Parameters', 'Results', 'Failures and running again'])
     assert.match(run, new RegExp(`^${title}:$`, 'm'));
-  const everything = groupsOf(Object.keys(FLAGS) as FlagName[]).flatMap(({ flags }) => flags);
+  const everything = groupFlags(Object.keys(FLAGS) as FlagName[]).flatMap(({ flags }) => flags);
   assert.equal(new Set(everything).size, everything.length, 'each once');
   const overview = helpFor({ command: null, isWhole: true }, undefined);
   for (const { name } of COMMANDS) assert.match(overview, new RegExp(`^ {2}${name} `, 'm'));
@@ -69,7 +69,7 @@ test('help with --all names every option of every command, in groups', () => {
 });
 
 const helpOf = (line: string): string => {
-  const request = splitLine(line.split(' '));
+  const request = splitCommandLine(line.split(' '));
   assert.ok(request.kind === 'help', line);
   return helpFor(request, undefined);
 };

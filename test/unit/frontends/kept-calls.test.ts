@@ -2,10 +2,14 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
-import { KeptCalls } from '../../../src/frontends/executor/kept-calls.ts';
+import { ReusedCalls } from '../../../src/frontends/executor/reused-calls.ts';
 import { doneState } from '../../../src/runner/ledger/rules/item-table.ts';
 import { emptyShard, type ShardState } from '../../../src/runner/ledger/rules/ledger.ts';
-import { keptSetOf, keysIn, unselectedIn } from '../../../src/runner/steering/rules/kept.ts';
+import {
+  encodeReusedSet,
+  countListedKeys,
+  unselectedIn,
+} from '../../../src/runner/steering/rules/reused-set.ts';
 
 const PRESENT = 9;
 const keyOf = (number: number): string => hash('sha256', String(number));
@@ -30,19 +34,19 @@ test('a set of done calls selects exactly those, whichever runs have named them 
   const all = keysOf(0, selections.length);
   for (let chosen = 0; chosen < 2 ** all.length; chosen++) {
     const keys = new Set(all.filter((_, at) => (chosen >> at) % 2 === 1));
-    const set = keptSetOf(states, keys, keys);
+    const set = encodeReusedSet(states, keys, keys);
     assert.deepEqual(
       [...unselectedIn(states, set)],
       [...keys].filter((key) => key !== all.at(-1)),
     );
-    assert.ok(keysIn(set) <= Math.min(keys.size, all.length - keys.size));
+    assert.ok(countListedKeys(set) <= Math.min(keys.size, all.length - keys.size));
   }
 });
 
 test('a call of an old run does not make the set list what that run has left behind', () => {
   const states = [shardWith([...repeated(500, 1), ...repeated(500, 2)])];
   const keys = new Set(keysOf(499, 999));
-  assert.deepEqual(keptSetOf(states, keys, keys), {
+  assert.deepEqual(encodeReusedSet(states, keys, keys), {
     keys: [keyOf(499)],
     since: { selection: 2, except: [keyOf(999)] },
   });
@@ -52,7 +56,7 @@ test('a call that the script has not made stays outside, also if it ends after t
   const state = shardWith(repeated(10, 1));
   state.items.set(keyOf(10), { ...doneState(1, ''), phase: 'committing', selection: 1 });
   const keys = new Set(keysOf(0, 10));
-  const set = keptSetOf([state], keys, keys);
+  const set = encodeReusedSet([state], keys, keys);
   state.items.set(keyOf(10), { ...doneState(1, ''), selection: 1 });
   assert.deepEqual([...unselectedIn([state], set)], [...keys]);
 });
@@ -62,11 +66,12 @@ test('done calls are due after a pause if their set is short, and otherwise much
   const states = [shardWith(repeated(3_000, 1))];
   const lengths: number[] = [];
   const onDue = t.mock.fn();
-  const calls = new KeptCalls(() => states, onDue);
+  const calls = new ReusedCalls(() => states, onDue);
   const wait = (seconds: number): void => {
     for (let second = 0; second < seconds; second++) {
       t.mock.timers.tick(1_000);
-      if (onDue.mock.callCount() > lengths.length) lengths.push(...calls.take().map(keysIn));
+      if (onDue.mock.callCount() > lengths.length)
+        lengths.push(...calls.take().map(countListedKeys));
     }
   };
   for (const key of keysOf(0, 1_500)) calls.keep(key);
@@ -83,5 +88,5 @@ test('done calls are due after a pause if their set is short, and otherwise much
 
 test('the calls of a small job are listed, so that it needs no capability', () => {
   const states = [shardWith(repeated(99, 1))];
-  assert.equal(new KeptCalls(() => states, assert.fail).keep(keyOf(0)), false);
+  assert.equal(new ReusedCalls(() => states, assert.fail).keep(keyOf(0)), false);
 });

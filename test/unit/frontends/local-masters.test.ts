@@ -5,7 +5,7 @@ import { mostSevere } from '../../../src/frontends/terminal/exit-statuses.ts';
 import {
   combinedReport,
   endOf,
-  nothingReported,
+  noReportError,
   remarks,
   type LocalRun,
   type MasterEnd,
@@ -75,7 +75,7 @@ test('a master that ends by the signal it was sent was interrupted, not lost', (
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     const { rank: _, ...asked } = endOf(0, { status: null, signal, asked: signal }, null);
     const run = runOf(asked, asked);
-    assert.deepEqual([run.exitCode, nothingReported(run).code], [75, 'E_INTERRUPTED']);
+    assert.deepEqual([run.exitCode, noReportError(run).code], [75, 'E_INTERRUPTED']);
     assert.deepEqual(remarks(run, null), []);
     const late = combinedReport(runOf(asked, ended(75, 'E_INTERRUPTED', 'before they met')));
     assert.equal(late?.error?.code, 'E_INTERRUPTED');
@@ -88,7 +88,7 @@ test('if no master reports, the error lists how each one exited', () => {
   const run = runOf(killed, { exitCode: 70, lost: '', report: null });
   assert.equal(combinedReport(run), null);
   assert.equal(
-    nothingReported(run).message,
+    noReportError(run).message,
     'master 0 was killed by SIGKILL; master 1 exited with status 70',
   );
 });

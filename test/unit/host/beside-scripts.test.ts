@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { besideScripts } from '../../../src/host/workers/command/neighbours.ts';
+import { listFilesBesideScripts } from '../../../src/host/workers/command/neighbours.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 test('backups and kept copies are not among the files that a script may read', async (t) => {
@@ -10,7 +10,7 @@ test('backups and kept copies are not among the files that a script may read', a
   for (const name of ['run.sh', 'sum.txt', 'sum.txt~', 'sum.txt.yours', 'sum.txt.yours2'])
     writeFileSync(join(directory, name), '');
   const script = join(directory, 'run.sh');
-  const found = await besideScripts(new Map([[script, script]]), []);
+  const found = await listFilesBesideScripts(new Map([[script, script]]), []);
   assert.deepEqual(
     found.map(({ name }) => basename(name)),
     ['sum.txt'],

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { catalogInMemory } from '../../../src/base/ports/sources.ts';
-import { variablesOf } from '../../../src/base/records/items/values.ts';
+import { itemVariablesOf } from '../../../src/base/records/items/values.ts';
 import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
 import { failsWith } from '../../support/fs.ts';
@@ -22,7 +22,7 @@ test('columns with a repeated or an empty heading keep their values under names 
   for (const content of asTextAndWorkbook(SHEET)) {
     const { items } = await fixture(t).table(content, ['{sample}']);
     assert.equal(new Set(items.map(({ id }) => id)).size, 3);
-    assert.deepEqual(variablesOf(items[0]?.parameters), {
+    assert.deepEqual(itemVariablesOf(items[0]?.parameters), {
       sample: 'ann',
       id__1: '1',
       column_3: 'x',

@@ -15,7 +15,7 @@ import {
 } from '../../../src/host/inputs/paths/path-states.ts';
 import { PathRule, withDeclared } from '../../../src/runner/changes/rules/path-rule.ts';
 import type { AttemptResult, ComparedPath } from '../../../src/base/records/items/item.ts';
-import { pathsOf } from '../../../src/base/records/legacy/named-files.ts';
+import { comparedPathsOf } from '../../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { fixture } from '../support/inputs.ts';
 import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
@@ -316,7 +316,7 @@ test('the named files of earlier releases keep their meaning', async (t) => {
   const namedFiles = [stamp('value', true), stamp('read'), stamp('made', true)];
   namedFiles.push({ ...stamp('rewritten'), bytes: 0 }, stamp('rewritten', true));
   const parameters = ['value', 'absent', 'folder'].map((value) => ({ name: value, value }));
-  last.set('a', pathsOf({ namedFiles, parameters } as AttemptResult, true));
+  last.set('a', comparedPathsOf({ namedFiles, parameters } as AttemptResult, true));
   edit('made', 'folder/x');
   assert.equal(await verdicts(), 'a doubted rewritten');
   edit('read', 'value', 'rewritten', 'absent');

@@ -16,7 +16,7 @@ import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { RealCorpus, type CorpusOptions } from '../../../src/host/inputs/corpus.ts';
-import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
 import { directoryContent } from '../../../src/base/records/items/item-key.ts';
 import { golden, goldenError } from '../../support/golden.ts';
@@ -215,5 +215,9 @@ test('a file that several inputs spell differently is found once', async (t) => 
   symlinkSync(inputs, link);
   writeFileSync(list, 'inputs/one\nlink/one\n');
   for (const paths of [[list], [link, list], [inputs, link]])
-    assert.equal((await collect(corpus(inputSources(paths)).scan(one))).length, 1, paths.join());
+    assert.equal(
+      (await collect(corpus(parseInputSources(paths)).scan(one))).length,
+      1,
+      paths.join(),
+    );
 });

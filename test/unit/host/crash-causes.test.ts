@@ -6,20 +6,21 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { Cause } from '../../../src/base/records/exploration/bugs.ts';
+import type { CrashCause } from '../../../src/base/records/exploration/bugs.ts';
 import { isSameBug } from '../../../src/runner/explore/rules/bug-table.ts';
-import { causeOf, type Evidence } from '../../../src/host/fuzzing/crashes/cause.ts';
-import { demangled } from '../../../src/host/fuzzing/crashes/elf-symbols.ts';
+import { classifyCrash, type CrashEvidence } from '../../../src/host/fuzzing/crashes/cause.ts';
+import { demangle } from '../../../src/host/fuzzing/crashes/elf-symbols.ts';
 import { reportText } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { plainName } from '../../../src/host/fuzzing/crashes/stacks.ts';
 
 const file = new URL('../../../../test/unit/vectors/crash-reports.json', import.meta.url);
-const RECORDED = JSON.parse(readFileSync(file, 'utf8')) as Record<string, Evidence>;
+const RECORDED = JSON.parse(readFileSync(file, 'utf8')) as Record<string, CrashEvidence>;
 
-const recorded = (name: string): Evidence => RECORDED[name] ?? assert.fail(`no report ${name}`);
+const recorded = (name: string): CrashEvidence =>
+  RECORDED[name] ?? assert.fail(`no report ${name}`);
 
 /** A failed check has a ! after its type. */
-const brief = ({ type, frames, isCheck }: Cause): string =>
+const brief = ({ type, frames, isCheck }: CrashCause): string =>
   [
     `${type}${isCheck ? '!' : ''}`,
     ...frames.map(({ function: name, line }, at) => (at === 0 && line ? `${name}:${line}` : name)),
@@ -65,21 +66,21 @@ for (const [input, byBuilds] of Object.entries(EXPECTED))
   for (const [builds, expected] of Object.entries(byBuilds))
     test(`${builds} on ${input}: ${expected}`, () => {
       for (const build of builds.split(' '))
-        assert.equal(brief(causeOf(recorded(`${build} ${input}`))), expected, build);
+        assert.equal(brief(classifyCrash(recorded(`${build} ${input}`))), expected, build);
     });
 
 test('two calls of abort in one function are two bugs, and a frame has its file', () => {
-  const [first, second] = [causeOf(recorded('gdb a')), causeOf(recorded('gdb b'))];
+  const [first, second] = [classifyCrash(recorded('gdb a')), classifyCrash(recorded('gdb b'))];
   assert.ok(!isSameBug(first, second));
   assert.deepEqual(first.frames[0], { function: 'check', file: '/src/app.c', line: 26 });
 });
 
 test('a stripped program has offsets, without those of the sanitizer and of _start', () => {
-  const { frames } = causeOf(recorded('clang-stripped p'));
+  const { frames } = classifyCrash(recorded('clang-stripped p'));
   // The same program before it was stripped has the same addresses within a page.
   const named = /0x[\da-f]+([\da-f]{3}) in print_freed/.exec(recorded('clang-asan p').report)?.[1];
   assert.match(frames[0]?.function ?? '', new RegExp(`^clang-stripped\\+0x[\\da-f]+${named}$`));
-  const ofCheck = brief(causeOf(recorded('clang-ubsan-stripped i1')));
+  const ofCheck = brief(classifyCrash(recorded('clang-ubsan-stripped i1')));
   assert.match(ofCheck, / app.c:43( clang-ubsan-stripped\+0x\w+){2}$/);
 });
 
@@ -88,24 +89,27 @@ test('the order of the two accesses does not choose the bug of a race', () => {
   const [heading = '', ...lines] = report.slice(report.indexOf('WARNING')).split('\n');
   const [first, second, ...others] = lines.join('\n').split('\n\n');
   const swapped = `${heading}\n${[second, first, ...others].join('\n\n')}`;
-  assert.deepEqual(causeOf({ ...rest, report: swapped }), causeOf({ ...rest, report }));
+  assert.deepEqual(classifyCrash({ ...rest, report: swapped }), classifyCrash({ ...rest, report }));
 });
 
 test('without a stack, a message gives its place, and a signal has no frames', () => {
   const without = (name: string, pattern: RegExp): string => {
     const { report, messages, ending } = recorded(name);
     const [short = '', shorter = ''] = [report, messages].map((text) => text.replace(pattern, ''));
-    return brief(causeOf({ report: short, messages: shorter, ending }));
+    return brief(classifyCrash({ report: short, messages: shorter, ending }));
   };
   const frames = /^ +#.*\n/gm;
   assert.equal(without('gcc-ubsan i1', frames), 'signed-integer-overflow! app.c:43');
   assert.equal(without('gdb c', frames), 'assertion-failure! check:28');
   assert.equal(without('gdb d', frames), 'SIGABRT');
   assert.equal(without('rust panic', /stack backtrace:.*/s), 'panic! app.rs:1');
-  assert.equal(brief(causeOf({ report: '', messages: 'bad\n', ending: 'exit-101' })), 'exit-101');
+  assert.equal(
+    brief(classifyCrash({ report: '', messages: 'bad\n', ending: 'exit-101' })),
+    'exit-101',
+  );
 });
 
-const stackOf = (...frames: string[]): Evidence => ({
+const stackOf = (...frames: string[]): CrashEvidence => ({
   report: frames.map((frame, at) => `    #${at} 0x1 ${frame}\n`).join(''),
   messages: '',
   ending: 'SIGSEGV',
@@ -116,12 +120,12 @@ test('a full stack is one bug, whichever function is on top', () => {
   const turns = Array.from({ length: 10 }, () => [ping, pong]).flat();
   for (const top of [[], [pong], [leaf], [leaf, leaf, pong]]) {
     const evidence = { ...stackOf(...top, ...turns), ending: 'stack-overflow' };
-    assert.equal(brief(causeOf(evidence)), 'stack-overflow ping:1 pong');
+    assert.equal(brief(classifyCrash(evidence)), 'stack-overflow ping:1 pong');
   }
 });
 
 test("the user's code may have the names of libraries, and paths with spaces", () => {
-  const cause = causeOf(
+  const cause = classifyCrash(
     stackOf(
       'in void (anonymous namespace)::f<void ()>(int) (/my app/ld-new+0x1)',
       'in core::Parser::read(char const*) const /my src/a (1).cc:3',
@@ -135,9 +139,9 @@ test("the user's code may have the names of libraries, and paths with spaces", (
 test('frames of the driver, of installed libraries and after a lost frame do not count', () => {
   const [user, main] = ['in LLVMFuzzerTestOneInput /src/a.c:1', 'in main (/app+0x9)'];
   const expected = 'SIGSEGV LLVMFuzzerTestOneInput:1';
-  assert.equal(brief(causeOf(stackOf('(/usr/lib/libz.so.1+0x5)', user, main))), expected);
+  assert.equal(brief(classifyCrash(stackOf('(/usr/lib/libz.so.1+0x5)', user, main))), expected);
   const lost = '(<unknown module>)';
-  assert.equal(brief(causeOf(stackOf(lost, 'in f /a.c:1', lost, main))), 'SIGSEGV f:1');
+  assert.equal(brief(classifyCrash(stackOf(lost, 'in f /a.c:1', lost, main))), 'SIGSEGV f:1');
 });
 
 test('the spellings of one function give one name', () => {
@@ -153,7 +157,7 @@ test('the spellings of one function give one name', () => {
       '<app::T as core::ops::Index<u8>>::index',
       'app::T::index::h0123456789abcdef',
     ],
-    'shop::run': [demangled('_ZN4shopL3runEi'), demangled('_ZN12_GLOBAL__N_14shop3runIiEEvT_')],
+    'shop::run': [demangle('_ZN4shopL3runEi'), demangle('_ZN12_GLOBAL__N_14shop3runIiEEvT_')],
   };
   for (const [name, all] of Object.entries(spellings))
     for (const spelling of all) assert.equal(plainName(spelling), name, spelling);
@@ -162,14 +166,14 @@ test('the spellings of one function give one name', () => {
 test('what the program prints does not replace the report', () => {
   const other = recorded('clang-asan u').report + recorded('gdb c').messages;
   const evidence = recorded('gdb n0');
-  assert.deepEqual(causeOf({ ...evidence, messages: other }), causeOf(evidence));
+  assert.deepEqual(classifyCrash({ ...evidence, messages: other }), classifyCrash(evidence));
 });
 
 test('texts fit the schema, and a stored report is short and printable', () => {
   const long = `\0\x1b${'x'.repeat(3000)}`;
   const { report: stack } = stackOf(`in f${long} /${long}:5`);
   const report = `==1==ERROR: AddressSanitizer: ${'y'.repeat(300)}\n${stack}${'z\n'.repeat(1e5)}end`;
-  const { type, frames } = causeOf({ report, messages: '', ending: 'SIGABRT' });
+  const { type, frames } = classifyCrash({ report, messages: '', ending: 'SIGABRT' });
   assert.match(type, /^y{128}$/);
   assert.match(frames[0]?.function ?? '', /^f\?\?x{509}$/);
   assert.match(frames[0]?.file ?? '', /^x{1024}$/);
@@ -181,7 +185,7 @@ test('texts fit the schema, and a stored report is short and printable', () => {
 
 test('the last line gives a place if it reports a failed check of the program', () => {
   const causeAfter = (messages: string): string =>
-    brief(causeOf({ ...stackOf('in parse (/app+0x1)'), messages, ending: 'SIGABRT' }));
+    brief(classifyCrash({ ...stackOf('in parse (/app+0x1)'), messages, ending: 'SIGABRT' }));
   const expected = {
     'Assertion failed: n > 0 (a.c: parse: 7)\n': 'assertion-failure! parse:7',
     'UNREACHABLE executed at /src/lib/a.cpp:7!\n': 'failed-check! lib/a.cpp:7 parse',
@@ -203,14 +207,17 @@ test('the last line gives a place if it reports a failed check of the program', 
   for (const [messages, cause] of Object.entries(expected))
     assert.equal(causeAfter(messages), cause);
   const elsewhere = { messages: 'read.c:7: fatal error\n', ending: 'SIGABRT' };
-  assert.equal(brief(causeOf({ ...stackOf('in parse /a.c:3'), ...elsewhere })), 'SIGABRT! parse:3');
+  assert.equal(
+    brief(classifyCrash({ ...stackOf('in parse /a.c:3'), ...elsewhere })),
+    'SIGABRT! parse:3',
+  );
 });
 
 test('a helper that throws does not merge the checks of its caller', () => {
   const thrownBy = (helper: string): string => {
     const report = `#0 0x1 in ${helper}(char const*) /src/a.cc:3\n#1 0x2 in parse(char) /src/a.cc:9\n`;
     const messages = "terminate called after throwing an instance of 'Bad'\n";
-    return brief(causeOf({ report, messages, ending: 'SIGABRT' }));
+    return brief(classifyCrash({ report, messages, ending: 'SIGABRT' }));
   };
   for (const helper of ['raise_error', 'json::ThrowParseError', 'throwException'])
     assert.equal(thrownBy(helper), 'uncaught-exception Bad! parse:9');

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { commandValuesOf, preview, previewCorpus } from '../../../src/host/inputs/preview.ts';
-import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { failsWith } from '../../support/fs.ts';
 import { fixture, put } from '../support/inputs.ts';
@@ -35,7 +35,11 @@ test('the dry run of a new job reads only the files of the items that it describ
   const content = 'x'.repeat(256 * 1024);
   const files = Array.from({ length: 40 }, (_, at) => [`file${at}`, content] as const);
   put(inputs, { 'a refused file': `${content}x`, ...Object.fromEntries(files) });
-  const place = { directory: `${root}/job`, output: `${root}/out`, input: inputSources(inputs) };
+  const place = {
+    directory: `${root}/job`,
+    output: `${root}/out`,
+    input: parseInputSources(inputs),
+  };
   const before = bytesReadBy(process.pid);
   const found = await preview({ ...place, needsDigest: true, itemBytesMax: content.length }, 2);
   assert.ok(bytesReadBy(process.pid) - before < 10 * content.length);

@@ -3,10 +3,14 @@ import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } 
 import { describe, it } from 'node:test';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
 import { directoryIdentity } from '../../../src/host/fs/mount/identity.ts';
-import { probeFailure } from '../../../src/host/fs/mount/probes.ts';
+import { runLocalProbes } from '../../../src/host/fs/mount/probes.ts';
 import { failsWith, probe, temporaryDirectory } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
-import { linkCountOf, mtimeStepOf, spaceOf } from '../../../src/host/fs/mount/facts.ts';
+import {
+  measureLinkCount,
+  measureMtimeResolution,
+  spaceOf,
+} from '../../../src/host/fs/mount/facts.ts';
 
 const LONG_TIMEOUT_MS = 60_000;
 
@@ -49,10 +53,10 @@ describe('local probes', () => {
       locks,
       timeoutMs: LONG_TIMEOUT_MS,
     };
-    assert.equal(await probeFailure(options), '');
+    assert.equal(await runLocalProbes(options), '');
     rmSync(`${root}/state`, { recursive: true });
     symlinkSync('.', `${root}/state`);
-    golden(test, await probeFailure(options));
+    golden(test, await runLocalProbes(options));
   });
 });
 
@@ -61,8 +65,8 @@ describe('a root', () => {
     const root = temporaryDirectory(test);
     const file = `${root}/file`;
     writeFileSync(file, '');
-    assert.equal(linkCountOf(file), 2);
-    assert.ok((mtimeStepOf(file) ?? 0) >= 1000);
+    assert.equal(measureLinkCount(file), 2);
+    assert.ok((measureMtimeResolution(file) ?? 0) >= 1000);
     const { bytesFree, bytesTotal } = spaceOf(root);
     assert.ok(bytesFree > 0 && bytesFree <= bytesTotal);
   });

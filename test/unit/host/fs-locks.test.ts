@@ -12,7 +12,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { ERRORS } from '../../../src/base/errors/errors.ts';
 import { loadFlock } from '../../../src/host/fs/locks/flock.ts';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
-import { witnessBy } from '../../../src/host/fs/locks/lock-witness.ts';
+import { createLockWitness } from '../../../src/host/fs/locks/lock-witness.ts';
 import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
 import { bytesOf, failsWith, temporaryDirectory } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
@@ -59,7 +59,7 @@ describe('lock files', () => {
     const root = temporaryDirectory(test);
     const lock = await new FileLocks(root).open('a.lock', { create: true });
     await lock.tryExclusive();
-    const witness = witnessBy(lockProcess(test, root), 'a.lock');
+    const witness = createLockWitness(lockProcess(test, root), 'a.lock');
     assert.equal(await witness.ask(LONG_TIMEOUT_MS), 'contended');
     await lock.close();
     assert.equal(await witness.ask(LONG_TIMEOUT_MS), 'acquired');
@@ -68,7 +68,7 @@ describe('lock files', () => {
   it('of an asked process: what fails there is told as its own text', async (test) => {
     const root = temporaryDirectory(test);
     const locks = lockProcess(test, root);
-    const witness = witnessBy(locks, 'absent.lock');
+    const witness = createLockWitness(locks, 'absent.lock');
     const missing = await witness.ask(LONG_TIMEOUT_MS);
     assert.match(typeof missing === 'string' ? missing : missing.failed, /ENOENT/);
     locks.close();

@@ -8,7 +8,7 @@ import {
   parseMountInfo,
   UNKNOWN_MOUNT,
 } from '../../../src/host/fs/mount/mount.ts';
-import { optionOf } from '../../../src/base/mounts/mount-diagnoses.ts';
+import { mountOptionOf } from '../../../src/base/mounts/mount-diagnoses.ts';
 import { failsWith, temporaryDirectory } from '../../support/fs.ts';
 
 const MOUNTINFO = `27 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,discard
@@ -43,8 +43,8 @@ describe('mountinfo', () => {
 
   it('keeps a comma within the value of an option apart from those between options', () => {
     const { options = '' } = entries[6] ?? {};
-    assert.equal(optionOf(options, 'lowerdir'), '/a,b');
-    assert.equal(optionOf(options, 'upperdir'), '/c d');
+    assert.equal(mountOptionOf(options, 'lowerdir'), '/a,b');
+    assert.equal(mountOptionOf(options, 'upperdir'), '/c d');
     assert.equal(options.split(',').length, 3);
   });
 

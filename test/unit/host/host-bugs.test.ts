@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { hashFile } from '../../../src/host/fs/content.ts';
-import { wireError } from '../../../src/host/fs/locks/lock-messages.ts';
+import { toWireError } from '../../../src/host/fs/locks/lock-messages.ts';
 import { returnAllMovedFiles } from '../../../src/host/workers/target-directory.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -23,8 +23,8 @@ test('a bug while an input is read does not refuse the input as unreadable', asy
 });
 
 test('a bug in the lock process is not reported as a failed lock', () => {
-  assert.equal(wireError(new TypeError('a bug')).code, 'E_INVARIANT');
-  assert.equal(wireError(new Error('a failure')).code, 'E_LOCK');
+  assert.equal(toWireError(new TypeError('a bug')).code, 'E_INVARIANT');
+  assert.equal(toWireError(new Error('a failure')).code, 'E_LOCK');
 });
 
 test('the scratch directory of a master that was killed while it made it can be cleared', (t) => {

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { callDeadlineMs } from '../../../src/host/fs/hangs/deadline.ts';
-import { Wait, type HostLoad } from '../../../src/host/fs/hangs/pool-watch.ts';
+import { CallTimer, type HostLoad } from '../../../src/host/fs/hangs/pool-watch.ts';
 
 const MIB = 1024 ** 2;
 
 /** The seconds after which a call with a deadline of 20 s counts as hung. */
 const secondsUntilHung = (runningBytes: number, hostAt: (second: number) => HostLoad): number => {
-  const wait = new Wait();
+  const wait = new CallTimer();
   for (; !wait.exceeds(20_000); wait.waitedMs += 1000)
     wait.noteLoad(1000, runningBytes, hostAt(wait.waitedMs / 1000));
   return wait.waitedMs / 1000;

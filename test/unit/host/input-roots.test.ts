@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { matchRoots, type Match, type Root } from '../../../src/host/inputs/files/matching.ts';
+import { matchRoots, type RootMatch, type Root } from '../../../src/host/inputs/files/matching.ts';
 import { joinPath, resolvePath } from '../../../src/host/inputs/files/origins.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -15,7 +15,7 @@ const jobIn = (context: TestContext, directories: readonly string[]) => {
   let roots: Root[] = [];
   let selection = 0;
   /** A name that begins with @ is the base of a list. */
-  const run = (names: readonly string[], { output = 'out', joins = false } = {}): Match => {
+  const run = (names: readonly string[], { output = 'out', joins = false } = {}): RootMatch => {
     if (!joins) selection += 1;
     const named = names.map((name) => ({
       kind: name.startsWith('@') ? ('base' as const) : ('directory' as const),
@@ -25,7 +25,8 @@ const jobIn = (context: TestContext, directories: readonly string[]) => {
     roots = match.roots;
     return match;
   };
-  const origin = (match: Match, name: string): string | null => match.origins.originOf(at(name));
+  const origin = (match: RootMatch, name: string): string | null =>
+    match.origins.originOf(at(name));
   return { at, make, run, origin };
 };
 

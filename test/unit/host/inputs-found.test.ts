@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import type { FoundInput, ScanEntry } from '../../../src/base/ports/inputs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { failsWith } from '../../support/fs.ts';
@@ -155,7 +155,7 @@ test('relative inputs: names begin as typed', async (t) => {
   const before = process.cwd();
   t.after(() => process.chdir(before));
   process.chdir(root);
-  const sources = inputSources(['./in', 'b', '.']);
+  const sources = parseInputSources(['./in', 'b', '.']);
   assert.deepEqual(
     sources.map((source) => ('prefix' in source ? source.prefix : null)),
     ['in/', 'b/', ''],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { linesOf } from '../../../src/host/inputs/lists/lines.ts';
+import { splitListLines } from '../../../src/host/inputs/lists/lines.ts';
 import { directoryContent } from '../../../src/base/records/items/item-key.ts';
 import { golden } from '../../support/golden.ts';
 import { ALL, fixture, namesOf, put, refusedIn, scan, taken } from '../support/inputs.ts';
@@ -50,7 +50,9 @@ for (const [title, bytes] of Object.entries(SAVED))
 
 test('a line does not include its terminator', () => {
   const reported = (text: string): string[] =>
-    [...linesOf(Buffer.from(text))].map(({ bytes, number }) => `${number} ${bytes.toString()}`);
+    [...splitListLines(Buffer.from(text))].map(
+      ({ bytes, number }) => `${number} ${bytes.toString()}`,
+    );
   assert.deepEqual(reported('a \r\n\r\nb\n'), ['1 a ', '3 b']);
   assert.deepEqual(reported('a\n\0b\0'), ['1 a\n', '2 b']);
 });

@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { RealCorpus } from '../../../src/host/inputs/corpus.ts';
-import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
 import type { FoundInput, KnownVersion, ScanShare } from '../../../src/base/ports/inputs.ts';
-import { sourcesOf } from '../../../src/base/records/items/combinations.ts';
+import { parseValueSources } from '../../../src/base/records/items/combinations.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** One file that is large enough to be recognised by its time, with two values. */
@@ -16,12 +16,12 @@ const filesWithValues = (t: TestContext, versionsOf: (origin: string) => KnownVe
   const directory = temporaryDirectory(t);
   const file = join(directory, 'f');
   writeFileSync(file, Buffer.alloc(5000));
-  const sources = sourcesOf([':::', 'x', 'y']);
+  const sources = parseValueSources([':::', 'x', 'y']);
   const values = new Values(
     { kind: 'combinations', sources, endsWithNul: false, multiplies: 'files' },
     { command: [], remark: () => undefined },
   );
-  const input = inputSources(directory);
+  const input = parseInputSources(directory);
   const corpus = new RealCorpus({ epoch: '', directory: output, output, input, values });
   corpus.enterJob({ selection: 1, byName: false, files: { versionsOf } });
   const scan = async (share: Partial<ScanShare> = {}): Promise<FoundInput[]> => {

@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { withLikelyCause } from '../../../src/base/mounts/mount-diagnoses.ts';
 import type { OutageEvent } from '../../../src/base/ports/outages.ts';
 import type { Note } from '../../../src/base/records/generated/note.ts';
-import { decodeFailure } from '../../../src/base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../../src/base/records/proof-failure.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../src/coordinator/members/options.ts';
 import { isInconclusive, outageTimeoutOf } from '../../../src/coordinator/members/outage-policy.ts';
 import { OutageTracker } from '../../../src/host/fs/hangs/outages.ts';
@@ -30,13 +30,14 @@ const FAILURES = {
 };
 
 test('the failure texts of the release are decoded to their kinds', () => {
-  for (const [kind, text] of Object.entries(FAILURES)) assert.equal(decodeFailure(text).kind, kind);
+  for (const [kind, text] of Object.entries(FAILURES))
+    assert.equal(decodeProofFailure(text).kind, kind);
 });
 
 test('P-331: only an unanswered proof is repeated, and never one with a double grant', () => {
   const repeated = (options: object, wasStalled: boolean): string[] =>
     Object.values(FAILURES)
-      .map(decodeFailure)
+      .map(decodeProofFailure)
       .filter((each) => isInconclusive(each, { ...MEMBERSHIP_DEFAULTS, ...options }, wasStalled))
       .map(({ kind }) => kind);
   assert.deepEqual(repeated({}, false), [

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { BugTable } from '../../../src/runner/explore/rules/bug-table.ts';
 import { OVERFLOW } from '../../../src/base/records/exploration/bugs.ts';
-import { causeOf } from '../../../src/host/fuzzing/crashes/cause.ts';
+import { classifyCrash } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { reportText } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { hintOf, HINTS } from '../../../src/host/fuzzing/crashes/hints.ts';
 import {
@@ -37,7 +37,7 @@ const findingsOf = (build: PlantedBuild) => {
   const { traits, crashes } = RECORDED[nameOf(build)] ?? assert.fail('not recorded');
   const table = new BugTable(new Map(), 'program');
   return Object.entries(crashes).map(([input, evidence]) => {
-    const bug = table.find({ kind: 'crash', ...causeOf(evidence) }, 1);
+    const bug = table.find({ kind: 'crash', ...classifyCrash(evidence) }, 1);
     table.keep(bug, { bytes: 1, line: undefined }, 1);
     return { input, ...bug, hint: hintOf(bug, reportText(evidence), new Set(traits)) };
   });

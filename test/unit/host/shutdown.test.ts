@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { shutdownToken } from '../../../src/host/workers/rules/shutdown.ts';
 import {
-  beginShutdown,
+  startShutdown,
   classifyAck,
   shutdownOutcome,
   stepShutdown,
@@ -22,7 +22,7 @@ const play = (
   events: readonly ShutdownEvent[],
   { workers = 3, graceMs = 1000 } = {},
 ) => {
-  let { state, effects } = beginShutdown(
+  let { state, effects } = startShutdown(
     { seed: SEED, graceMs, workers, ready: new Set(ready) },
     500,
   );
@@ -53,7 +53,7 @@ test('the token of worker 1 is the golden one', () => {
   };
   assert.throws(() => shutdownToken(SEED, 0), /workers are numbered from 1/);
   for (const { seed, worker, value } of golden.shutdownToken) {
-    const { effects } = beginShutdown(
+    const { effects } = startShutdown(
       { seed, graceMs: 1, workers: worker, ready: new Set([worker]) },
       0,
     );

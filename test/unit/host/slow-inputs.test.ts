@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { modifiedUsOf } from '../../../src/host/fs/file-stamp.ts';
 import { copyInput, pooledInputCalls } from '../../../src/host/fs/input-calls.ts';
 import { listEntries } from '../../../src/host/fs/listing.ts';
-import { overlapping } from '../../../src/host/inputs/files/overlapping-reads.ts';
+import { readConcurrently } from '../../../src/host/inputs/files/overlapping-reads.ts';
 import { poolThreads } from '../../../src/host/process/thread-pool.ts';
 import { DamageCheck, FileHistories } from '../../../src/jobs/pipelines/damage.ts';
 import { bytesReadBy } from '../../support/bytes-read.ts';
@@ -69,7 +69,7 @@ test('reads overlap, and their entries keep their order', async () => {
     return file === 7 ? null : file;
   };
   const entries: number[] = [];
-  for await (const entry of overlapping(files, { read })) entries.push(entry);
+  for await (const entry of readConcurrently(files, { read })) entries.push(entry);
   assert.deepEqual([entries, most], [files.filter((file) => file !== 7), 24]);
 });
 

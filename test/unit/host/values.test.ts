@@ -9,8 +9,8 @@ import { test } from 'node:test';
 import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
 import {
   Combinations,
-  beginOfSources,
-  sourcesOf,
+  indexOfSourceMarker,
+  parseValueSources,
 } from '../../../src/base/records/items/combinations.ts';
 import { failsWith } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
@@ -191,7 +191,7 @@ test('a changed table has new items where a row is new, wherever it stands', asy
 });
 
 const combined = (words: string): string[] => {
-  const sources = sourcesOf(words.split(' ')).map(({ isLinked, from }) => {
+  const sources = parseValueSources(words.split(' ')).map(({ isLinked, from }) => {
     assert.ok('words' in from);
     return { isLinked, values: from.words };
   });
@@ -205,14 +205,18 @@ test('combinations come in the order of GNU parallel, linked ones go together', 
   assert.deepEqual(combined('::: a b c :::+ 1 2'), ['a1', 'b2']);
   const three = ['a1x', 'a1y', 'b2x', 'b2y', 'c3x', 'c3y'];
   assert.deepEqual(combined('::: a b c :::+ 1 2 3 4 ::: x y'), three);
-  assert.equal(beginOfSources(['echo', '::', ':::::', '::::+']), 3);
+  assert.equal(indexOfSourceMarker(['echo', '::', ':::::', '::::+']), 3);
 });
 
 test('sources are words and files, and a million combinations take no room', async (t) => {
   const { root } = fixture(t);
   writeFileSync(join(root, 'one'), 'a b\r\n\r\nc\r\n');
   const words = ['::::', join(root, 'one'), ':::', 'x', ''];
-  const spec = { kind: 'combinations', sources: sourcesOf(words), endsWithNul: false } as const;
+  const spec = {
+    kind: 'combinations',
+    sources: parseValueSources(words),
+    endsWithNul: false,
+  } as const;
   const seen = await look(spec);
   assert.deepEqual(seen.rows, ['a b|x', 'a b|', 'c|x', 'c|']);
   assert.deepEqual(namesOf(seen), ['a b x', 'a b ', 'c x', 'c ']);
@@ -241,7 +245,7 @@ test('an empty line never shifts the pairs of linked files', async (t) => {
   const linked = (left: string, right: string): Promise<Seen> => {
     writeFileSync(join(root, 'left'), left);
     writeFileSync(join(root, 'right'), right);
-    const sources = sourcesOf(['::::', join(root, 'left'), '::::+', join(root, 'right')]);
+    const sources = parseValueSources(['::::', join(root, 'left'), '::::+', join(root, 'right')]);
     return look({ kind: 'combinations', sources, endsWithNul: false });
   };
   assert.deepEqual((await linked('a\n\nc\n\n\n', '1\r\n \r\n3')).rows, ['a|1', 'c|3']);
@@ -261,7 +265,7 @@ test('a pipe is refused at the limit, long before it ends', async (t) => {
     [{ kind: 'lines', file, endsWithNul: false }, '\n'],
     [{ kind: 'table', file }, 'a,'],
     [{ kind: 'table', file }, 'a\0\n'],
-    [{ kind: 'combinations', sources: sourcesOf(['::::', file]), endsWithNul: false }, 'a'],
+    [{ kind: 'combinations', sources: parseValueSources(['::::', file]), endsWithNul: false }, 'a'],
   ] as const;
   for (const [spec, unit] of cases) {
     const chunks = Array.from<Buffer>({ length: 32 }).fill(Buffer.alloc(2 ** 20, unit));
@@ -291,7 +295,7 @@ test('all values of an item have a bound', async (t) => {
 });
 
 test('only root reads values', async () => {
-  const sources = sourcesOf([':::', 'a']);
+  const sources = parseValueSources([':::', 'a']);
   const values = new Values(
     { kind: 'combinations', sources, endsWithNul: false },
     { command: [], remark: () => undefined },

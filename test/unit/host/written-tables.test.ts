@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { sourcesOf } from '../../../src/base/records/items/combinations.ts';
+import { parseValueSources } from '../../../src/base/records/items/combinations.ts';
 import { failsWith } from '../../support/fs.ts';
 import { fixture, linesNamedIn, look } from '../support/values.ts';
 
@@ -70,7 +70,7 @@ test('a surplus value is no row name if R would not have written the table so', 
 test('beside :::, row names leave the number 1 to the first value', async (t) => {
   const table = { kind: 'table', file: `${fixture(t).root}/f` } as const;
   writeFileSync(table.file, '"","n"\n"low",10\n');
-  const sources = sourcesOf([':::', 'x']);
+  const sources = parseValueSources([':::', 'x']);
   const { items } = await look({ kind: 'combinations', table, sources, endsWithNul: false });
   const columns = items[0]?.parameters?.map(({ name, value }) => `${name}=${value}`);
   assert.deepEqual(columns, ['#=1', 'row=low', 'n=10', '1=x']);

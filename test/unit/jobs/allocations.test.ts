@@ -1,14 +1,10 @@
 /** The processors, memory and devices that batch systems and control groups give. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryLimit, processorQuota } from '../../../src/host/process/control-group.ts';
+import { cgroupMemoryLimit, cgroupCpuQuota } from '../../../src/host/process/control-group.ts';
 import { workersThatFit } from '../../../src/frontends/run/resource-flags.ts';
 import { placementOf, type Launched } from '../../../src/jobs/site/launcher.ts';
-import {
-  processorsGiven,
-  tasksHere,
-  withTasksOfBlaunch,
-} from '../../../src/jobs/site/processors.ts';
+import { allocatedCpus, localTaskCount, withTasksOfBlaunch } from '../../../src/jobs/site/cpus.ts';
 import { devicesIn } from '../../../src/host/workers/devices.ts';
 
 type Table = Record<string, string>;
@@ -40,7 +36,7 @@ const GIVEN: readonly (readonly [string, Table, number | null])[] = [
 for (const [name, environment, expected] of GIVEN)
   test(`processors given: ${name}`, () => {
     const launched = placementOf(environment);
-    assert.equal(processorsGiven(environment, launched, 'beta', HOST_FILES), expected);
+    assert.equal(allocatedCpus(environment, launched, 'beta', HOST_FILES), expected);
   });
 
 /** The number of masters that divide the processors which this task sees. */
@@ -57,8 +53,11 @@ test("a task of Cray's srun keeps its own processors, and shares the memory of i
   const daemon = { SLURM_PROCID: '0', SLURM_STEP_NUM_TASKS: '1', SLURM_STEP_TASKS_PER_NODE: '1' };
   for (const environment of [ofSrun, { ...step, ...pmi, ...daemon }]) {
     const launched = placementOf(environment);
-    const given = processorsGiven(environment, launched, 'beta') ?? 0;
-    assert.deepEqual([given / dividedAmong(launched), tasksHere(environment, launched)], [4, 2]);
+    const given = allocatedCpus(environment, launched, 'beta') ?? 0;
+    assert.deepEqual(
+      [given / dividedAmong(launched), localTaskCount(environment, launched)],
+      [4, 2],
+    );
   }
 });
 
@@ -87,17 +86,17 @@ test('the smallest quota of a control group and its ancestors counts, in both ve
     [`/sys/fs/cgroup/cpu${path}/cpu.cfs_period_us`]: '100000\n',
   });
   const groups = { '/proc/self/cgroup': '5:cpuset:/other\n4:cpu,cpuacct:/a/b\n0::/c\n' };
-  const quotaOf = (files: Table): number => processorQuota(reading({ ...groups, ...files }));
+  const quotaOf = (files: Table): number => cgroupCpuQuota(reading({ ...groups, ...files }));
   assert.equal(quotaOf({ ...quota('/a/b', -1), ...quota('/other', 100_000) }), Infinity);
   assert.equal(quotaOf({ ...quota('/a/b', 800_000), ...quota('/a', 350_000) }), 3);
   assert.equal(quotaOf(quota('', 50_000)), 1, 'a container sees its group at the root');
   assert.equal(quotaOf({ '/sys/fs/cgroup/c/cpu.max': '200000 100000\n' }), 2);
-  assert.equal(processorQuota(reading({})), Infinity);
+  assert.equal(cgroupCpuQuota(reading({})), Infinity);
 });
 
 test('a memory limit is read in both versions, and "no limit" is none', () => {
   const limitOf = (first: string, second: string): number =>
-    memoryLimit(
+    cgroupMemoryLimit(
       reading({
         '/proc/self/cgroup': '4:memory:/a/b\n0::/c\n',
         '/sys/fs/cgroup/memory/a/memory.limit_in_bytes': first,

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import {
   AttemptFollower,
   type FollowedEntry,
-  type Moment,
+  type ItemObservation,
 } from '../../../src/jobs/reader/logs/attempt-follower.ts';
 import type { Transaction } from '../../../src/base/records/record-kinds.ts';
 import { sha256, temporaryDirectory } from '../../support/fs.ts';
@@ -42,7 +42,7 @@ const setUp = (context: TestContext) => {
   const logs = temporaryDirectory(context);
   const follower = new AttemptFollower(logs, ITEM);
   const path = (master: string): string => join(logs, `${master}.ndjson`);
-  let moment: Moment = {
+  let moment: ItemObservation = {
     nowMs: 0,
     state: { phase: 'pending', grants: 0, owner: '' },
     alive: new Set(['a', 'b']),
@@ -50,7 +50,7 @@ const setUp = (context: TestContext) => {
   };
   const note = (incarnation: string, operation: object): void =>
     follower.note({ incarnation, operations: [{ item: ITEM, ...operation }] } as Transaction);
-  const change = (state: Partial<Moment['state']>): void =>
+  const change = (state: Partial<ItemObservation['state']>): void =>
     void (moment = { ...moment, state: { ...moment.state, ...state } });
   return {
     follower,
@@ -66,7 +66,7 @@ const setUp = (context: TestContext) => {
       note(moment.state.owner, { kind, token: moment.state.grants, result: {} });
       change({ phase });
     },
-    read: (afterMs = 0, rest: Partial<Moment> = {}): string => {
+    read: (afterMs = 0, rest: Partial<ItemObservation> = {}): string => {
       moment = { ...moment, ...rest, nowMs: moment.nowMs + afterMs };
       return [...follower.read(moment)].map(shown).join('');
     },

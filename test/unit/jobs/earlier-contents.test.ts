@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ListingBuilder } from '../../../src/jobs/reader/results/listing.ts';
-import { resultOf } from '../../../src/jobs/reader/results/rows.ts';
+import { buildResultRow } from '../../../src/jobs/reader/results/rows.ts';
 
 type Content = 'done' | 'failed' | 'waiting' | 'begun';
 
@@ -12,7 +12,7 @@ const listed = (contents: readonly Content[]): string[] => {
   for (const [at, content] of contents.entries()) {
     const status = content === 'begun' ? 'waiting' : content;
     const row = {
-      ...resultOf(`${at}`, { status, path: null }),
+      ...buildResultRow(`${at}`, { status, path: null }),
       name: 'a',
       origin: 'in/a',
       parameters: [{ name: '#', value: '1' }],

@@ -6,11 +6,11 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { reportPathOf, type Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { minimizedPath, reproducerOf } from '../../../src/jobs/reader/exploration/minimized.ts';
-import { buildBeside } from '../../../src/jobs/reader/exploration/moved-build.ts';
+import { relocateBuild } from '../../../src/jobs/reader/exploration/moved-build.ts';
 import {
-  detailText,
+  formatBugDetails,
   idCharactersOf,
-  listText,
+  formatBugList,
   minimizationText,
   type FindingsView,
   type ListedBug,
@@ -46,7 +46,7 @@ const BUG: ListedBug = {
 };
 
 const list = (bugs: ListedBug[], unexamined = 0): string =>
-  listText(
+  formatBugList(
     { schema: 'flockstep-findings-v1', exitCode: 0, bugs, discardedFindings: 1, unexamined },
     VIEW,
   );
@@ -59,7 +59,7 @@ test('the list and the details say each state, and what the limits have discarde
     { ...BUG, state: 'moved', movedTo: ['fedcba9876543210'] },
   ];
   const details = [{ ...BUG, reportText: 'one\n\ttwo\n' }, fixed].map((bug) =>
-    detailText(bug, VIEW),
+    formatBugDetails(bug, VIEW),
   );
   golden(t, [list([BUG, ...others, fixed], 7), ...details].join('\n'));
 });
@@ -92,8 +92,11 @@ test('open bugs that crash at one line are listed together, and named as such', 
 });
 
 test('the details name the lines of a bug, if it has several', () => {
-  assert.match(detailText({ ...BUG, lines: [12, 40] }, VIEW), /^lines: +12, 40; each may be /m);
-  assert.doesNotMatch(detailText(BUG, VIEW), /^lines:/m);
+  assert.match(
+    formatBugDetails({ ...BUG, lines: [12, 40] }, VIEW),
+    /^lines: +12, 40; each may be /m,
+  );
+  assert.doesNotMatch(formatBugDetails(BUG, VIEW), /^lines:/m);
 });
 
 test('the list explains its counts only if status shows others', () => {
@@ -127,7 +130,7 @@ test('the paths of a build follow the output directory, unless the build has sta
     for (const name of ['app', 'asan', 'rules']) writeFileSync(`${directory}/${name}`, '');
   };
   const [stored, moved] = [buildIn(`${root}/old`), buildIn(`${root}/deep/new`)];
-  const found = () => buildBeside(stored, `${moved.directory}/renamed`);
+  const found = () => relocateBuild(stored, `${moved.directory}/renamed`);
   assert.deepEqual(found(), stored, 'it is nowhere');
   make(moved.directory);
   assert.deepEqual(found(), moved);
@@ -144,7 +147,7 @@ test('no control character of the target reaches the terminal', () => {
     frames: [{ function: `${text}\nreproduce:  rm`, file: text, line: 1 }],
     minimization: { outcome: 'impossible', bytesBefore: 9, reason: text },
   };
-  for (const shown of [list([bug]), detailText(bug, VIEW), minimizationText(bug, VIEW)]) {
+  for (const shown of [list([bug]), formatBugDetails(bug, VIEW), minimizationText(bug, VIEW)]) {
     assert.match(shown, /^[ -~\n]+$/);
     assert.doesNotMatch(shown, /^reproduce: +rm/m);
   }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { MemberState } from '../../../src/base/records/generated/member-state.ts';
 import type { Overview } from '../../../src/base/records/record-kinds.ts';
 import { isRecentlySeen } from '../../../src/jobs/reader/liveness.ts';
-import { BEAT_MS_MAX } from '../../../src/coordinator/members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../../../src/coordinator/members/rules/intervals.ts';
 import { groupText, interruptionText, memberLines } from '../../../src/display/text/group.ts';
 import {
   groupOf,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemsMatching } from '../../../src/jobs/reader/results/item-patterns.ts';
-import { BATCH_OPTIONS } from '../../../src/jobs/reader/states/remake-line.ts';
+import { BATCH_OPTIONS } from '../../../src/jobs/reader/states/suggested-commands.ts';
 import { FLAGS } from '../../../src/library/options/flags.ts';
 import { COMMANDS } from '../../../src/library/options/table.ts';
 

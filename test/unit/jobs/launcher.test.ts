@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '../../../src/library/options/parse.ts';
-import { quotaIn } from '../../../src/host/process/control-group.ts';
+import { parseCpuQuota } from '../../../src/host/process/control-group.ts';
 import {
   isInSlurmShell,
   LAUNCHERS,
@@ -16,7 +16,7 @@ import {
 } from '../../../src/jobs/site/launcher.ts';
 import { memoryGiven } from '../../../src/jobs/site/memory.ts';
 import { ranksNamedBy, withoutLauncher } from '../../../src/host/workers/launcher-variables.ts';
-import { processorsGiven, processorsHere } from '../../../src/jobs/site/processors.ts';
+import { allocatedCpus, availableCpus } from '../../../src/jobs/site/cpus.ts';
 import { membershipOfMaster } from '../../../src/library/options/settings.ts';
 import { isRunId } from '../../../src/base/records/ids.ts';
 import { golden, goldenError } from '../../support/golden.ts';
@@ -342,25 +342,25 @@ const GIVEN = [
 
 for (const [name, environment, expected] of GIVEN)
   test(`processors given: ${name}`, () => {
-    assert.equal(processorsGiven(environment, placementOf(environment), 'beta'), expected);
+    assert.equal(allocatedCpus(environment, placementOf(environment), 'beta'), expected);
   });
 
 test('the smaller of what the process may use and what it was given, and a quota', () => {
   const here = (environment: Record<string, string>): number =>
-    processorsHere(environment, placementOf(environment));
+    availableCpus(environment, placementOf(environment));
   const most = here({});
   assert.ok(most >= 1 && most <= availableParallelism());
   const step = (count: number): number => here({ ...SLURM, SLURM_CPUS_PER_TASK: String(count) });
   assert.deepEqual([step(1), step(999)], [1, most]);
-  assert.equal(quotaIn('max 100000\n'), null);
-  assert.equal(quotaIn('250000 100000\n'), 2);
-  assert.equal(quotaIn('50000 100000\n'), 1);
+  assert.equal(parseCpuQuota('max 100000\n'), null);
+  assert.equal(parseCpuQuota('250000 100000\n'), 2);
+  assert.equal(parseCpuQuota('50000 100000\n'), 1);
 });
 
 test('a slot of HTCondor limits processors and memory', () => {
   const slot = { _CONDOR_MACHINE_AD: '.machine.ad' };
   const read = (): string => 'TotalCpus = 64.0\nCpus = 3\nDetectedMemory = 9999\nMemory = 2048\n';
-  assert.equal(processorsGiven(slot, placementOf(slot), 'beta', read), 3);
+  assert.equal(allocatedCpus(slot, placementOf(slot), 'beta', read), 3);
   assert.equal(memoryGiven(slot, read), 2 ** 31);
 });
 

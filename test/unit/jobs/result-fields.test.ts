@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  columnsOf,
+  selectColumns,
   duplicateNameNotices,
   readingFor,
 } from '../../../src/frontends/cli/commands/results-columns.ts';
@@ -47,7 +47,7 @@ const result = (line: string, parameters: ItemResult['parameters'] = []): ItemRe
   fields: fieldsOf(line),
 });
 const columns = (results: readonly ItemResult[], wanted: string, hasAllFields = false) =>
-  columnsOf(results, {
+  selectColumns(results, {
     wanted,
     hasAllFields,
     isForPeople: false,
@@ -173,7 +173,11 @@ test('every format shows all parameters and fields under headings of their own, 
     const values = [...parameters.map(({ value }) => value), ...fields.map(([, text]) => text)];
     const rows = [result(JSON.stringify(Object.fromEntries(fields)), parameters)];
     const request = { wanted: undefined, hasAllFields: true, recordOf: () => null };
-    const all = columnsOf(rows, { ...request, isForPeople: false, fieldNames: fieldNamesOf(rows) });
+    const all = selectColumns(rows, {
+      ...request,
+      isForPeople: false,
+      fieldNames: fieldNamesOf(rows),
+    });
     const headings = all.map((column) => column.name);
     assert.equal(new Set(headings).size, all.length, name);
     const named = columns(rows, headings.join(','));
@@ -206,7 +210,7 @@ test('a terminal has further columns only if some row gives a reason', () => {
   const headings = (...rows: Partial<ItemResult>[]): string => {
     const terminalRows = rows.map((row) => ({ ...result(''), ...row }));
     const request = { wanted: undefined, isForPeople: true, recordOf: () => null, terminalRows };
-    return columnsOf(terminalRows, request)
+    return selectColumns(terminalRows, request)
       .map(({ name }) => name)
       .join(' ');
   };

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { ResultRecords } from '../../../src/jobs/store/records.ts';
-import { resultOf } from '../../../src/jobs/reader/results/rows.ts';
-import { partsOfEndings } from '../../../src/runner/ledger/endings-file.ts';
-import { mentionsAny } from '../../../src/runner/ledger/endings.ts';
+import { buildResultRow } from '../../../src/jobs/reader/results/rows.ts';
+import { decodeCompletionsFile } from '../../../src/runner/ledger/completions-file.ts';
+import { mentionsAny } from '../../../src/runner/ledger/completions.ts';
 import { readingProgress } from '../../../src/base/async/reading-progress.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { sealRecord } from '../../../src/base/records/envelope.ts';
@@ -78,7 +78,7 @@ test('of a growing table only the new lines are read, also one that was seen hal
 
 test('rows of several runs are merged in the order of the inputs', () => {
   const rows = Array.from({ length: 3001 }, (_, index) => ({
-    ...resultOf(itemOf(index), { status: index % 3 === 0 ? 'failed' : 'done', path: null }),
+    ...buildResultRow(itemOf(index), { status: index % 3 === 0 ? 'failed' : 'done', path: null }),
     parameters: [
       { name: '#', value: `${index + 1}` },
       { name: 'wide', value: 'x'.repeat(4000) },
@@ -101,10 +101,10 @@ test('a long file of endings is read in parts, whatever its texts, and a changed
   const about = { schema: ENDINGS.schema, epoch: EPOCH, shard: 0, segment: `1-${ORIGIN}` };
   const bytes = Buffer.from(sealRecord({ ...about, endings }));
   const read = (texts?: string[]): unknown[] =>
-    [...partsOfEndings(bytes, texts && mentionsAny(texts))].flatMap((part): unknown =>
+    [...decodeCompletionsFile(bytes, texts && mentionsAny(texts))].flatMap((part): unknown =>
       'reason' in part ? part.reason : part.endings,
     );
-  assert.ok([...partsOfEndings(bytes)].length > 3);
+  assert.ok([...decodeCompletionsFile(bytes)].length > 3);
   assert.deepEqual(read(), endings);
   assert.deepEqual(read(['": <899>']), [endings[500], endings[899]]);
   bytes.write('8', bytes.indexOf('<7>') + 1);

@@ -4,8 +4,8 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import Papa from 'papaparse';
-import { ExportNames, folderName } from '../../../src/jobs/export/names.ts';
-import { columnsOf } from '../../../src/frontends/cli/commands/results-columns.ts';
+import { ExportNames, exportDirectoryName } from '../../../src/jobs/export/names.ts';
+import { selectColumns } from '../../../src/frontends/cli/commands/results-columns.ts';
 import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
@@ -44,7 +44,7 @@ const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
   ...about,
 });
 const columns = (results: readonly ItemResult[], wanted?: string, isForPeople = false) =>
-  columnsOf(results, { wanted, isForPeople, recordOf: () => null });
+  selectColumns(results, { wanted, isForPeople, recordOf: () => null });
 
 const NAMES = [
   ...['plain', 'a,b', 'say "so"', 'two\nlines', ' blanks ', 'é 漢字', '-5', '-0.5e3', '-1,5'],
@@ -140,9 +140,9 @@ test('names that lead elsewhere, are too long or meet each other get places of t
     ['./a//b/.', 'a/b'],
     ['a/stdout/b', 'a/stdout~/b'],
   ] as const)
-    assert.equal(folderName(name), folder);
+    assert.equal(exportDirectoryName(name), folder);
   for (const name of ['', '/', '.', 'é'.repeat(300), 'x/'.repeat(2000)])
-    for (const part of folderName(name).split('/')) {
+    for (const part of exportDirectoryName(name).split('/')) {
       assert.ok(part !== '' && part !== '.' && part !== '..', name.slice(0, 10));
       assert.ok(Buffer.byteLength(part) <= 255);
     }
@@ -151,7 +151,7 @@ test('names that lead elsewhere, are too long or meet each other get places of t
     name,
   }));
   const names = new ExportNames(items);
-  const folders = items.map(({ item }) => names.folderOf(item));
+  const folders = items.map(({ item }) => names.directoryOf(item));
   assert.equal(new Set(folders).size, items.length);
   const [first = ''] = items.map(({ item }) => item);
   const left = ['b', 'b~', 'c/d', 'stdout'];

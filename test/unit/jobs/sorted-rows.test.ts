@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
-import { resultOf } from '../../../src/jobs/reader/results/rows.ts';
+import { buildResultRow } from '../../../src/jobs/reader/results/rows.ts';
 import { itemOf } from '../../support/ledger-world.ts';
 
 const PARAMETERS: readonly ItemResult['parameters'][] = [
@@ -18,7 +18,7 @@ const PARAMETERS: readonly ItemResult['parameters'][] = [
 
 const rowAt = (at: number): ItemResult => ({
   fields: at % 2 === 0 ? [] : [{ name: 'x', text: '1', json: '1' }],
-  ...resultOf(itemOf(at), { status: 'done', path: at % 3 === 0 ? null : 'table' }),
+  ...buildResultRow(itemOf(at), { status: 'done', path: at % 3 === 0 ? null : 'table' }),
   content: itemOf(at - (at % 2)),
   parameters: [{ name: '#', value: `${at}` }, ...(PARAMETERS[at % PARAMETERS.length] ?? [])],
 });

@@ -4,7 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { endingOf, historyOf, whyNoStart } from '../../../src/jobs/batch/rules/replacement.ts';
+import {
+  classifyAllocationEnd,
+  historyOf,
+  whyNoStart,
+} from '../../../src/jobs/batch/rules/replacement.ts';
 import { batchScript } from '../../../src/jobs/batch/script.ts';
 import { slurm } from '../../../src/jobs/batch/systems/slurm.ts';
 import { FLAGS } from '../../../src/library/options/flags.ts';
@@ -35,8 +39,11 @@ test('replacement stops without progress, and at its number', (context) => {
 
 test('only an allocation that another could continue is replaced', () => {
   const ending = (code: ErrorCode, rank: number | null, wasToLeave = false): string =>
-    endingOf({ exitCode: ERRORS[code].exitCode, error: { code, message: '' }, rank }, wasToLeave);
-  assert.equal(endingOf({ exitCode: 1, error: null, rank: 2 }, false), 'job-ended');
+    classifyAllocationEnd(
+      { exitCode: ERRORS[code].exitCode, error: { code, message: '' }, rank },
+      wasToLeave,
+    );
+  assert.equal(classifyAllocationEnd({ exitCode: 1, error: null, rank: 2 }, false), 'job-ended');
   assert.equal(ending('E_INTERRUPTED', 1, true), 'interrupted');
   for (const code of ['E_INTERRUPTED', 'E_FAILURES', 'E_FINDING', 'E_CONTROL'] as const)
     assert.equal(ending(code, 1), 'job-ended', code);

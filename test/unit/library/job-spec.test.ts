@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { argumentsOfReleasedScript } from '../../../src/jobs/batch/arguments.ts';
+import { parseLegacyScriptArguments } from '../../../src/jobs/batch/arguments.ts';
 import { fromArguments } from '../../../src/library/options/arguments.ts';
 import { FLAGS, JOB_FLAGS } from '../../../src/library/options/flags.ts';
 import { joinFlags, toArguments } from '../../../src/library/options/job-spec.ts';
@@ -28,7 +28,7 @@ test('a submission of the release equals the same line today', () => {
     const spec = masterSpecOf(parsed);
     const replacementsMax = parsed.values['max-replacements']!;
     assert.equal(digestOfWork({ directory, spec, replacementsMax }, lists.join()), work);
-    const stored = argumentsOfReleasedScript(script.join('\n'));
+    const stored = parseLegacyScriptArguments(script.join('\n'));
     assert.deepEqual(
       stored.filter((word) => !word.startsWith('--stored-input=')),
       toArguments(spec),

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RealClock } from '../../../src/host/process/clock.ts';
 import { OPEN_REQUESTS_MAX, OpenRequests } from '../../../src/library/agent/open-requests.ts';
-import { Wait } from '../../../src/coordinator/wire/wait.ts';
+import { OperationWait } from '../../../src/coordinator/wire/wait.ts';
 
-const wait = new Wait('a request', new RealClock(), undefined);
+const wait = new OperationWait('a request', new RealClock(), undefined);
 
 const filledWith = (type: string, count: number, characters: number): OpenRequests => {
   const requests = new OpenRequests();

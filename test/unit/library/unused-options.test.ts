@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Environment } from '../../../src/base/records/environment.ts';
 import { parse } from '../../../src/library/options/parse.ts';
-import { unusedOptions } from '../../../src/library/options/unused.ts';
+import { findUnusedOptions } from '../../../src/library/options/unused.ts';
 
 const warningsOf = (line: string, environment: Environment = {}): string[] => {
   const result = parse(line.split(' '), environment);
   assert.ok(result.kind === 'command');
-  return unusedOptions(result.parsed, (path) => path === 'folder');
+  return findUnusedOptions(result.parsed, (path) => path === 'folder');
 };
 
 /** The option, a line on which it cannot act, and the nearest line on which it can. */

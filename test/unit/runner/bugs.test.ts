@@ -9,19 +9,22 @@ import {
   SEGMENT_ENTRIES,
   type NewEntry,
 } from '../../../src/runner/explore/log.ts';
-import { judge, type Candidate } from '../../../src/runner/explore/rules/judge.ts';
+import {
+  evaluateCandidates,
+  type CorpusCandidate,
+} from '../../../src/runner/explore/rules/evaluate.ts';
 import { bugsOf, type Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
-import { titleOf, type Examination } from '../../../src/base/records/exploration/bugs.ts';
+import { bugTitleOf, type CrashExamination } from '../../../src/base/records/exploration/bugs.ts';
 import { EPOCH, incarnationOf, World } from '../../support/ledger-world.ts';
 
-const at = (type: string, name: string, line: number): Examination => ({
+const at = (type: string, name: string, line: number): CrashExamination => ({
   type,
   frames: [{ function: name, file: 'app.c', line }],
   ...(type === 'abort' && { isCheck: true }),
 });
 
-const file = (name: string, edge = 1): Candidate => ({
+const file = (name: string, edge = 1): CorpusCandidate => ({
   content: contentDigest(Buffer.from(name)),
   name,
   bytes: 9,
@@ -30,13 +33,13 @@ const file = (name: string, edge = 1): Candidate => ({
   features: [8 * edge],
 });
 
-const crash = (name: string, examination: Examination, edge = 1): Candidate => ({
+const crash = (name: string, examination: CrashExamination, edge = 1): CorpusCandidate => ({
   ...file(name, edge),
   finding: { kind: 'crash', signal: 'SIGABRT' },
   examination,
 });
 
-const many = (count: number, examination: Examination): Candidate[] =>
+const many = (count: number, examination: CrashExamination): CorpusCandidate[] =>
   Array.from({ length: count }, (_, edge) => crash(`path ${edge}`, examination, edge));
 
 class Campaign {
@@ -51,19 +54,19 @@ class Campaign {
     assert.ok(await this.log.append({ ...empty, program, totals, ...entry }));
   }
 
-  async commit(candidates: readonly Candidate[], keep: 'new' | 'all' = 'new') {
+  async commit(candidates: readonly CorpusCandidate[], keep: 'new' | 'all' = 'new') {
     const { map } = this.log;
-    const verdict = judge(map, candidates, { keep, reserveRoom: 0 });
+    const verdict = evaluateCandidates(map, candidates, { keep, reserveRoom: 0 });
     await this.append({ ...verdict.entry, ...verdict.discards.addTo(verdict.entry, map.bugs) });
     return verdict;
   }
 
-  async rebuild(former: readonly Candidate[]) {
+  async rebuild(former: readonly CorpusCandidate[]) {
     await this.append({ program: `${++this.#builds}`.repeat(64) });
     return this.again(former);
   }
 
-  again(former: readonly Candidate[]) {
+  again(former: readonly CorpusCandidate[]) {
     return this.commit(former.map((each) => ({ ...each, source: 'former-finding' })));
   }
 
@@ -82,7 +85,7 @@ class Campaign {
   async lines(): Promise<string[]> {
     const stateOf = ({ fixedAt, movedTo, kind }: Bug): string =>
       fixedAt !== null ? 'fixed' : movedTo.length > 0 ? 'moved' : kind;
-    return (await this.bugs()).map((bug) => `${titleOf(bug)}: ${bug.count} ${stateOf(bug)}`);
+    return (await this.bugs()).map((bug) => `${bugTitleOf(bug)}: ${bug.count} ${stateOf(bug)}`);
   }
 
   async ids(): Promise<string[]> {
@@ -215,7 +218,7 @@ test('a stored crash on which a build has given no answer is tried by each run, 
   const names = async (): Promise<string[]> => (await campaign.due()).map(({ name }) => name);
   const known = ['doubted', 'open', 'mended'].map((name, edge) => crash(name, ABORT, edge));
   await campaign.commit([...known, crash('never again', 'unreproduced')]);
-  const doubted: Candidate = { ...file('doubted'), examination: 'unexamined' };
+  const doubted: CorpusCandidate = { ...file('doubted'), examination: 'unexamined' };
   await campaign.rebuild([doubted, crash('open', ABORT), file('mended'), file('never again')]);
   assert.deepEqual(await names(), ['doubted']);
   await campaign.again([doubted]);
@@ -275,8 +278,8 @@ test('a stored crash whose second run has given no answer is not fixed', async (
 
 test('a bug that was grouped without its message keeps its id, and the bugs behind it appear', async () => {
   const main = { function: 'app::main' };
-  const coarse: Examination = { type: 'panic', frames: [main], isCheck: true };
-  const exact = (line: number): Examination => ({
+  const coarse: CrashExamination = { type: 'panic', frames: [main], isCheck: true };
+  const exact = (line: number): CrashExamination => ({
     ...coarse,
     frames: [{ function: 'app.rs', file: 'app.rs', line }, main],
   });
@@ -288,7 +291,7 @@ test('a bug that was grouped without its message keeps its id, and the bugs behi
   await campaign.again([crash('a', exact(1), 1), crash('b', exact(2), 2), crash('c', coarse, 3)]);
   const bugs = await campaign.bugs();
   assert.deepEqual(
-    bugs.map((bug) => [bug.id === id, titleOf(bug), bug.smallest.name]),
+    bugs.map((bug) => [bug.id === id, bugTitleOf(bug), bug.smallest.name]),
     [
       [true, 'panic in app.rs:1', 'a'],
       [false, 'panic in app.rs:2', 'b'],

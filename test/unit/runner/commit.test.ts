@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   CommitPath,
-  type Attempt,
+  type CommittableAttempt,
   type CommitContext,
-  type Decision,
+  type LedgerDecision,
 } from '../../../src/runner/commit/commit.ts';
 import { lostOutput } from '../../../src/runner/commit/stage-errors.ts';
 import { storeError } from '../../../src/base/errors/errors.ts';
@@ -13,13 +13,13 @@ import { openResult } from '../../../src/base/records/result.ts';
 import type { ResultPort } from '../../../src/base/ports/results.ts';
 import { summarizeAttempt, noResult } from '../../../src/runner/scheduler/attempt.ts';
 
-const STALE: Decision = { ok: false, refusal: 'stale' };
+const STALE: LedgerDecision = { ok: false, refusal: 'stale' };
 const LONG = { sha256: 'c'.repeat(64), bytes: 100_000 };
 const MEMBER_TTL_MS = 10_000;
 
 const failedSync = (): Error => lostOutput(storeError('sync', '/stdout', { code: 'EIO' }));
 
-const attemptWith = ({ token = 1, attempts = 1, needsRecord = true } = {}): Attempt => {
+const attemptWith = ({ token = 1, attempts = 1, needsRecord = true } = {}): CommittableAttempt => {
   const lease = { item: 'a'.repeat(64), token, attempts, name: 'x', bytes: 1, adopted: false };
   const result = { ...noResult(lease, 1), spooled: { stdout: LONG.bytes, stderr: null } };
   const summary = summarizeAttempt(result, lease, { host: '', finding: null });
@@ -56,10 +56,10 @@ const scene = (corpus: Partial<ResultPort> = {}, ledger: Partial<CommitContext['
     },
     ledger: {
       accept: () => assert.fail('nothing is accepted'),
-      complete: noted<Decision>('complete', { ok: true, phase: 'done' }),
-      beginCommit: noted<Decision>('commit', { ok: true, phase: 'committing' }),
-      finishCommit: noted<Decision>('finish', { ok: true, phase: 'done' }),
-      fail: noted<Decision>('fail', { ok: true, phase: 'failed' }),
+      complete: noted<LedgerDecision>('complete', { ok: true, phase: 'done' }),
+      beginCommit: noted<LedgerDecision>('commit', { ok: true, phase: 'committing' }),
+      finishCommit: noted<LedgerDecision>('finish', { ok: true, phase: 'done' }),
+      fail: noted<LedgerDecision>('fail', { ok: true, phase: 'failed' }),
       committing: () => [],
       item: () => null,
       ...ledger,

@@ -5,14 +5,18 @@ import { test } from 'node:test';
 import { auditCoverage } from '../../../src/runner/explore/audit.ts';
 import { SEGMENT_ENTRIES } from '../../../src/runner/explore/log.ts';
 import { CoverageMap } from '../../../src/runner/explore/rules/coverage-map.ts';
-import { judge, RANKS, type Candidate } from '../../../src/runner/explore/rules/judge.ts';
+import {
+  evaluateCandidates,
+  RANKS,
+  type CorpusCandidate,
+} from '../../../src/runner/explore/rules/evaluate.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import type { CoverageEntry } from '../../../src/base/records/exploration/entry.ts';
 import { parseFeatures, parseMap } from '../../../src/base/records/exploration/features.ts';
 
-type Policy = Parameters<typeof judge>[2];
+type Policy = Parameters<typeof evaluateCandidates>[2];
 
-const child = (name: string, list: string | null, source: Candidate['source'] = 'child') => ({
+const child = (name: string, list: string | null, source: CorpusCandidate['source'] = 'child') => ({
   content: contentDigest(Buffer.from(name)),
   name,
   bytes: 1,
@@ -23,11 +27,11 @@ const child = (name: string, list: string | null, source: Candidate['source'] = 
 
 const commit = (
   map: CoverageMap,
-  candidates: readonly Candidate[],
+  candidates: readonly CorpusCandidate[],
   policy: Partial<Policy> = {},
   more: Partial<CoverageEntry> = {},
 ): CoverageEntry => {
-  const verdict = judge(map, candidates, { keep: 'new', reserveRoom: 0, ...policy });
+  const verdict = evaluateCandidates(map, candidates, { keep: 'new', reserveRoom: 0, ...policy });
   const entry: CoverageEntry = {
     schema: 'flockstep-coverage-v1',
     epoch: '',

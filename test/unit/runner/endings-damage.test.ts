@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
 import { segmentName, segmentStart } from '../../../src/base/records/segment.ts';
 import { TRANSACTION } from '../../../src/base/records/record-kinds.ts';
-import { visitEndings } from '../../../src/runner/changes/verdicts.ts';
-import { damagedEndings, endingsBetween } from '../../../src/runner/ledger/endings.ts';
+import { visitCompletions } from '../../../src/runner/changes/rerun-decisions.ts';
+import { findDamagedCompletions, readCompletions } from '../../../src/runner/ledger/completions.ts';
 import { Snapshots } from '../../../src/runner/ledger/shard/snapshots.ts';
 import {
   EPOCH,
@@ -46,7 +46,7 @@ const ledgerWithSnapshot = async () => {
     first,
     last,
     retire: () => snapshots.retire(last),
-    read: () => [...endingsBetween(directory, SHARD, { after: 0, until: last })],
+    read: () => [...readCompletions(directory, SHARD, { after: 0, until: last })],
     write: (path: string, text: string) =>
       world.files.set(path, { bytes: Buffer.from(text), born: 0 }),
   };
@@ -69,7 +69,7 @@ for (const damage of ['garbled', 'empty', 'missing'] as const)
       assert.deepEqual(names(), before);
       assert.throws(read, reported);
       assert.deepEqual(
-        damagedEndings(directory, SHARD).map((finding) => finding.path),
+        findDamagedCompletions(directory, SHARD).map((finding) => finding.path),
         [path],
       );
       world.files.set(path, copy);
@@ -84,7 +84,7 @@ test('a comparison parses only transactions with endings, but reports damage in 
   const warnings: string[] = [];
   const log = { ...ports.log, warn: (_: object, text: string) => void warnings.push(text) };
   const compare = (): Promise<void> =>
-    visitEndings({ ...ports, log }, states, [last], () => undefined);
+    visitCompletions({ ...ports, log }, states, [last], () => undefined);
   const needed = new Set([...read().map(({ transaction }) => transaction), last]);
   const validated = t.mock.method(TRANSACTION, 'is').mock;
   await compare();
@@ -114,7 +114,7 @@ test('an empty segment of a writer that lost its race is no damage', async () =>
   const { world, directory, names, retire } = await ledgerWithSnapshot();
   const orphan = segmentName(3, 'f'.repeat(32));
   world.directories.add(`${FOLDER}/${orphan}`);
-  assert.deepEqual(damagedEndings(directory, SHARD), []);
+  assert.deepEqual(findDamagedCompletions(directory, SHARD), []);
   await retire();
   assert.ok(!names().some((name) => name.includes(orphan)));
 });

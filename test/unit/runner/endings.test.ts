@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { sealRecord } from '../../../src/base/records/envelope.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { segmentName } from '../../../src/base/records/segment.ts';
-import { endingsBetween } from '../../../src/runner/ledger/endings.ts';
+import { readCompletions } from '../../../src/runner/ledger/completions.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);
@@ -40,6 +40,6 @@ test('a segment that is retired while it is read has left its endings', () => {
     readFresh: (path: string): Uint8Array | null =>
       isRetired && path === layout.endings(EPOCH, 0, 1) ? kept : null,
   };
-  const [ending] = endingsBetween(directory, { epoch: EPOCH, shard: 0 }, { after: 0, until: 9 });
+  const [ending] = readCompletions(directory, { epoch: EPOCH, shard: 0 }, { after: 0, until: 9 });
   assert.deepEqual(ending?.result, result);
 });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import {
   helperWaitMs,
   shardToHelp,
-  type Demand,
+  type HelperDemand,
 } from '../../../src/runner/ledger/rules/helping.ts';
 import { emptyShard } from '../../../src/runner/ledger/rules/ledger.ts';
 import type { ViewRank, WorkReport } from '../../../src/runner/ledger/rules/shard-owners.ts';
@@ -100,7 +100,9 @@ test('P-148: helpers spread over the shards with the most pending items per leas
   assert.deepEqual([...chosen], [0, 1, 2, 3]);
 });
 
-const waitsFor = (demand: Pick<Demand, 'pending' | 'shards'> & Partial<Demand>): number[] =>
+const waitsFor = (
+  demand: Pick<HelperDemand, 'pending' | 'shards'> & Partial<HelperDemand>,
+): number[] =>
   upTo(MASTERS).map((rank) =>
     helperWaitMs(rank, { masters: MASTERS, leased: MASTERS, unread: 0, misses: 0, ...demand }),
   );

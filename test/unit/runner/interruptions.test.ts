@@ -45,7 +45,7 @@ test('P-169: the third overrun fails the item, unless the user allows more', (t)
   const whyLast = (overruns: number, maxInterruptions?: number): string | null => {
     const options = masterOptionsOf({ command: ['x'], maxInterruptions });
     const interruptions = new Interruptions({ clock: new World(1).clock, options });
-    return interruptions.whyLast({ ...leaseOf(0), overruns }, 7_080_400);
+    return interruptions.finalOverrunReason({ ...leaseOf(0), overruns }, 7_080_400);
   };
   assert.deepEqual([whyLast(1), whyLast(2, 4), whyLast(99, 0)], [null, null, null]);
   golden(t, whyLast(2) ?? '');

@@ -9,7 +9,7 @@ import {
   finishItem,
   isRefusal,
   releaseItem,
-  type Step,
+  type ItemTransition,
 } from '../../../src/runner/ledger/rules/lease.ts';
 import type { ItemState } from '../../../src/base/records/items/item.ts';
 
@@ -47,7 +47,7 @@ const rows: Record<string, ItemState> = {
 const fail = (token: number, limit: number, final: boolean) => (state: ItemState) =>
   failItem(state, { kind: 'fail', item: '', token, reason: 'why', limit, final }, actor);
 
-const columns: Record<string, (state: ItemState) => Step> = {
+const columns: Record<string, (state: ItemState) => ItemTransition> = {
   'claim 3': (state) => claimItem(state, 3, actor),
   'claim 2': (state) => claimItem(state, 2, actor),
   'complete 2': (state) => completeItem(state, 2, actor),

@@ -14,7 +14,7 @@ import {
 import {
   prepare,
   REQUEST_OPERATIONS_MAX,
-  type Request,
+  type LedgerRequest,
 } from '../../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../../support/ledger-steps.ts';
 import { golden } from '../../support/golden.ts';
@@ -155,7 +155,7 @@ const writer = { incarnation: first, view: 1, members };
 test('requests of one batch see each other', () => {
   const state = started(2);
   const token = 1;
-  const requests: Request[] = [
+  const requests: LedgerRequest[] = [
     { kind: 'claim', count: 1 },
     { kind: 'claim', count: 5 },
     { kind: 'claim', count: 5 },
@@ -190,8 +190,13 @@ test('requests of one batch see each other', () => {
 
 test('a repeated commit writes nothing, and a commit of another record is a conflict', () => {
   const state = started(1);
-  const commit: Request = { kind: 'commit', item: itemOf(0), token: 1, record: 'a'.repeat(64) };
-  const other: Request = { ...commit, record: 'b'.repeat(64) };
+  const commit: LedgerRequest = {
+    kind: 'commit',
+    item: itemOf(0),
+    token: 1,
+    record: 'a'.repeat(64),
+  };
+  const other: LedgerRequest = { ...commit, record: 'b'.repeat(64) };
   const prepared = prepare(state, writer, [{ kind: 'claim', count: 1 }, commit, commit, other]);
   assert.ok(prepared.ok);
   assert.equal(prepared.operations.length, 2);
@@ -244,7 +249,7 @@ test('a writer of an older view, or one that is no member, prepares nothing', ()
 test('a transaction takes as many requests as fit, and always at least one', () => {
   const state = started(0);
   const items = Array.from({ length: REQUEST_OPERATIONS_MAX }, (_, index) => newItem(index));
-  const requests: Request[] = [
+  const requests: LedgerRequest[] = [
     { kind: 'add', items: items.slice(0, 4000) },
     { kind: 'claim', count: 90 },
     { kind: 'claim', count: 90 },

@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';
-import { decodeFailure } from '../../../src/base/records/items/accepted-ends.ts';
-import { misfitOf, type LineLimits } from '../../../src/runner/changes/rules/line-limits.ts';
+import { decodeAttemptFailure } from '../../../src/base/records/items/accepted-ends.ts';
+import {
+  findLimitMismatch,
+  type CommandLimits,
+} from '../../../src/runner/changes/rules/command-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
 
@@ -18,7 +21,7 @@ const LARGE = { startedAt: 5, usage: { peakMemoryBytes: 2 * MIB } } as Partial<A
 type Row = [
   Partial<AttemptResult>,
   failure: string | undefined,
-  Partial<LineLimits>,
+  Partial<CommandLimits>,
   RegExp | null,
 ];
 const ROWS: Readonly<Record<string, Row>> = {
@@ -108,10 +111,10 @@ for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
   test(`${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
     const today = { acceptExit: [0], timeout: 0, memory: 0, ...limits };
     assert.match(
-      misfitOf(
+      findLimitMismatch(
         {
           result: { ...ENDED, ...result },
-          failure: reason === undefined ? undefined : decodeFailure(reason),
+          failure: reason === undefined ? undefined : decodeAttemptFailure(reason),
         },
         today,
         10,

@@ -4,13 +4,13 @@ import { test } from 'node:test';
 import {
   initialState,
   holdsWork,
-  isEnding,
+  isExiting,
   lifecycleOf,
   stepMaster,
   stopOf,
   STOP_REQUESTS,
   type LifecycleEvent,
-  type MasterState,
+  type LifecycleState,
 } from '../../../src/coordinator/lifecycle/rules/lifecycle.ts';
 
 type Step = typeof stepMaster;
@@ -37,7 +37,7 @@ const HAPPENINGS: readonly LifecycleEvent[] = [
 ];
 
 /** The first statement that does not hold for a step, or ''. */
-const faultOf = (before: MasterState, happening: LifecycleEvent, step: Step): string => {
+const faultOf = (before: LifecycleState, happening: LifecycleEvent, step: Step): string => {
   const { state, effects } = step(before, happening);
   const kinds = effects.map(({ kind }) => kind);
   if (STOP_REQUESTS.indexOf(state.stopRequest) < STOP_REQUESTS.indexOf(before.stopRequest))
@@ -51,19 +51,19 @@ const faultOf = (before: MasterState, happening: LifecycleEvent, step: Step): st
     return 'it publishes without a proof';
   if (state.mayStart && !before.mayStart && !isProved) return 'it resumes without a proof';
   const mayBeEvicted = isProofLost && happening.cause.code === 'E_EVICTED';
-  const mustPause = mayBeEvicted || isEnding(state) || (happening.kind === 'halted' && !isWorking);
+  const mustPause = mayBeEvicted || isExiting(state) || (happening.kind === 'halted' && !isWorking);
   if (before.mayStart && state.mayStart === mustPause)
     return mustPause ? 'it goes on starting commands' : 'its workers wait for the control plane';
   if (before.mayStart && mustPause && state.stage !== 'finishing' && !kinds.includes('pause'))
     return 'the work is not told to pause';
   if (isWorking && before.stage !== 'working' && state.stopRequest !== 'none')
     if (kinds[0] !== 'drain' && kinds[0] !== 'kill') return 'an early stopRequest is forgotten';
-  if (before.stage === 'failing' && !isEnding(state)) return 'it comes back to life';
+  if (before.stage === 'failing' && !isExiting(state)) return 'it comes back to life';
   if ((state.stage === 'suspended') !== (state.suspension !== null))
     return 'a suspension has its cause and its end';
   if (kinds.includes('fail') !== (state.stage === 'failing' && before.stage !== 'failing'))
     return 'a failure is told once';
-  if (state.hasWorked && !isEnding(state) && !holdsWork(state)) return 'its leases are forgotten';
+  if (state.hasWorked && !isExiting(state) && !holdsWork(state)) return 'its leases are forgotten';
   if (stopOf(state) !== null && lifecycleOf(state) === 'running') return 'a stop is not told';
   return '';
 };
@@ -95,7 +95,7 @@ test('whatever happens in whatever order, a master publishes under a valid proof
 
 test('the search detects deliberately broken rules', () => {
   const changed =
-    (change: (state: MasterState, happening: LifecycleEvent) => MasterState | null): Step =>
+    (change: (state: LifecycleState, happening: LifecycleEvent) => LifecycleState | null): Step =>
     (state, happening) => {
       const wrong = change(state, happening);
       return wrong === null ? stepMaster(state, happening) : { state: wrong, effects: [] };

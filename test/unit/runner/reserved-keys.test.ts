@@ -1,13 +1,13 @@
 /** Keys of format 5 that this release does not originate: it passes them on, or refuses the record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endingsBetween, endingsOf } from '../../../src/runner/ledger/endings.ts';
+import { readCompletions, completionsOf } from '../../../src/runner/ledger/completions.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
 import {
   captureShard,
   decodeSnapshot,
@@ -69,7 +69,7 @@ const write = (state: ShardState, operations: readonly Operation[], more = {}): 
   assert.deepEqual(applyTransaction(state, opened.value), { ok: true });
 };
 
-const ask = (state: ShardState, request: Request, more = {}): void => {
+const ask = (state: ShardState, request: LedgerRequest, more = {}): void => {
   const prepared = prepare(state, { incarnation, view: 1, members: [incarnation] }, [request]);
   assert.ok(prepared.ok);
   write(state, prepared.operations, more);
@@ -91,7 +91,7 @@ const throughSnapshot = (state: ShardState): ShardState => {
 
 test('the source, the delay and the exhausted resources of an item last as long as they apply', () => {
   let state = emptyShard(EPOCH, 0, 1);
-  const keysAfter = (request: Request, more = {}): unknown[] => {
+  const keysAfter = (request: LedgerRequest, more = {}): unknown[] => {
     ask(state, request, more);
     state = throughSnapshot(state);
     const found = state.items.get(item);
@@ -141,7 +141,7 @@ test('the endings of a retired segment keep the reserved keys, and the number of
   await ledger.stop();
   assert.ok(!names().some((name) => name.startsWith('1-')));
   const [[first, transaction = 0] = ['', 0]] = numbers;
-  const [ending] = endingsBetween(ports.directory, SHARD, { after: 0, until: transaction });
+  const [ending] = readCompletions(ports.directory, SHARD, { after: 0, until: transaction });
   assert.deepEqual(ending, { item: first, token: 1, result: attempt, transaction });
 });
 
@@ -159,7 +159,7 @@ test('a result in a transaction passes its reserved keys to its ending', () => {
   const commit = { kind: 'commit', item, token: 1, record: EPOCH, sealed } as const;
   const opened = openRecord(transactionOf(emptyShard(EPOCH, 0, 1), [commit]), TRANSACTION);
   assert.ok(opened.ok);
-  assert.deepEqual(endingsOf(opened.value)[0]?.result, attempt);
+  assert.deepEqual(completionsOf(opened.value)[0]?.result, attempt);
 });
 
 test('a record that requires a capability is refused by its name, unless it is damaged', () => {

@@ -1,7 +1,12 @@
 /** How many attempts an item gets, with one ingredient changed at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_RETRY, retryOf, type Failed, type Retry } from '../../../src/runner/scheduler/retry.ts';
+import {
+  NO_RETRY,
+  decideRetry,
+  type FailedAttempt,
+  type Retry,
+} from '../../../src/runner/scheduler/retry.ts';
 
 const OPTIONS = {
   maxAttempts: 3,
@@ -11,7 +16,7 @@ const OPTIONS = {
   retryDelaysMs: [50],
 };
 
-type Past = Parameters<typeof retryOf>[0];
+type Past = Parameters<typeof decideRetry>[0];
 
 const LIMITS: [string, NonNullable<Past['exhausted']>, number][] = [
   ['nothing was raised', {}, 3],
@@ -24,12 +29,12 @@ const LIMITS: [string, NonNullable<Past['exhausted']>, number][] = [
 for (const [past, exhausted, limit] of LIMITS)
   test(`three attempts become ${limit} if ${past}, and no wait follows the last`, () => {
     const after = (attempts: number): Retry =>
-      retryOf({ attempts, exhausted }, { cause: 'exit' }, OPTIONS);
+      decideRetry({ attempts, exhausted }, { cause: 'exit' }, OPTIONS);
     assert.deepEqual(after(limit - 1), { limit, delayMs: 50 });
     assert.deepEqual(after(limit), { limit, delayMs: 0 });
   });
 
-const LISTS: [string, Past, Failed, Retry][] = [
+const LISTS: [string, Past, FailedAttempt, Retry][] = [
   [
     'a timeout at the last attempt leads to the next value, and keeps the raised memory',
     { attempts: 4, exhausted: { memory: 1 } },
@@ -57,4 +62,4 @@ const LISTS: [string, Past, Failed, Retry][] = [
 ];
 
 for (const [title, past, failed, expected] of LISTS)
-  test(title, () => assert.deepEqual(retryOf(past, failed, OPTIONS), expected));
+  test(title, () => assert.deepEqual(decideRetry(past, failed, OPTIONS), expected));

@@ -2,22 +2,29 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WorkerPool } from '../../../src/base/ports/workers.ts';
-import { Slots } from '../../../src/runner/scheduler/slots.ts';
+import { WorkerSlots } from '../../../src/runner/scheduler/slots.ts';
 
-const slotsFor = (traits: Partial<WorkerPool>, { mayTakeAhead = true, masters = 1 } = {}): Slots =>
-  new Slots({ pool: { size: 2, ...traits } as WorkerPool, mayTakeAhead, masters: () => masters });
+const slotsFor = (
+  traits: Partial<WorkerPool>,
+  { mayTakeAhead = true, masters = 1 } = {},
+): WorkerSlots =>
+  new WorkerSlots({
+    pool: { size: 2, ...traits } as WorkerPool,
+    mayTakeAhead,
+    masters: () => masters,
+  });
 
 const QUEUING = { queuesAssignments: true };
 
 /** Fills the free slots as the work loop does, and returns how many there were. */
-const assignAll = (slots: Slots): number => {
+const assignAll = (slots: WorkerSlots): number => {
   let count = 0;
   for (; slots.freeCount > 0 && count < 100; count++) slots.noteAssigned(slots.take());
   return count;
 };
 
 /** Worker 1 runs `count` commands of 1 ms, one at a time. One slot is free afterwards. */
-const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): Slots => {
+const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): WorkerSlots => {
   slots.noteReady(1);
   for (let done = 0; done < count; done++) assert.ok(slots.noteResult(slots.take(), 1));
   return slots;
@@ -44,7 +51,7 @@ test('a returned assignment or a slow command leaves one slot', () => {
 });
 
 test('a worker keeps one slot if nothing may be taken ahead, or if it is alone in the job', () => {
-  const slotCount = (slots: Slots): number => assignAll(afterQuickCommands(200, slots));
+  const slotCount = (slots: WorkerSlots): number => assignAll(afterQuickCommands(200, slots));
   assert.equal(slotCount(slotsFor(QUEUING, { mayTakeAhead: false })), 1);
   assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 })), 1);
   assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 }, { masters: 2 })), 16);
@@ -80,7 +87,7 @@ test('P-165: a pool that can expect inputs brings inputs, unless it says otherwi
 
 test('a pool may set its traits while it starts', () => {
   const pool = { size: 2 } as WorkerPool;
-  const slots = new Slots({ pool, mayTakeAhead: true, masters: () => 1 });
+  const slots = new WorkerSlots({ pool, mayTakeAhead: true, masters: () => 1 });
   Object.assign(pool, { queuesAssignments: true, expectsInputs: () => true });
   slots.noteReady(1);
   assert.equal(slots.noteResult(slots.take(), 5), true);

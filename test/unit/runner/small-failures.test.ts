@@ -12,7 +12,7 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
 import {
   decodeSnapshot,
   difference,
@@ -45,7 +45,7 @@ const append = (
   assert.deepEqual(applyTransaction(state, { ...body, digest }), { ok: true });
 };
 
-const write = (state: ShardState, request: Request, view: number, incarnation = second) => {
+const write = (state: ShardState, request: LedgerRequest, view: number, incarnation = second) => {
   const members = view === 1 ? [first, second] : [second];
   const prepared = prepare(state, { incarnation, view, members }, [request]);
   assert.ok(prepared.ok);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { openText, sealRecord } from '../../../src/base/records/envelope.ts';
+import { parseSealedRecord, sealRecord } from '../../../src/base/records/envelope.ts';
 import type { Operation } from '../../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../../src/base/records/record-kinds.ts';
 import { segmentName, segmentStart } from '../../../src/base/records/segment.ts';
@@ -14,7 +14,7 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
 import {
   atOnce,
   decodeSnapshot,
@@ -41,12 +41,12 @@ const write = (state: ShardState, operations: readonly Operation[]): void => {
     nonce,
     operations,
   });
-  const opened = openText(Buffer.from(sealed).toString().trimEnd(), TRANSACTION);
+  const opened = parseSealedRecord(Buffer.from(sealed).toString().trimEnd(), TRANSACTION);
   assert.ok(opened.ok, opened.ok ? '' : opened.reason);
   assert.deepEqual(applyTransaction(state, opened.value), { ok: true });
 };
 
-const ask = (state: ShardState, ...requests: Request[]): void => {
+const ask = (state: ShardState, ...requests: LedgerRequest[]): void => {
   const prepared = prepare(state, writer, requests);
   assert.ok(prepared.ok);
   for (const outcome of prepared.outcomes) assert.notEqual(outcome.kind, 'refused');
@@ -189,7 +189,7 @@ test('a roll stands last, alone, and names the segment that follows', (t) => {
       nonce,
       operations,
     });
-    const opened = openText(Buffer.from(sealed).toString().trimEnd(), TRANSACTION);
+    const opened = parseSealedRecord(Buffer.from(sealed).toString().trimEnd(), TRANSACTION);
     assert.ok(opened.ok);
     const applied = applyTransaction(state, opened.value);
     return applied.ok ? '' : applied.invalid;

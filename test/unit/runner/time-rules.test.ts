@@ -6,7 +6,7 @@ import { withTimeLimit } from '../../../src/runner/master/deadline.ts';
 import { outcomeErrorOf, timeLimitReason } from '../../../src/coordinator/lifecycle/outcome.ts';
 import type { MasterControl } from '../../../src/runner/master/membership.ts';
 import { reserveMs, DurationEstimate } from '../../../src/runner/master/rules/deadline.ts';
-import { timeText } from '../../../src/base/strings/error-text.ts';
+import { formatCompactDuration } from '../../../src/base/strings/error-text.ts';
 import { stoppedEarly } from '../../../src/coordinator/members/events.ts';
 
 const MINUTE = 60_000;
@@ -119,7 +119,7 @@ test('the end of a batch job is read from its environment', () => {
 });
 
 test('times are printed in command-line notation', () => {
-  assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(timeText), [
+  assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(formatCompactDuration), [
     '2h',
     '90s',
     '90m',

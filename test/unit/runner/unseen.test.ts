@@ -12,7 +12,7 @@ import {
   PendingContents,
   contentTimeoutMs,
 } from '../../../src/runner/scheduler/pending-contents.ts';
-import { Work } from '../../../src/runner/scheduler/work.ts';
+import { Scheduler } from '../../../src/runner/scheduler/work.ts';
 import { plainWorkload } from '../../../src/runner/scheduler/workload.ts';
 import { defaults } from '../../model/cluster.ts';
 
@@ -75,7 +75,7 @@ test('the one worker takes another item while the content of the first is awaite
     },
   };
   const errors: unknown[] = [];
-  const work = new Work({
+  const work = new Scheduler({
     options: { ...defaults, feedback: false, command: ['program', '{}'] },
     workload: plainWorkload(false),
     epoch: 'e'.repeat(64),

@@ -10,7 +10,7 @@ import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
 import type { NewItem } from '../../../src/runner/ledger/rules/requests.ts';
 import type { DependenciesPort } from '../../../src/base/ports/inputs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
-import { UNKNOWN_VERSION, type Lease } from '../../../src/base/records/items/item.ts';
+import { CHANGED_PROGRAM_DIGEST, type Lease } from '../../../src/base/records/items/item.ts';
 import { DependencyRecorder } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.ts';
 import { fixture } from '../support/inputs.ts';
@@ -39,9 +39,9 @@ test('a program that is edited and restored under a command counts as unknown; a
     write('other');
     for (write('first'); fs.statSync(path).ctimeMs === ctimeMs; write('first')) await sleep(5);
   };
-  assert.equal(await during(restore), UNKNOWN_VERSION);
+  assert.equal(await during(restore), CHANGED_PROGRAM_DIGEST);
   assert.equal(await during(() => undefined), first);
-  assert.equal(await during(() => fs.rmSync(path)), UNKNOWN_VERSION);
+  assert.equal(await during(() => fs.rmSync(path)), CHANGED_PROGRAM_DIGEST);
 });
 
 test('quick commands share one look, which comes after their end', async () => {

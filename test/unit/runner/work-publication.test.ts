@@ -6,7 +6,7 @@ import type { Lease } from '../../../src/base/records/items/item.ts';
 import type { CorpusPort } from '../../../src/base/ports/corpus.ts';
 import type { CommandResult, WorkerPool } from '../../../src/base/ports/workers.ts';
 import type { WorkContext } from '../../../src/runner/scheduler/context.ts';
-import { Work } from '../../../src/runner/scheduler/work.ts';
+import { Scheduler } from '../../../src/runner/scheduler/work.ts';
 import type { Claims } from '../../../src/runner/ledger/claims.ts';
 import type { CommitBatch } from '../../../src/runner/ledger/commit-batch.ts';
 import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
@@ -95,7 +95,7 @@ const scene = () => {
     nudge: () => undefined,
     fatal: (error) => errors.push(error),
   };
-  const work = new Work(context);
+  const work = new Scheduler(context);
   work.setHold('view', false);
   return {
     work,

@@ -8,7 +8,7 @@ import type { Exchange } from '../../../src/base/ports/exchange.ts';
 import type { Wakeup } from '../../../src/base/ports/wakeup.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { registerCapacityBytes } from '../../../src/base/records/limits.ts';
-import { makeExchange } from '../../../src/coordinator/members/exchange.ts';
+import { createExchange } from '../../../src/coordinator/members/exchange.ts';
 import { PeerRegister, Peers } from '../../../src/coordinator/members/peers.ts';
 import { OwnRegister } from '../../../src/coordinator/members/register.ts';
 import { newFrameState } from '../../../src/coordinator/members/rules/register.ts';
@@ -91,6 +91,6 @@ export const openExchangeMasters = async (
       wakeup,
       ...(interrupted === undefined ? {} : { interrupted }),
     };
-    return { own, peers, exchange: makeExchange(context, TOKEN, clock.now() + timeoutMs) };
+    return { own, peers, exchange: createExchange(context, TOKEN, clock.now() + timeoutMs) };
   });
 };

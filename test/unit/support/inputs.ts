@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { RealCorpus, type CorpusOptions } from '../../../src/host/inputs/corpus.ts';
-import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../../src/base/ports/inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -29,7 +29,7 @@ export const fixture = (context: TestContext) => {
       epoch: EPOCH,
       directory: join(root, 'job'),
       output: join(root, 'out'),
-      input: inputSources(input, more.isNull),
+      input: parseInputSources(input, more.isNull),
       remark: (text) => remarks.push(text),
       ...more,
     });

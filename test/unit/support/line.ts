@@ -22,7 +22,7 @@ import { OutputRecords } from '../../../src/host/inputs/paths/output-records.ts'
 import {
   changedOutputText,
   examinePaths,
-  sampleOf,
+  samplePaths,
 } from '../../../src/runner/changes/path-notices.ts';
 import { put } from './inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -75,7 +75,7 @@ export const verdictOn = (
     edited: [],
     missing: [],
   };
-  return job.verdictOn({ ...attempt, differing, same });
+  return job.evaluateAttempt({ ...attempt, differing, same });
 };
 
 interface Attempt {
@@ -152,7 +152,7 @@ export class Line {
     const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
     awaitTick();
     put('.', { [MARKS.run]: 'begun' });
-    const sample = await sampleOf(items, this.openPort(), true);
+    const sample = await samplePaths(items, this.openPort(), true);
     const { inputs, changed } = await examinePaths(sample, job, outputChanges(MARKS));
     return [...notComparedTexts(job.classify(inputs)), changedOutputText(changed) ?? []].flat();
   }

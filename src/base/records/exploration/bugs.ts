@@ -9,11 +9,11 @@ import type { Finding } from './features.ts';
 
 /** A bug (a group of findings), as stored in the exploration's coverage log. */
 export type BugState = NonNullable<Coverage['bugs']>[number];
-export type Frame = BugState['frames'][number];
+export type CrashFrame = BugState['frames'][number];
 /** The parts of a crash report that distinguish one bug from another. */
-export type Cause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
+export type CrashCause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
 
-export interface Diagnosis extends Cause {
+export interface CrashDiagnosis extends CrashCause {
   /** The whole report, in a file on this host. Absent if there is only a signal. */
   readonly report?: { readonly path: string; readonly content: string; readonly bytes: number };
   readonly isOfSanitizerBuild?: true;
@@ -22,12 +22,12 @@ export interface Diagnosis extends Cause {
 }
 
 /** `unexamined` means that the input was not rerun, or that the rerun was inconclusive. */
-export type Examination = Diagnosis | 'unreproduced' | 'unexamined';
+export type CrashExamination = CrashDiagnosis | 'unreproduced' | 'unexamined';
 
 /** A crash of the sanitizer build on an input that does not crash the coverage build. */
 export interface SanitizerCrash {
   readonly finding: Finding;
-  readonly examination: Diagnosis;
+  readonly examination: CrashDiagnosis;
 }
 
 export const FRAMES_MAX = 3;
@@ -46,18 +46,18 @@ export const splitType = (type: string): { type: string; exception?: string } =>
  * A grouping key made of the crash type and function names. It omits files and line numbers, so it
  * is the same on all hosts and survives source edits.
  */
-export const familyOf = ({ type, frames }: Cause): string =>
+export const familyOf = ({ type, frames }: CrashCause): string =>
   JSON.stringify([type, ...frames.map((frame) => frame.function)]);
 
 /**
  * The line of a failed check (such as an assertion), or 0 for other crashes. Different checks in
  * one function are thus separate bugs, while other crashes in one function are grouped together.
  */
-export const siteOf = ({ isCheck, frames }: Cause): number =>
+export const siteOf = ({ isCheck, frames }: CrashCause): number =>
   isCheck === true ? (frames[0]?.line ?? 0) : 0;
 
 /** Groups the bugs that crash at the same source line, in the order of each group's first bug. */
-export const byLocation = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]): T[][] => {
+export const byLocation = <T extends Pick<CrashCause, 'frames'>>(bugs: readonly T[]): T[][] => {
   const groups = new Map<string | T, T[]>();
   for (const bug of bugs) {
     const [top] = bug.frames;
@@ -73,17 +73,17 @@ export const shortHash = (text: string): string => hash('sha256', text).slice(0,
  * Formats a stack frame, such as `parse (app.c:12)`. If the location is known only from an error
  * message, the file name stands in for the function name.
  */
-export const frameText = ({ function: name, file, line }: Frame): string => {
+export const formatCrashFrame = ({ function: name, file, line }: CrashFrame): string => {
   if (file === undefined) return name;
   const suffix = line === undefined ? '' : `:${line}`;
   return basename(name) === basename(file) ? name + suffix : `${name} (${basename(file)}${suffix})`;
 };
 
-export const titleOf = ({
+export const bugTitleOf = ({
   type,
   exception,
   frames: [top],
-}: Cause & { exception?: string }): string => {
+}: CrashCause & { exception?: string }): string => {
   const what = exception === undefined ? type : `${type} ${exception}`;
-  return top === undefined ? what : `${what} in ${frameText(top)}`;
+  return top === undefined ? what : `${what} in ${formatCrashFrame(top)}`;
 };

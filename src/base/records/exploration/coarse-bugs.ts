@@ -3,15 +3,15 @@
  * later gives a more precise cause, the bug is refined but keeps its ID.
  */
 import { basename } from 'node:path';
-import { FAILED_CHECK, splitType, UNCAUGHT, type Cause, type Frame } from './bugs.ts';
+import { FAILED_CHECK, splitType, UNCAUGHT, type CrashCause, type CrashFrame } from './bugs.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
 
 /** Without a stack, version 0.1.0 may have named a frame after its file, as in `main_rs`. */
-const isNamedAfterFile = ({ function: name, file }: Frame): boolean =>
+const isNamedAfterFile = ({ function: name, file }: CrashFrame): boolean =>
   file !== undefined && name === basename(file).replaceAll(/\W/g, '_');
 
 /** Whether rerunning the bug's inputs might give a more precise cause. */
-export const isCoarse = ({ type, frames, isCheck }: Cause): boolean => {
+export const isCoarse = ({ type, frames, isCheck }: CrashCause): boolean => {
   const [top] = frames;
   if (type === UNCAUGHT || frames.some(isLogging)) return true;
   if (top === undefined) return type === 'panic';
@@ -23,7 +23,7 @@ export const isCoarse = ({ type, frames, isCheck }: Cause): boolean => {
  * Whether `cause`, obtained by rerunning one of the stored bug's inputs, is a more precise form of
  * `stored`.
  */
-export const isRefinedBy = (stored: Cause, cause: Cause): boolean => {
+export const isRefinedBy = (stored: CrashCause, cause: CrashCause): boolean => {
   if (cause.type === FAILED_CHECK && /^(?:SIG(?:ABRT|ILL|TRAP)|exit-\d+)$/.test(stored.type))
     return true;
   const isAsCoarse =

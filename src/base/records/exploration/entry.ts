@@ -44,7 +44,9 @@ export const campaignOf = (totals: CoverageTotals, now: number): Campaign => {
  * The subdirectory of the output directory in which a kept input appears. Duplicate findings appear
  * nowhere. In particular they stay out of `corpus/`, where they would abort a fuzzer that reads it.
  */
-export const folderOf = ({ finding }: KeptInput): 'corpus' | 'crashes' | 'hangs' | null => {
+export const keptInputDirectory = ({
+  finding,
+}: KeptInput): 'corpus' | 'crashes' | 'hangs' | null => {
   if (finding === undefined) return 'corpus';
   if (finding.signature === undefined) return null;
   return finding.kind === 'crash' ? 'crashes' : 'hangs';
@@ -53,7 +55,7 @@ export const folderOf = ({ finding }: KeptInput): 'corpus' | 'crashes' | 'hangs'
 /**
  * The digests of the files stored for a kept input: the input itself and its crash report, if any.
  */
-export const contentsOf = ({ content, finding }: KeptInput): string[] =>
+export const keptInputDigests = ({ content, finding }: KeptInput): string[] =>
   finding?.report === undefined ? [content] : [content, finding.report];
 
 /**

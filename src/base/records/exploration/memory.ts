@@ -1,8 +1,8 @@
 /** The diagnosis for an input that makes the target exceed its memory limit. */
-import type { Diagnosis } from './bugs.ts';
+import type { CrashDiagnosis } from './bugs.ts';
 import type { Finding } from './features.ts';
 
-export const OUT_OF_MEMORY: Diagnosis = { type: 'out-of-memory', frames: [] };
+export const OUT_OF_MEMORY: CrashDiagnosis = { type: 'out-of-memory', frames: [] };
 
 /** The finding for a target killed by SIGKILL, as happens when it exceeds its memory limit. */
 export const KILLED: Finding = { kind: 'crash', signal: 'SIGKILL' };

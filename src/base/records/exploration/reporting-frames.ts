@@ -2,7 +2,7 @@
  * Functions that only report an error. They appear in the stack traces of many unrelated bugs, so
  * they are useless for distinguishing bugs.
  */
-import type { Frame } from './bugs.ts';
+import type { CrashFrame } from './bugs.ts';
 
 const LOGGING = [
   /^google::(?:protobuf::internal::)?(?:LogMessage|LogFinisher|logging_fail|.*DumpStackTraceAndExit)/,
@@ -25,7 +25,7 @@ const FATAL_HELPER =
  */
 const THROWING_HELPER = /(?:^|::)_*(?:throw|raise)\w*(?:error|exception)$/i;
 
-export const isLogging = ({ function: name, file }: Frame): boolean =>
+export const isLogging = ({ function: name, file }: CrashFrame): boolean =>
   LOGGING.some((pattern) => pattern.test(name)) ||
   (file !== undefined && INSTALLED_LOGGING.test(file));
 
@@ -33,5 +33,5 @@ export const isLogging = ({ function: name, file }: Frame): boolean =>
  * Whether the frame is one of the target's own error helpers, such as `die`. The check that failed
  * is then in its caller.
  */
-export const isFatalHelper = ({ function: name }: Frame): boolean =>
+export const isFatalHelper = ({ function: name }: CrashFrame): boolean =>
   FATAL_HELPER.test(name) || THROWING_HELPER.test(name);

@@ -16,4 +16,5 @@ export const LOADER_ERROR = new RegExp(`(?:${LOADER_TEXTS.join('|')}).*`, 'm');
  * Whether this is an exit status that loaders, shells and wrappers such as `env` and `timeout` use
  * when they cannot start a program.
  */
-export const isStartStatus = (status: number | null): boolean => status === 126 || status === 127;
+export const isStartFailureStatus = (status: number | null): boolean =>
+  status === 126 || status === 127;

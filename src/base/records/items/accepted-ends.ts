@@ -1,5 +1,5 @@
 /** Implements `--accept-exit`, which lists the command outcomes that count as success. */
-import { timeText } from '../../strings/error-text.ts';
+import { formatCompactDuration } from '../../strings/error-text.ts';
 import { sizeText } from '../../strings/words.ts';
 
 export const ACCEPTED_WORDS = ['any', 'timeout', 'memory'] as const;
@@ -23,13 +23,13 @@ const FAILURE_PREFIXES = {
 
 export type StoredFailure = keyof typeof FAILURE_PREFIXES | 'other';
 
-export const decodeFailure = (reason: string): StoredFailure =>
+export const decodeAttemptFailure = (reason: string): StoredFailure =>
   (['timeout', 'memory', 'exit'] as const).find((kind) =>
     reason.startsWith(FAILURE_PREFIXES[kind]),
   ) ?? 'other';
 
 export const timeLimitText = (ms: number): string =>
-  `${FAILURE_PREFIXES.timeout} of ${timeText(ms)} (--timeout)`;
+  `${FAILURE_PREFIXES.timeout} of ${formatCompactDuration(ms)} (--timeout)`;
 
 export const memoryLimitText = (bytes: number): string =>
   `${FAILURE_PREFIXES.memory} of ${sizeText(bytes)} (--memory-per-item)`;

@@ -12,16 +12,16 @@ export interface ValueSource {
 const MARK = /^:::(:?)(\+?)$/;
 
 /** The index of the first source marker among the arguments, or -1. */
-export const beginOfSources = (words: readonly string[]): number =>
+export const indexOfSourceMarker = (words: readonly string[]): number =>
   words.findIndex((word) => MARK.test(word));
 
 /** `words` must begin with a source marker. */
-export const sourcesOf = (words: readonly string[]): ValueSource[] => {
+export const parseValueSources = (words: readonly string[]): ValueSource[] => {
   const sources: ValueSource[] = [];
   let at = 0;
   while (at < words.length) {
     const [, file = '', link = ''] = MARK.exec(words[at] as string) ?? [];
-    const next = beginOfSources(words.slice(at + 1));
+    const next = indexOfSourceMarker(words.slice(at + 1));
     const end = next < 0 ? words.length : at + 1 + next;
     const own = words.slice(at + 1, end);
     const isLinked = link !== '' && at > 0;

@@ -34,7 +34,7 @@ export const rankOfRefusal = (
  * A master's share of the inputs. In a large view only the first masters list inputs, because
  * adding many inputs at once takes fewer transactions.
  */
-export const shareOf = (rank: number, masters: number): Share => ({
+export const inputShareOf = (rank: number, masters: number): Share => ({
   rank,
   size: Math.min(masters, MASTERS_INLINE_MAX),
 });

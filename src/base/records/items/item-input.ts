@@ -54,7 +54,7 @@ export const withInput = <T extends ItemInput>(item: T, input: ItemInput): T => 
  * The identity that distinguishes inputs with equal content: a file's `origin` (its identifying
  * path), or else the item's name.
  */
-export const identityOf = ({
+export const inputIdentityOf = ({
   name,
   origin,
   byName,

@@ -18,7 +18,7 @@ export type AttemptResult = OperationOf<'complete'>['result'];
 
 export type Interruption = NonNullable<OperationOf<'release'>['interrupted']>;
 
-export type Usage = NonNullable<AttemptResult['usage']>;
+export type AttemptUsage = NonNullable<AttemptResult['usage']>;
 
 export const FAILURE_CAUSES = ['exit', 'signal', 'timeout', 'memory'] as const;
 
@@ -82,7 +82,7 @@ export type AttemptDependencies = Pick<
  * A sentinel digest for a program that changed while a command was running. It never matches real
  * content.
  */
-export const UNKNOWN_VERSION = '0'.repeat(64);
+export const CHANGED_PROGRAM_DIGEST = '0'.repeat(64);
 
 /** The digest of a program that is not in PATH. */
 export const ABSENT_PROGRAM = 'f'.repeat(64);
@@ -100,7 +100,7 @@ export type MadePath = NonNullable<AttemptResult['made']>[number];
 
 export type Declarations = NonNullable<Revision['declared']>;
 
-export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
+export type ItemPhase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
 
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 
@@ -110,7 +110,7 @@ export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
  * Read those from the item's result instead.
  */
 export interface ItemState extends ItemInput {
-  readonly phase: Phase;
+  readonly phase: ItemPhase;
   /**
    * The number of leases granted, which is also the latest token. It decreases only when a rerun is
    * abandoned and the previous result restored, and then only by leases that never started a

@@ -6,7 +6,7 @@
 import { hash } from 'node:crypto';
 
 /** "flockmap" in ASCII. */
-const KEY_ENDING = '666c6f636b6d6170';
+const KEY_SUFFIX = '666c6f636b6d6170';
 
 /**
  * The parameter that displays the call's argument to users. The hyphen prevents it from being
@@ -18,9 +18,9 @@ export const SHOWN_VALUE = 'map-value';
  * The prefix of the failure reason of a call that threw. The error itself is in the item's failure
  * record. This text is stored, so it must not change.
  */
-export const THREW = 'threw ';
+export const THREW_PREFIX = 'threw ';
 
 export const mapCallKeyOf = (identity: string): string =>
-  hash('sha256', identity).slice(0, -KEY_ENDING.length) + KEY_ENDING;
+  hash('sha256', identity).slice(0, -KEY_SUFFIX.length) + KEY_SUFFIX;
 
-export const isMapCall = (item: string): boolean => item.endsWith(KEY_ENDING);
+export const isMapCall = (item: string): boolean => item.endsWith(KEY_SUFFIX);

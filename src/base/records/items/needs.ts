@@ -25,14 +25,14 @@ export interface Needs extends Resources {
  * Returns the limit at `position`, the last limit if `position` is past the end, or 0 if the list
  * is empty.
  */
-export const stepOf = (steps: readonly number[], position = 0): number =>
+export const limitAtStep = (steps: readonly number[], position = 0): number =>
   steps[Math.min(position, steps.length - 1)] ?? 0;
 
 /** An item's requirements after it has run out of memory `times` times. */
 export const raisedNeeds = (needs: Needs, times: number | undefined): Resources =>
   needs.memorySteps === undefined
     ? needs
-    : { ...needs, memoryBytes: stepOf(needs.memorySteps, times) };
+    : { ...needs, memoryBytes: limitAtStep(needs.memorySteps, times) };
 
 /** A flag that takes its value from a column of each item. */
 export interface NeedColumn {
@@ -66,7 +66,7 @@ export interface ItemNeeds {
  * Returns an error message for the first item whose requirements are invalid, or null if all are
  * valid.
  */
-export const whyUnreadable = (
+export const validateItemNeeds = (
   needs: ItemNeeds | undefined,
   items: readonly { readonly name: string | null; readonly parameters?: Parameters }[],
 ): string | null => {
@@ -77,7 +77,7 @@ export const whyUnreadable = (
   return null;
 };
 
-export const fitsInto = (needs: Resources, room: Resources): boolean =>
+export const fitsCapacity = (needs: Resources, room: Resources): boolean =>
   RESOURCES.every((resource) => needs[resource] <= room[resource]);
 
 const combined = (amountOf: (resource: keyof Resources) => number): Resources => ({
@@ -86,14 +86,14 @@ const combined = (amountOf: (resource: keyof Resources) => number): Resources =>
   gpus: amountOf('gpus'),
 });
 
-export const without = (room: Resources, needs: Resources): Resources =>
+export const subtractResources = (room: Resources, needs: Resources): Resources =>
   combined((resource) => room[resource] - needs[resource]);
 
 /** Drops each capacity that fits within another one. Few remain, however many hosts there are. */
 export const largestOf = (capacities: readonly Resources[]): Resources[] => {
   let largest: Resources[] = [];
   for (const capacity of capacities)
-    if (!largest.some((other) => fitsInto(capacity, other)))
-      largest = [...largest.filter((other) => !fitsInto(other, capacity)), capacity];
+    if (!largest.some((other) => fitsCapacity(capacity, other)))
+      largest = [...largest.filter((other) => !fitsCapacity(other, capacity)), capacity];
   return largest;
 };

@@ -4,18 +4,18 @@ import type { Parameters } from './item.ts';
 import { parseJson } from '../../strings/json.ts';
 
 /** The executor's subdirectory of the output directory. */
-export const PYTHON_FOLDER = 'python';
+export const PYTHON_DIRECTORY = 'python';
 
 /**
  * The names of an item's two values. The hyphen prevents them from being exported as environment
  * variables.
  */
-export const FUNCTION = 'python-function';
-export const ARGUMENTS = 'python-arguments';
+export const FUNCTION_PARAMETER = 'python-function';
+export const ARGUMENTS_PARAMETER = 'python-arguments';
 
 /** Whether the command runs a Python executor's worker. */
 export const isWorkerCommand = (command: string): boolean =>
-  command.endsWith(` {${FUNCTION}} {${ARGUMENTS}}`);
+  command.endsWith(` {${FUNCTION_PARAMETER}} {${ARGUMENTS_PARAMETER}}`);
 
 /**
  * Each version of a call is a separate item. Its key has four parts, in hex digits: a hash of the
@@ -42,15 +42,17 @@ export const pickleNameIn = (packed = ''): string | undefined =>
  * Returns the name of the function's file and the serialized arguments, or null if the item is not
  * a Python call.
  */
-export const callOf = ({
+export const pythonCallOf = ({
   parameters,
 }: {
   readonly parameters?: Parameters | undefined;
 }): { readonly function: string; readonly arguments: string } | null => {
   const valueOf = (wanted: string): string =>
     parameters?.find(({ name }) => name === wanted)?.value ?? '';
-  const file = valueOf(FUNCTION);
-  return /^[0-9a-f]{32}$/.test(file) ? { function: file, arguments: valueOf(ARGUMENTS) } : null;
+  const file = valueOf(FUNCTION_PARAMETER);
+  return /^[0-9a-f]{32}$/.test(file)
+    ? { function: file, arguments: valueOf(ARGUMENTS_PARAMETER) }
+    : null;
 };
 
 /**
@@ -117,7 +119,7 @@ export interface OutcomeFields {
 export const OUTCOME_BYTES_MAX = 256 * 1024;
 
 /** Returns null if the line was truncated. */
-export const outcomeFieldsIn = (line: string): OutcomeFields | null =>
+export const parseOutcomeFields = (line: string): OutcomeFields | null =>
   (parseJson(line) ?? null) as OutcomeFields | null;
 
 const RESULT_KEY = '{"result": ';

@@ -20,19 +20,19 @@ const HEAD_BYTES = 9;
  */
 export const UNTAGGED = 'i';
 
-export interface Line {
+export interface SnapshotLine {
   readonly tag: string;
   readonly bytes: Buffer;
 }
 
 /** Both methods feed `sum` the bytes that the header's SHA-256 covers. */
-export interface Form {
-  write(line: Line, sum: Hash): Buffer[];
+export interface SnapshotEncoding {
+  write(line: SnapshotLine, sum: Hash): Buffer[];
   /** Returns null if the line at `start` is incomplete or damaged. */
-  read(body: Buffer, start: number, sum: Hash): (Line & { readonly end: number }) | null;
+  read(body: Buffer, start: number, sum: Hash): (SnapshotLine & { readonly end: number }) | null;
 }
 
-export const TEXT: Form = {
+export const TEXT: SnapshotEncoding = {
   write({ tag, bytes }, sum) {
     const text = tag === UNTAGGED ? bytes.toString() : tag + bytes.toString('base64');
     const chunk = Buffer.from(`${text}\n`);
@@ -50,7 +50,7 @@ export const TEXT: Form = {
   },
 };
 
-export const BINARY: Form = {
+export const BINARY: SnapshotEncoding = {
   write({ tag, bytes }, sum) {
     const head = Buffer.alloc(HEAD_BYTES, tag, 'latin1');
     head.writeUInt32BE(bytes.length, 1);

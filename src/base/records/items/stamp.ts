@@ -28,7 +28,7 @@ export const matchesStamp = (stored: Stamp, now: Stamp): boolean => {
  * Truncates an mtime to seconds, as tar does. Used where only a digest of the stamp is stored, so
  * `matchesStamp` cannot be applied.
  */
-export const cutToSeconds = (ns: bigint): bigint => ns - (ns % SECOND_NS);
+export const truncateToSeconds = (ns: bigint): bigint => ns - (ns % SECOND_NS);
 
 /** Reads a stamp as Python workers write it. Null for any other text, such as "absent". */
 export const parseStamp = (text: string): Stamp | null => {

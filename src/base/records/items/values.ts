@@ -75,7 +75,7 @@ export const isTakenVariable = (name: string, inherited: ReadonlySet<string>): b
   VARIABLE.test(name) && (inherited.has(name) || RESERVED.test(name));
 
 /** The environment variables for an item's values, without inherited and reserved names. */
-export const variablesOf = (
+export const itemVariablesOf = (
   parameters: Parameters | undefined,
   inherited: ReadonlySet<string> = new Set(),
 ): Record<string, string> =>

@@ -13,7 +13,10 @@ import { valuesOf } from '../items/values.ts';
  *
  * For a failed item, a value with no entry is treated as a path that did not exist.
  */
-export const pathsOf = (result: AttemptResult, hasFailed: boolean): readonly ComparedPath[] => {
+export const comparedPathsOf = (
+  result: AttemptResult,
+  hasFailed: boolean,
+): readonly ComparedPath[] => {
   const { paths, namedFiles = [], parameters } = result;
   if (paths !== undefined) return paths;
   const values = valuesOf(parameters).map(({ value }) => value);

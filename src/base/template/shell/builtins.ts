@@ -5,13 +5,13 @@
 
 const names = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
-const OF_ALL = names(`
+const COMMON_BUILTINS = names(`
   . : [ alias bg bind break builtin caller cd chdir command compgen complete compopt continue
   declare dirs disown echo enable eval exec exit export false fc fg getopts hash help history jobs
   kill let local logout mapfile popd printf pushd pwd read readarray readonly return set shift
   shopt source suspend test times trap true type typeset ulimit umask unalias unset wait
   ! [[ ]] { } case coproc do done elif else esac fi for function if in select then time until while`);
-const OF_ZSH_AND_KSH = names(`
+const ZSH_AND_KSH_BUILTINS = names(`
   - autoload bindkey bye compadd disable emulate float foreach functions getln global integer limit
   nameref nocorrect noglob print private pushln r repeat sched setopt unfunction unhash unlimit
   unsetopt vared zcompile zformat zle zmodload zparseopts zregexparse zstyle`);
@@ -19,7 +19,7 @@ const OF_ZSH_AND_KSH = names(`
 export const isZshOrKsh = (shell: string): boolean => /[zk]sh$/.test(shell);
 
 export const isBuiltin = (name: string, shell: string): boolean =>
-  OF_ALL.has(name) || (isZshOrKsh(shell) && OF_ZSH_AND_KSH.has(name));
+  COMMON_BUILTINS.has(name) || (isZshOrKsh(shell) && ZSH_AND_KSH_BUILTINS.has(name));
 
 /** Builtins that take each argument as text or as the name of a file. */
 export const TAKE_TEXT = names(': . cd chdir echo false hash popd pushd pwd set source true type');

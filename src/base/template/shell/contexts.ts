@@ -10,18 +10,26 @@
  * reaches the shell through a file.
  */
 import * as builtins from './builtins.ts';
-import { ARGUMENTS, Flow, INPUT, UNNAMED, givesText, outputOf, wordReading } from './flow.ts';
+import {
+  POSITIONAL_PARAMETERS,
+  Flow,
+  INPUT,
+  UNNAMED,
+  givesText,
+  outputOf,
+  wordReading,
+} from './flow.ts';
 import { codeAfterOption, readsScriptFromInput, remoteCommandIn } from './invocation.ts';
 import { isShell, scriptFilesIn, scriptsIn, startsShell } from './invocation.ts';
 import {
   LIMITS,
   duplicationLimit,
   refusingValue,
-  type Limit,
+  type ShellRestriction,
   type ShellContext,
 } from './quoting.ts';
 import { Scanner } from './scanner.ts';
-import { ANYTHING, EXPANDED, SLOT, isLiteral, sitesOf, variablesIn } from './syntax.ts';
+import { ANYTHING, EXPANDED, PLACEHOLDER_MARK, isLiteral, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Site, Word } from './syntax.ts';
 import { baseName } from '../../strings/paths.ts';
 
@@ -38,7 +46,7 @@ const TESTS_TEXT = /^-[a-hknprsuwxzGLNOS]$/;
 
 const valuesOf = (words: readonly Word[]): string[] => words.map(({ value }) => value);
 
-const accept = (words: readonly Word[], ...limits: Limit[]): void => {
+const accept = (words: readonly Word[], ...limits: ShellRestriction[]): void => {
   for (const site of words.flatMap(sitesOf)) {
     site.isRecognised = true;
     site.limits.push(...limits);
@@ -57,7 +65,7 @@ const namesProgram = ({ value }: Word): boolean => {
 };
 
 /** Analysis state shared by a script and the scripts nested in it. */
-interface Whole {
+interface AnalysisState {
   readonly flow: Flow;
   /** Numeric variables and namerefs, whose assigned values the shell evaluates. */
   readonly numeric: Set<string>;
@@ -70,12 +78,12 @@ interface Whole {
 }
 
 /** Analyzes how one script uses each of its words. */
-class Uses {
+class ScriptAnalyzer {
   private readonly shell: string;
-  private readonly whole: Whole;
+  private readonly whole: AnalysisState;
   private readonly depth: number;
 
-  constructor(shell: string, whole: Whole, depth: number) {
+  constructor(shell: string, whole: AnalysisState, depth: number) {
     this.shell = shell;
     this.whole = whole;
     this.depth = depth;
@@ -91,7 +99,7 @@ class Uses {
     for (const name of scanner.functions) this.whole.flow.functions.add(name);
     if (REDIRECTS_TO_COMMAND.test(script)) this.whole.flow.assign(INPUT, [wordReading([ANYTHING])]);
     for (const command of scanner.commands) this.command(command);
-    return [...script.matchAll(new RegExp(SLOT, 'g'))].map(({ index }) => {
+    return [...script.matchAll(new RegExp(PLACEHOLDER_MARK, 'g'))].map(({ index }) => {
       const site = scanner.sites.get(index);
       if (site === undefined) return UNKNOWN;
       if (!scanner.isBalanced || index >= scanner.ambiguousFrom) site.limits.push(LIMITS.unknown);
@@ -120,11 +128,11 @@ class Uses {
     if (operator === '<&') return;
     if (givesText({ operator, target })) flow.assign(INPUT, [target]);
     if (operator !== '>&' || this.shell === 'zsh') return accept([target]);
-    accept([target], duplicationLimit(target.value.split(SLOT)));
+    accept([target], duplicationLimit(target.value.split(PLACEHOLDER_MARK)));
     flow.evaluate(target, LIMITS.duplicatedLater);
   }
 
-  private arithmetic(words: readonly Word[], limit: Limit = LIMITS.arithmetic): void {
+  private arithmetic(words: readonly Word[], limit: ShellRestriction = LIMITS.arithmetic): void {
     accept(words, limit);
     for (const word of words)
       for (const each of [word, wordReading(variablesIn(word.value))])
@@ -181,9 +189,12 @@ class Uses {
     accept([word]);
     const [, subscript] = form.exec(word.text) ?? [];
     if (subscript === undefined) return;
-    const count = subscript.split(SLOT).length - 1;
+    const count = subscript.split(PLACEHOLDER_MARK).length - 1;
     for (const site of word.sites.slice(0, count)) site.limits.push(LIMITS.arithmetic);
-    const read = [...variablesIn(subscript), ...(/\$\{?[\d@*]/.test(subscript) ? [ARGUMENTS] : [])];
+    const read = [
+      ...variablesIn(subscript),
+      ...(/\$\{?[\d@*]/.test(subscript) ? [POSITIONAL_PARAMETERS] : []),
+    ];
     const commands = /\$\(|`/.test(subscript) ? word.commands : [];
     this.whole.flow.evaluate({ ...wordReading(read), commands }, LIMITS.subscript);
   }
@@ -206,15 +217,17 @@ class Uses {
     const where = 'as the name of a command';
     accept(
       [first],
-      refusingValue(where, name.split(SLOT), (value) => builtins.isBuiltin(value, this.shell)),
-      refusingValue(where, first.text.split(SLOT), (text) => ASSIGNMENT.test(text)),
+      refusingValue(where, name.split(PLACEHOLDER_MARK), (value) =>
+        builtins.isBuiltin(value, this.shell),
+      ),
+      refusingValue(where, first.text.split(PLACEHOLDER_MARK), (text) => ASSIGNMENT.test(text)),
     );
     this.program(words, redirections);
   }
 
   /** A function may run its arguments as a command. */
   private call(words: readonly Word[], redirections: readonly Redirection[]): void {
-    this.whole.flow.assign(ARGUMENTS, words);
+    this.whole.flow.assign(POSITIONAL_PARAMETERS, words);
     if (words[0]?.value === 'eval') this.invocation(words, redirections);
   }
 
@@ -244,12 +257,12 @@ class Uses {
     const { flow } = this.whole;
     const scripts = scriptsIn(values).map(({ index }) => index);
     const others = words.filter((_, at) => !scripts.includes(at));
-    flow.assign(ARGUMENTS, others);
+    flow.assign(POSITIONAL_PARAMETERS, others);
     for (const word of others.filter((each) => words.indexOf(each) < (scripts[0] ?? Infinity)))
       for (const name of word.value.replaceAll(EXPANDED, '$').match(/[\w$]+(?==)/g) ?? [])
         flow.assign(name.includes('$') ? UNNAMED : name, [word]);
     if (!values.some((value) => baseName(value) === 'xargs')) return;
-    flow.assign(ARGUMENTS, [wordReading([INPUT])]);
+    flow.assign(POSITIONAL_PARAMETERS, [wordReading([INPUT])]);
     // With these options, xargs puts its input into the script.
     if (values.some((value) => /^-[0rt]*[Ii]|^--replace/.test(value)))
       this.mayBeCode([wordReading([INPUT])]);
@@ -261,7 +274,9 @@ class Uses {
     const sites: readonly Site[] = words.flatMap((word) => word.sites);
     const script = valuesOf(words).join(' ');
     const contexts =
-      this.depth < DEPTH_MAX ? new Uses(shell, this.whole, this.depth + 1).contextsIn(script) : [];
+      this.depth < DEPTH_MAX
+        ? new ScriptAnalyzer(shell, this.whole, this.depth + 1).contextsIn(script)
+        : [];
     for (const [at, site] of sites.entries()) site.inner = contexts[at] ?? UNKNOWN;
     for (const site of words.flatMap((word) => word.enclosedSites)) site.inner = UNKNOWN;
   }
@@ -293,7 +308,7 @@ class Uses {
     const operands = words[0]?.value === '--' ? words.slice(1) : words;
     if (builtins.TAKE_TEXT.has(name)) {
       accept(words);
-      if (/^(?:set|source|\.)$/.test(name)) flow.assign(ARGUMENTS, words);
+      if (/^(?:set|source|\.)$/.test(name)) flow.assign(POSITIONAL_PARAMETERS, words);
       if (name === 'set' && /^[-+]A/.test(words[0]?.value ?? '')) flow.assign(UNNAMED, words);
       if (/^(?:cd|chdir|pushd)$/.test(name))
         for (const variable of builtins.DIRECTORY_VARIABLES) flow.assign(variable, words);
@@ -319,7 +334,10 @@ class Uses {
     else if (/^(?:for|select)$/.test(name) && (words[1]?.text ?? 'in') === 'in') {
       accept(words.slice(2));
       if (name === 'select') flow.assign('REPLY', [wordReading([INPUT])]);
-      flow.assign(words[0]?.value ?? '', words[1] ? words.slice(2) : [wordReading([ARGUMENTS])]);
+      flow.assign(
+        words[0]?.value ?? '',
+        words[1] ? words.slice(2) : [wordReading([POSITIONAL_PARAMETERS])],
+      );
     } else {
       const limit = builtins.TAKE_NUMBERS.has(name) ? LIMITS.subscript : LIMITS.evaluatedLater;
       for (const word of words) flow.evaluate(word, limit);
@@ -374,9 +392,13 @@ class Uses {
     if (count > 0)
       this.whole.flow.assign(/^\w+$/.test(variable) ? variable : UNNAMED, [format, ...words]);
     const isOption = (value: string): boolean =>
-      value.startsWith('-') && format.value.startsWith(SLOT) && all[count] === format;
+      value.startsWith('-') && format.value.startsWith(PLACEHOLDER_MARK) && all[count] === format;
     const where = LIMITS.format.where;
-    accept([format], LIMITS.format, refusingValue(where, format.value.split(SLOT), isOption));
+    accept(
+      [format],
+      LIMITS.format,
+      refusingValue(where, format.value.split(PLACEHOLDER_MARK), isOption),
+    );
     // The format may be an option, and zsh and ksh read the argument of %d as arithmetic.
     const isOpen = format.value.startsWith(EXPANDED) && all[count] === format;
     const hasNumber = builtins.isZshOrKsh(this.shell) && /%[^%a-z]*[^%sqb\d.-]/.test(format.value);
@@ -428,8 +450,8 @@ const mayBeEvaluated = (name: Word, origins: Word[], rest: readonly Word[]): rea
 };
 
 /** Adds the restrictions that depend on how a variable is used elsewhere in the script. */
-const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): void => {
-  const limit = (words: readonly Word[], own: Limit, later = own): void => {
+const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: AnalysisState): void => {
+  const limit = (words: readonly Word[], own: ShellRestriction, later = own): void => {
     for (const site of words.flatMap(sitesOf)) site.limits.push(own);
     for (const word of words) flow.evaluate(word, later);
   };
@@ -441,7 +463,7 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): 
   const isList = (value: string): boolean => /^[^=]*=\(.*\)$/s.test(value);
   for (const [name, word] of declared) {
     if (!arrays.has(name) || word.elements.length > 0) continue;
-    const pieces = word.value.replaceAll(EXPANDED, '').split(SLOT);
+    const pieces = word.value.replaceAll(EXPANDED, '').split(PLACEHOLDER_MARK);
     const own = isList(pieces.join(''))
       ? LIMITS.unrecognised
       : refusingValue('in the declaration of an array', pieces, isList);
@@ -458,7 +480,7 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): 
 
 /** Returns the context of each placeholder (PLACEHOLDER_MARK) in `script`, in order. */
 export const contextsIn = (script: string, shell: string): ShellContext[] => {
-  const whole: Whole = {
+  const whole: AnalysisState = {
     flow: new Flow(),
     numeric: new Set(),
     arrays: new Set(),
@@ -466,7 +488,7 @@ export const contextsIn = (script: string, shell: string): ShellContext[] => {
     unnamed: [],
     hasAlias: false,
   };
-  const contexts = new Uses(shell, whole, 0).contextsIn(script);
+  const contexts = new ScriptAnalyzer(shell, whole, 0).contextsIn(script);
   limitByVariables(whole);
   whole.flow.applyLimits();
   if (!whole.hasAlias) return contexts;

@@ -5,12 +5,12 @@
  * word of the script.
  */
 import { PRINT_STATE, SET_BY_SHELL } from './builtins.ts';
-import { LIMITS, type Limit } from './quoting.ts';
+import { LIMITS, type ShellRestriction } from './quoting.ts';
 import { ANYTHING, newWord, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Word } from './syntax.ts';
 
 /** A pseudo-variable for all positional parameters. */
-export const ARGUMENTS = '@';
+export const POSITIONAL_PARAMETERS = '@';
 /** A pseudo-variable for the standard input of every command in the script. */
 export const INPUT = '<';
 /**
@@ -19,7 +19,8 @@ export const INPUT = '<';
  */
 export const UNNAMED = '=';
 
-const keyOf = (variable: string): string => (/^[\d*]/.test(variable) ? ARGUMENTS : variable);
+const keyOf = (variable: string): string =>
+  /^[\d*]/.test(variable) ? POSITIONAL_PARAMETERS : variable;
 
 export const wordReading = (variables: string[]): Word => ({ ...newWord(), variables });
 
@@ -59,7 +60,7 @@ const readsInput = ([first]: readonly Command[]): boolean => {
 };
 
 /** The variables that the text of a word reads when it is evaluated. */
-const namedIn = ({ value }: Word, limit: Limit): string[] => [
+const namedIn = ({ value }: Word, limit: ShellRestriction): string[] => [
   ...(value.match(/(?<=\$\{?)(?:\w+|[@*])/g) ?? []),
   ...(/\$\{[!(]/.test(value) ? [ANYTHING] : []),
   ...(limit === LIMITS.subscript ? variablesIn(value) : []),
@@ -69,7 +70,7 @@ export class Flow {
   /** The functions that the script defines. */
   readonly functions = new Set<string>();
   private readonly assigned = new Map<string, Word[]>();
-  private readonly evaluated: { word: Word; limit: Limit }[] = [];
+  private readonly evaluated: { word: Word; limit: ShellRestriction }[] = [];
 
   assign(variable: string, words: readonly Word[]): void {
     this.assigned.set(keyOf(variable), [...this.wordsIn(variable), ...words]);
@@ -80,7 +81,7 @@ export class Flow {
   }
 
   /** Records that the shell evaluates the results of the expansions in `word`. */
-  evaluate(word: Word, limit: Limit): void {
+  evaluate(word: Word, limit: ShellRestriction): void {
     this.evaluated.push({ word, limit });
   }
 
@@ -95,7 +96,7 @@ export class Flow {
    * All words whose text can reach the expansions in `word`. Passing `limit` means that the text is
    * evaluated, so variables named in it are followed too.
    */
-  originsOf(word: Word, limit?: Limit): Word[] {
+  originsOf(word: Word, limit?: ShellRestriction): Word[] {
     const sources = new Set(this.sourcesOf(word));
     for (const source of sources) {
       const named = limit === undefined ? [] : namedIn(source, limit);

@@ -1,7 +1,7 @@
 /** Quotes text for a given context in a shell script, so that the shell reads it literally. */
 
 /** A restriction on the text allowed in a shell construct where quoting alone is not enough. */
-export interface Limit {
+export interface ShellRestriction {
   /** Completes the sentence "the placeholder appears …". */
   readonly where: string;
   readonly refuses: (text: string) => boolean;
@@ -18,7 +18,7 @@ export interface ShellContext {
    * inside `${…}`. With 'none', no quotes are added, and only `limits` protect the script.
    */
   readonly quoting: Unquoted | 'single' | 'double' | 'operand' | 'pattern' | 'comment' | 'none';
-  readonly limits: readonly Limit[];
+  readonly limits: readonly ShellRestriction[];
   /**
    * The placeholder directly follows `$name`, so its text must not become part of the variable
    * name.
@@ -56,21 +56,25 @@ const EXECUTES_AS_NUMBER = /`|\$[({[]|[[\]].*\$|\$.*\]/s;
 /** Matches text that would change if bash expanded it a second time. */
 const EXPANDS = /[$`\\"'*?[{<>\p{Cc}]|^~/u;
 
-const refusing = (where: string, pattern: RegExp, remedy?: Limit['remedy']): Limit => ({
+const refusing = (
+  where: string,
+  pattern: RegExp,
+  remedy?: ShellRestriction['remedy'],
+): ShellRestriction => ({
   where,
   refuses: (text) => pattern.test(text),
   remedy,
 });
 
-const plainWordsOnly = (where: string): Limit => ({
+const plainWordsOnly = (where: string): ShellRestriction => ({
   where,
   refuses: (text) => SPECIAL.test(text.replaceAll(' ', '_')),
 });
 
-const quotedVariable: Limit['remedy'] = (placeholder) =>
+const quotedVariable: ShellRestriction['remedy'] = (placeholder) =>
   `let the evaluated text expand a variable: export f=${placeholder}; eval '… "$f" …'`;
-const withoutDuplication: Limit['remedy'] = () => 'write >FILE 2>&1 instead of >&FILE';
-const numberFromProgram: Limit['remedy'] = (placeholder) =>
+const withoutDuplication: ShellRestriction['remedy'] = () => 'write >FILE 2>&1 instead of >&FILE';
+const numberFromProgram: ShellRestriction['remedy'] = (placeholder) =>
   `let a program read it: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
 
 export const LIMITS = {
@@ -111,13 +115,13 @@ export const refusingValue = (
   where: string,
   pieces: readonly string[],
   isBad: (value: string) => boolean,
-): Limit => ({ where, refuses: (text) => isBad(pieces.join(text)) });
+): ShellRestriction => ({ where, refuses: (text) => isBad(pieces.join(text)) });
 
 /**
  * bash expands the word after `>&` a second time. A number names a descriptor there, and a final
  * hyphen closes one.
  */
-export const duplicationLimit = (pieces: readonly string[]): Limit => ({
+export const duplicationLimit = (pieces: readonly string[]): ShellRestriction => ({
   where: 'after >&',
   refuses: (text) => EXPANDS.test(text) || /^\d*$|-$/.test(pieces.join(text)),
   remedy: withoutDuplication,
@@ -136,7 +140,7 @@ export const hereDocumentLimit = (
   delimiter: string,
   lines: readonly string[][],
   mayBeDash: boolean,
-): Limit => {
+): ShellRestriction => {
   const closes = (line: string): boolean => line.startsWith(delimiter) && line.includes(')');
   const ends = (pieces: readonly string[], text: string): boolean => {
     const line = pieces.join(text);
@@ -154,8 +158,11 @@ export const hereDocumentLimit = (
 };
 
 /** The first restriction that rejects `text`, in this context or in a nested script. */
-export const limitAgainst = (text: string, { limits, inner }: ShellContext): Limit | undefined =>
-  limits.find(({ refuses }) => refuses(text)) ?? (inner && limitAgainst(text, inner));
+export const findViolatedRestriction = (
+  text: string,
+  { limits, inner }: ShellContext,
+): ShellRestriction | undefined =>
+  limits.find(({ refuses }) => refuses(text)) ?? (inner && findViolatedRestriction(text, inner));
 
 const insideSingleQuotes = (text: string): string => text.replaceAll("'", String.raw`'\''`);
 
@@ -187,8 +194,8 @@ const quotedOnce = (text: string, { quoting }: ShellContext): string | null => {
  * Quotes `text` for its context. The caller must first check `findViolatedRestriction`. Returns
  * null if the text must not be substituted.
  */
-export const quoted = (text: string, context: ShellContext): string | null => {
-  const forInner = context.inner === undefined ? text : quoted(text, context.inner);
+export const quoteForContext = (text: string, context: ShellContext): string | null => {
+  const forInner = context.inner === undefined ? text : quoteForContext(text, context.inner);
   const result = forInner === null ? null : quotedOnce(forInner, context);
   if (result === null || context.followsVariable !== true || result.startsWith('/')) return result;
   // End the preceding variable name with `""`. In a here-document, where quotes are literal, use an

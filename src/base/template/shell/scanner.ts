@@ -3,7 +3,7 @@
  * each placeholder. `contexts.ts` decides what a placeholder may hold there.
  */
 import { hereDocumentLimit } from './quoting.ts';
-import { SLOT, newCommand, newWord, type Command, type Word } from './syntax.ts';
+import { PLACEHOLDER_MARK, newCommand, newWord, type Command, type Word } from './syntax.ts';
 import { ENDS_WORD, WordScanner } from './word-scanner.ts';
 
 /** Reserved words, and options of `time`, after which a command begins. */
@@ -197,7 +197,7 @@ export class Scanner extends WordScanner {
       return true;
     }
     const word = this.ahead(DELIMITER) ?? '';
-    if (/^$|[$`]/.test(word) || word.includes(SLOT)) this.ambiguous();
+    if (/^$|[$`]/.test(word) || word.includes(PLACEHOLDER_MARK)) this.ambiguous();
     this.at += word.length;
     if (this.isAtWord) this.ambiguous();
     const delimiter = word.replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, '$1$2$3');
@@ -217,8 +217,8 @@ export class Scanner extends WordScanner {
       this.end,
       lines.reduce((at, line) => at + line.length + 1, this.at),
     );
-    const withSlots = stripped.slice(0, count).filter((line) => line.includes(SLOT));
-    const pieces = withSlots.map((line) => line.split(SLOT));
+    const withSlots = stripped.slice(0, count).filter((line) => line.includes(PLACEHOLDER_MARK));
+    const pieces = withSlots.map((line) => line.split(PLACEHOLDER_MARK));
     this.within(end, hereDocumentLimit(delimiter, pieces, /^(?:d?a)?sh$/.test(this.shell)), () =>
       this.collect(() => {
         if (isQuoted) this.stepTo(end, 'none');

@@ -17,7 +17,7 @@ export const INTERPRETER =
 export const PROGRAM_NAME = /^\w[\w.+-]*$/;
 
 /** Builtins, keywords and module commands, which are not programs in PATH. */
-const OF_SHELL: ReadonlySet<string> = new Set([
+const SHELL_COMMANDS: ReadonlySet<string> = new Set([
   ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
   ...'return local break continue command umask ulimit pushd popd module ml'.split(' '),
 ]);
@@ -28,7 +28,7 @@ const OF_SHELL: ReadonlySet<string> = new Set([
  * the cluster's setup, such as Lmod's, are ignored because their text differs between hosts.
  */
 export const exportedFunction = (name: string, environment: Environment): string | undefined =>
-  OF_SHELL.has(name)
+  SHELL_COMMANDS.has(name)
     ? undefined
     : (environment[`BASH_FUNC_${name}%%`] ?? environment[`BASH_FUNC_${name}()`]);
 
@@ -155,5 +155,5 @@ export function* scriptCommands(
 /** The names that the scripts look up as programs or functions. */
 export const commandNames = (words: readonly string[], environment: Environment): string[] =>
   Array.from(scriptCommands(words, environment), ({ words: [name = ''] }) => name).filter(
-    (name) => PROGRAM_NAME.test(name) && !OF_SHELL.has(name),
+    (name) => PROGRAM_NAME.test(name) && !SHELL_COMMANDS.has(name),
   );

@@ -1,8 +1,8 @@
 /** The parts into which the scanner divides a script. */
-import type { Limit, ShellContext } from './quoting.ts';
+import type { ShellRestriction, ShellContext } from './quoting.ts';
 
 /** Stands for a placeholder in a script. No argument can contain this character. */
-export const SLOT = '\0';
+export const PLACEHOLDER_MARK = '\0';
 /** Stands for the result of an expansion in the value of a word. */
 export const EXPANDED = '\u0001';
 
@@ -15,7 +15,7 @@ export const ANYTHING = '?';
 /** One occurrence of a placeholder. Its context is filled in as the script is analyzed. */
 export interface Site extends ShellContext {
   quoting: ShellContext['quoting'];
-  readonly limits: Limit[];
+  readonly limits: ShellRestriction[];
   inner?: ShellContext;
   /**
    * Set once the analysis recognizes how the enclosing word is used. Unrecognized sites accept only
@@ -86,7 +86,7 @@ export const sitesOf = (word: Word): Site[] => [...word.sites, ...word.enclosedS
 
 /** Whether the word is the same text for every item and in every environment. */
 export const isLiteral = ({ value, isPattern }: Word): boolean =>
-  !isPattern && !value.includes(SLOT) && !value.includes(EXPANDED);
+  !isPattern && !value.includes(PLACEHOLDER_MARK) && !value.includes(EXPANDED);
 
 /** The variables that arithmetic would read in `text`, where they need no dollar sign. */
 export const variablesIn = (text: string): string[] => text.match(/[A-Za-z_]\w*/g) ?? [];

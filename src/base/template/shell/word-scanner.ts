@@ -2,8 +2,15 @@
  * Reads the words of a script, with their quotes and expansions, by the token rules of POSIX (Shell
  * Command Language, 2.2 and 2.3) and the additions of bash and zsh.
  */
-import { LIMITS, type Limit, type ShellContext } from './quoting.ts';
-import { ANYTHING, EXPANDED, SLOT, newCommand, newWord, variablesIn } from './syntax.ts';
+import { LIMITS, type ShellRestriction, type ShellContext } from './quoting.ts';
+import {
+  ANYTHING,
+  EXPANDED,
+  PLACEHOLDER_MARK,
+  newCommand,
+  newWord,
+  variablesIn,
+} from './syntax.ts';
 import type { Command, Site, Word } from './syntax.ts';
 
 export const ENDS_WORD = /[ \t\n;&|<>()]/;
@@ -43,7 +50,7 @@ export abstract class WordScanner {
   protected end: number;
   protected current = newWord();
   /** The restrictions that enclosing backquotes and here-documents impose on substituted text. */
-  private enclosing: readonly Limit[] = [];
+  private enclosing: readonly ShellRestriction[] = [];
   /** The commands already attributed to a word's command or process substitution. */
   private readonly substituted = new Set<Command>();
   /** The offset of a placeholder whose text would extend the preceding variable name. */
@@ -99,8 +106,8 @@ export abstract class WordScanner {
   /**
    * Adds one character to the current word. If it is a placeholder, records its context in `sites`.
    */
-  protected step(quoting: ShellContext['quoting'], limits: readonly Limit[] = []): void {
-    if (this.next === SLOT) {
+  protected step(quoting: ShellContext['quoting'], limits: readonly ShellRestriction[] = []): void {
+    if (this.next === PLACEHOLDER_MARK) {
       const site = {
         quoting,
         limits: [...this.enclosing, ...limits],
@@ -117,7 +124,7 @@ export abstract class WordScanner {
   protected stepTo(
     end: number,
     quoting: ShellContext['quoting'],
-    limits: readonly Limit[] = [],
+    limits: readonly ShellRestriction[] = [],
   ): void {
     while (this.at < end) this.step(quoting, limits);
   }
@@ -126,7 +133,7 @@ export abstract class WordScanner {
    * Scans a region, such as backquotes or a here-document, whose end the shell locates before
    * parsing its contents.
    */
-  protected within(end: number, limit: Limit, scan: () => void): void {
+  protected within(end: number, limit: ShellRestriction, scan: () => void): void {
     const outer = { end: this.end, enclosing: this.enclosing };
     this.end = end;
     this.enclosing = [...outer.enclosing, limit];
@@ -167,7 +174,8 @@ export abstract class WordScanner {
         else if (!this.quotes([]) && !this.expansion([], false)) {
           if (/[*?[{]/.test(this.next)) this.current.isPattern = true;
           braces += Number(this.next === '{') - Number(this.next === '}');
-          const isNumber = this.next === SLOT && this.ahead(BEFORE_REDIRECTION) !== undefined;
+          const isNumber =
+            this.next === PLACEHOLDER_MARK && this.ahead(BEFORE_REDIRECTION) !== undefined;
           this.step(isNumber ? 'descriptor' : braces > 0 ? 'braces' : 'bare');
         }
       }
@@ -195,7 +203,7 @@ export abstract class WordScanner {
   }
 
   /** Scans a quoted string, if one begins here. */
-  private quotes(limits: readonly Limit[]): boolean {
+  private quotes(limits: readonly ShellRestriction[]): boolean {
     if (this.take('"')) {
       while (this.at < this.end && this.next !== '"')
         if (!this.expansion(limits, true)) this.step('double', limits);
@@ -218,7 +226,11 @@ export abstract class WordScanner {
    * Scans a backslash escape, a `$` expansion or a backquoted command. Returns false if none starts
    * here.
    */
-  protected expansion(limits: readonly Limit[], isQuoted: boolean, escapes = /[$`"\\]/): boolean {
+  protected expansion(
+    limits: readonly ShellRestriction[],
+    isQuoted: boolean,
+    escapes = /[$`"\\]/,
+  ): boolean {
     if (this.take('\\\n')) return true;
     if (this.take('\\')) {
       if (isQuoted && !escapes.test(this.next)) this.current.value += '\\';
@@ -233,7 +245,7 @@ export abstract class WordScanner {
     return true;
   }
 
-  private variable(limits: readonly Limit[]): void {
+  private variable(limits: readonly ShellRestriction[]): void {
     const name = this.ahead(VARIABLE);
     this.current.value += EXPANDED;
     if (name !== undefined) {
@@ -241,7 +253,7 @@ export abstract class WordScanner {
       this.current.variables.push(name);
       const gap = this.ahead(BEFORE_SLOT);
       if (gap !== undefined) this.afterVariable = this.at + gap.length - 1;
-    } else if (this.next === SLOT) this.step('none', [...limits, LIMITS.escaped]);
+    } else if (this.next === PLACEHOLDER_MARK) this.step('none', [...limits, LIMITS.escaped]);
     else if (/[$?#!-]/.test(this.next)) this.at += 1;
     // zsh has flags before the name, as in $=name.
     else if (/[=~^]/.test(this.next)) this.current.variables.push(ANYTHING);
@@ -280,7 +292,7 @@ export abstract class WordScanner {
     this.commands.push(newCommand('arithmetic', [expression]));
   }
 
-  private parameter(outer: readonly Limit[], isQuoted: boolean): void {
+  private parameter(outer: readonly ShellRestriction[], isQuoted: boolean): void {
     const limits = [...outer, LIMITS.parameter];
     const start = this.at;
     const { text, variables, commands } = this.enclose(() => {

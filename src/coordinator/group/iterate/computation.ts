@@ -23,27 +23,32 @@ import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limit
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { continuedRecord } from './identity.ts';
 import {
-  keyOf,
+  computationKey,
   listIterations,
-  newestRecords,
+  readNewestRecords,
   type Iteration,
-  type Program,
+  type IterationProgram,
   type State,
 } from './records.ts';
-import { finishedNotice, noticesOfOthers } from './notices.ts';
-import { fileOf } from './state-store.ts';
-import { RECOVER, type Collectives } from '../collectives.ts';
+import { finishedNotice, otherComputationNotices } from './notices.ts';
+import { stateValueFile } from './state-store.ts';
+import { RECOVER_ADVICE, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';
-import { nameIn, type Roster } from '../rosters.ts';
+import { describeRosterMember, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
-import { groupFailure, type Wait } from '../../wire/wait.ts';
-import { Leader, type Begun } from './leader.ts';
-import { verdictOf, type Failure, type MemberStatus, type MeetingVerdict } from './meeting.ts';
+import { groupFailure, type OperationWait } from '../../wire/wait.ts';
+import { Leader, type IterateCall } from './leader.ts';
+import {
+  decideAfterMeeting,
+  type IterationFailure,
+  type IterationStatus,
+  type MeetingDecision,
+} from './meeting.ts';
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
-export type Report = AgentRequestOf<'iterate'>;
+export type IterateReport = AgentRequestOf<'iterate'>;
 /** A generator that yields instructions to the client and receives the client's reports. */
-type Dialogue<T> = AsyncGenerator<Instruction, T, Report>;
+type Dialogue<T> = AsyncGenerator<Instruction, T, IterateReport>;
 type Payload = AgentRequestOf<'exchange'>['payload'];
 type MessageOf<T> = Extract<IterationMessage, { type: T }>;
 type Checksum = Pick<MessageOf<'state'>, 'crc32'>;
@@ -65,7 +70,7 @@ interface Setback {
    * failure is ignored.
    */
   readonly roster: Roster;
-  readonly failure?: Failure;
+  readonly failure?: IterationFailure;
   /** The name of an unreadable state file from an earlier round. */
   readonly damaged?: string;
   /** Whether this member's `until` accepted the current state as final. */
@@ -75,7 +80,7 @@ interface Setback {
 const isConsequence = (error: unknown): boolean =>
   hasCode(error, 'E_EXCHANGE') && ['view', 'broken'].includes(String(error.details.reason));
 
-const failureOf = (error: unknown): Failure => {
+const failureOf = (error: unknown): IterationFailure => {
   if (!isExpectedFailure(error)) throw error;
   const message = boundedText(error.message);
   return { message, code: error.code, isConsequence: isConsequence(error) };
@@ -86,21 +91,21 @@ const isHeld = ({ round, value }: State): boolean => round > 0 && value === unde
 
 export class Computation {
   /** The deadline and abort signal of the client's pending request. */
-  wait: Wait;
+  wait: OperationWait;
   /** The state of the current round, or the final state once the computation has finished. */
   state: State = { round: 0 };
   readonly leader: Leader;
   private readonly context: ComputationContext;
-  private readonly begun: Begun;
+  private readonly begun: IterateCall;
   /** The identity of the program that started the computation. File names are derived from it. */
-  private program: Program;
+  private program: IterationProgram;
   /** The pending group operations started by `step`. */
-  private readonly operations = new Set<Wait>();
+  private readonly operations = new Set<OperationWait>();
   /** Whether one of `operations` has failed because of another member since the last meeting. */
   private isDisturbed = false;
   private recovery = 0;
 
-  constructor(context: ComputationContext, begun: Begun, wait: Wait) {
+  constructor(context: ComputationContext, begun: IterateCall, wait: OperationWait) {
     this.context = context;
     this.begun = begun;
     this.program = begun.program;
@@ -139,7 +144,7 @@ export class Computation {
     return { action: 'return', digest: digestOf(this.program, this.state) };
   }
 
-  async inStep<T>(wait: Wait, perform: () => Promise<T>): Promise<T> {
+  async inStep<T>(wait: OperationWait, perform: () => Promise<T>): Promise<T> {
     this.operations.add(wait);
     try {
       return await perform();
@@ -159,29 +164,33 @@ export class Computation {
     for (const wait of this.operations) wait.cancel();
   }
 
-  private continuedProgram(): Program {
+  private continuedProgram(): IterationProgram {
     const { directory, epoch } = this.context.link;
     const { program, caller } = this.begun;
-    const records = newestRecords(directory, epoch, program.position, { fallsBack: true });
+    const records = readNewestRecords(directory, epoch, program.position, { fallsBack: true });
     const continued = continuedRecord(this.begun, records);
     if (continued !== undefined || caller?.legacy === undefined)
       return continued?.program ?? program;
     // If release 0.2.0 stored this computation and all its records are damaged, use the legacy
     // identity, so that rank 0 finds and reports the damage.
     const legacy = { ...program, ...caller.legacy };
-    const isReadable = records.some((record) => keyOf(record.program) === keyOf(legacy));
-    return !isReadable && listIterations(directory, epoch).has(keyOf(legacy)) ? legacy : program;
+    const isReadable = records.some(
+      (record) => computationKey(record.program) === computationKey(legacy),
+    );
+    return !isReadable && listIterations(directory, epoch).has(computationKey(legacy))
+      ? legacy
+      : program;
   }
 
   /**
    * Warns if the members' programs use different values. Members that were started together share
    * an output stream, so only rank 0 warns on their behalf.
    */
-  private compareMembers(roster: Roster, statuses: readonly MemberStatus[]): void {
+  private compareMembers(roster: Roster, statuses: readonly IterationStatus[]): void {
     const { rosters } = this.context;
     if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
     for (const [rank, id] of roster.ids.entries())
-      this.begun.used.compareWithMember(nameIn(roster, id), statuses[rank]?.used);
+      this.begun.used.compareWithMember(describeRosterMember(roster, id), statuses[rank]?.used);
   }
 
   /**
@@ -196,7 +205,8 @@ export class Computation {
       if (record === null) return false;
       if ((yield* this.offer(record.state)).isLast !== true) return false;
       notify(finishedNotice(record.state.round));
-      for (const line of noticesOfOthers(this.begun, this.program, this.records())) notify(line);
+      for (const line of otherComputationNotices(this.begun, this.program, this.records()))
+        notify(line);
       this.begun.used.compareWithStored(record);
       return true;
     }
@@ -213,7 +223,7 @@ export class Computation {
   /** Ignores read errors. Rank 0 rereads the records after the meeting and reports any problems. */
   private records(): Iteration[] {
     const { directory, epoch } = this.context.link;
-    return unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
+    return unlessFailing(() => readNewestRecords(directory, epoch, this.program.position)) ?? [];
   }
 
   /**
@@ -230,13 +240,14 @@ export class Computation {
 
   private finishedRecord(): Iteration | null {
     const [newest] = this.records();
-    const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
+    const isOwn =
+      newest !== undefined && computationKey(newest.program) === computationKey(this.program);
     return isOwn && newest.isLast ? newest : null;
   }
 
   private async meet(
     setback: Setback | null,
-  ): Promise<{ roster: Roster; statuses: MemberStatus[]; verdict: MeetingVerdict }> {
+  ): Promise<{ roster: Roster; statuses: IterationStatus[]; verdict: MeetingDecision }> {
     const { collectives } = this.context;
     const { failure, damaged } = setback ?? {};
     const { caller, used } = this.begun;
@@ -252,7 +263,7 @@ export class Computation {
       }
       const roster = collectives.former;
       this.refuseIfOthersAreOlder(roster);
-      const own: MemberStatus = {
+      const own: IterationStatus = {
         type: 'standing',
         program: this.program,
         ...(caller && { caller, used: used.values }),
@@ -261,9 +272,9 @@ export class Computation {
       };
       try {
         const payloads = await this.exchange('iterate', own, roster);
-        const statuses = payloads.map((payload) => checked(payload, 'standing'));
+        const statuses = payloads.map((payload) => validateMessage(payload, 'standing'));
         this.isDisturbed = false;
-        return { roster, statuses, verdict: verdictOf(statuses, own) };
+        return { roster, statuses, verdict: decideAfterMeeting(statuses, own) };
       } catch (error) {
         if (!isConsequence(error)) throw error;
       }
@@ -280,7 +291,7 @@ export class Computation {
     let isAfterLast = false;
     try {
       const unshared = yield* this.fetchHeldState();
-      if (unshared !== undefined) return this.thrown(roster, unshared);
+      if (unshared !== undefined) return this.setbackFromError(roster, unshared);
       let next = await leader?.resume(this.program, roster, this.state, damaged);
       // A new state is verified by its CRC-32, and a resumed one by the stored SHA-256.
       let checksum: Checksum = {};
@@ -288,28 +299,29 @@ export class Computation {
         const shared =
           next === undefined ? null : ({ type: 'state', state: next, ...checksum } as const);
         const [message] = await this.exchange('end-of-step', shared, roster);
-        const { state, crc32 } = checked(message, 'state');
-        const judged = yield* this.offer(state, crc32);
-        const file = fileOf(state);
-        if (judged.isUnreadable === true && isResumed && file !== undefined)
+        const { state, crc32 } = validateMessage(message, 'state');
+        const untilReport = yield* this.offer(state, crc32);
+        const file = stateValueFile(state);
+        if (untilReport.isUnreadable === true && isResumed && file !== undefined)
           return { roster, damaged: file };
-        if (judged.error !== undefined) return this.thrown(roster, judged.error);
+        if (untilReport.error !== undefined)
+          return this.setbackFromError(roster, untilReport.error);
 
-        const verdict = { type: 'verdict', isLast: judged.isLast === true } as const;
+        const verdict = { type: 'verdict', isLast: untilReport.isLast === true } as const;
         isAfterLast = verdict.isLast;
         if (leader?.judge(state, verdict.isLast) === true) {
           const unstored = yield* this.fetchHeldState();
-          if (unstored !== undefined) return this.thrown(roster, unstored);
+          if (unstored !== undefined) return this.setbackFromError(roster, unstored);
           await leader.save(this.state, verdict.isLast);
         }
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
         await leader?.store.sweep(this.state);
-        if (checked(verdicts[0], 'verdict').isLast) return null;
+        if (validateMessage(verdicts[0], 'verdict').isLast) return null;
         isAfterLast = false;
 
         const hold = mayHold && !this.leader.hasIntervalPassed;
         const report = yield { action: 'step', ...place, ...(hold && { hold }) };
-        if (report.error !== undefined) return this.thrown(roster, report.error);
+        if (report.error !== undefined) return this.setbackFromError(roster, report.error);
         if (leader === null) continue;
         const round = state.round + 1;
         next = hold ? { round } : await this.reportedState(round, report);
@@ -325,7 +337,7 @@ export class Computation {
     }
   }
 
-  private async reportedState(round: number, { payload, packed }: Report): Promise<State> {
+  private async reportedState(round: number, { payload, packed }: IterateReport): Promise<State> {
     const { store } = this.context;
     const carried = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
     const value = 'file' in carried ? await store.withSha256(carried) : carried;
@@ -333,7 +345,7 @@ export class Computation {
     return { round, value };
   }
 
-  private checksumOf({ packed }: Report): Checksum {
+  private checksumOf({ packed }: IterateReport): Checksum {
     if (packed === undefined || !('crc32' in packed)) return {};
     return this.context.store.crc32Support.isUnanimous() ? { crc32: packed.crc32 } : {};
   }
@@ -342,7 +354,7 @@ export class Computation {
    * Fetches the value of the current state if only the client has it. Returns the client's error,
    * if any.
    */
-  private async *fetchHeldState(): Dialogue<Report['error']> {
+  private async *fetchHeldState(): Dialogue<IterateReport['error']> {
     if (!isHeld(this.state)) return undefined;
     const report = yield { action: 'send', rank: 0 };
     if (report.error === undefined) this.state = await this.reportedState(this.state.round, report);
@@ -353,11 +365,11 @@ export class Computation {
   private async *offer(
     state: State,
     crc32?: number,
-  ): Dialogue<Pick<Report, 'isLast' | 'error' | 'isUnreadable'>> {
+  ): Dialogue<Pick<IterateReport, 'isLast' | 'error' | 'isUnreadable'>> {
     const { link, store, rosters } = this.context;
     const until = { action: 'until', rank: rosters.rank } as const;
     const pathOf = (file: string): string =>
-      layout.iterationValue(link.epoch, keyOf(this.program), file);
+      layout.iterationValue(link.epoch, computationKey(this.program), file);
     this.state = state;
     if (isHeld(state)) return yield { ...until, isHeld: true };
     if (state.value === undefined) return yield until;
@@ -385,7 +397,7 @@ export class Computation {
     return (await this.context.collectives.exchange(request, this.wait)).payloads;
   }
 
-  private thrown(roster: Roster, error: NonNullable<Report['error']>): Setback {
+  private setbackFromError(roster: Roster, error: NonNullable<IterateReport['error']>): Setback {
     return { roster, failure: { ...error, isConsequence: this.isDisturbed } };
   }
 
@@ -394,13 +406,13 @@ export class Computation {
    * an exception in the program.
    */
   private async failWith(
-    { rank, failure }: MeetingVerdict & { kind: 'failed' },
+    { rank, failure }: MeetingDecision & { kind: 'failed' },
     roster: Roster,
   ): Promise<Instruction> {
     const { name, code } = failure;
     // Remove the advice to call recover(), which a step must not do.
-    const message = failure.message.replace(`; ${RECOVER}`, '');
-    const who = nameIn(roster, roster.ids[rank] ?? '');
+    const message = failure.message.replace(`; ${RECOVER_ADVICE}`, '');
+    const who = describeRosterMember(roster, roster.ids[rank] ?? '');
     if (name === undefined)
       throw new FlockstepError(knownCode(code ?? ''), `iterate failed on ${who}: ${message}`);
     await this.leader.saveFailure(boundedText(`${who} threw ${name}: ${message}`));
@@ -423,12 +435,15 @@ export class Computation {
 }
 
 /** A digest that identifies a finished computation and its final state. */
-const digestOf = (program: Program, { value }: State): string => {
+const digestOf = (program: IterationProgram, { value }: State): string => {
   const content = value !== undefined && 'file' in value ? value.sha256 : JSON.stringify(value);
-  return contentDigest(Buffer.from(`${keyOf(program)} ${content}`));
+  return contentDigest(Buffer.from(`${computationKey(program)} ${content}`));
 };
 
-const checked = <T extends IterationMessage['type']>(payload: unknown, type: T): MessageOf<T> => {
+const validateMessage = <T extends IterationMessage['type']>(
+  payload: unknown,
+  type: T,
+): MessageOf<T> => {
   if (isIterationMessage(payload) && payload.type === type) return payload as MessageOf<T>;
   throw groupFailure('mismatch', 'iterate: another member sent an invalid message');
 };

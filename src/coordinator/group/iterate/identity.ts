@@ -21,14 +21,14 @@ type Part = keyof typeof PART_NAMES;
 /**
  * The name prefix of those `firstParts` entries whose digests are stable across library upgrades.
  */
-export const LASTING_MARK = '=';
+export const STABLE_DIGEST_PREFIX = '=';
 
-const lastingDigest = (part: Part, caller: Identity['caller']): string | undefined =>
-  caller?.firstParts?.find(({ name }) => name === `${LASTING_MARK}${part}`)?.digest;
+const stableDigest = (part: Part, caller: Identity['caller']): string | undefined =>
+  caller?.firstParts?.find(({ name }) => name === `${STABLE_DIGEST_PREFIX}${part}`)?.digest;
 
 const hasSame = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
-  const lasting = lastingDigest(part, caller);
-  if (lasting !== undefined && lasting === lastingDigest(part, other.caller)) return true;
+  const lasting = stableDigest(part, caller);
+  if (lasting !== undefined && lasting === stableDigest(part, other.caller)) return true;
   if (caller === undefined || (part !== 'first' && part !== 'step'))
     return program[part] === other.program[part];
   if (part === 'step' && !caller.compareCode) return true;
@@ -61,6 +61,6 @@ export const continuedRecord = (
   if (last === undefined || before === undefined || own.caller?.compareCode !== false) return last;
   // Users typically discover `compareCode` after a code change has restarted their computation.
   // When they turn it off, resume the computation from before the restart if it has more rounds.
-  const hasBegunAnew = last.caller?.compareCode === true && last.program.step === own.caller.step;
-  return hasBegunAnew && before.state.round > last.state.round ? before : last;
+  const hasRestarted = last.caller?.compareCode === true && last.program.step === own.caller.step;
+  return hasRestarted && before.state.round > last.state.round ? before : last;
 };

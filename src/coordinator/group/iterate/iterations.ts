@@ -8,15 +8,15 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { GroupOperation } from '../activity.ts';
 import type { AgentMessageOf } from '../../wire/messages.ts';
-import type { Wait } from '../../wire/wait.ts';
+import type { OperationWait } from '../../wire/wait.ts';
 import { Computation } from './computation.ts';
-import type { ComputationContext, Instruction, Report } from './computation.ts';
-import { newestRecords } from './records.ts';
+import type { ComputationContext, Instruction, IterateReport } from './computation.ts';
+import { readNewestRecords } from './records.ts';
 import { UsedValueCheck } from './used-values.ts';
 
 interface Running {
   readonly computation: Computation;
-  readonly dialogue: AsyncGenerator<Instruction, Instruction, Report>;
+  readonly dialogue: AsyncGenerator<Instruction, Instruction, IterateReport>;
   /** The instruction that the program is executing, or null while it waits for the next one. */
   action: Instruction['action'] | null;
 }
@@ -44,7 +44,7 @@ export class Iterations {
     return { round: state.round + 1, members: leader.members, storedRound: stored.round, at };
   }
 
-  async answer(request: Report, wait: Wait): Promise<AgentMessageOf<'iterated'>> {
+  async answer(request: IterateReport, wait: OperationWait): Promise<AgentMessageOf<'iterated'>> {
     const { program } = request;
     const running = program ? this.begin(program, request, wait) : this.running;
     if (running === null || (program === undefined && running.action === null))
@@ -74,7 +74,11 @@ export class Iterations {
   }
 
   /** Runs a group operation. Throws E_USAGE if it would interfere with a running `iterate`. */
-  async beside<T>({ type }: GroupOperation, wait: Wait, perform: () => Promise<T>): Promise<T> {
+  async beside<T>(
+    { type }: GroupOperation,
+    wait: OperationWait,
+    perform: () => Promise<T>,
+  ): Promise<T> {
     const { running } = this;
     if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
@@ -95,7 +99,7 @@ export class Iterations {
   private explainFailedCollective(error: unknown): never {
     if (!hasCode(error, 'E_EXCHANGE')) throw error;
     const { link, rosters } = this.context;
-    const [newest] = unlessFailing(() => newestRecords(link.directory, link.epoch)) ?? [];
+    const [newest] = unlessFailing(() => readNewestRecords(link.directory, link.epoch)) ?? [];
     const isRunning =
       newest?.isLast === false && newest.failure === undefined && rosters.has(newest.incarnation);
     if (!isRunning || this.calls > this.finished.count) throw error;
@@ -108,9 +112,9 @@ export class Iterations {
   }
 
   private begin(
-    given: NonNullable<Report['program']>,
-    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: Report,
-    wait: Wait,
+    given: NonNullable<IterateReport['program']>,
+    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: IterateReport,
+    wait: OperationWait,
   ): Running {
     if (this.running !== null) refuseUsage('iterate: this member is already running iterate');
     const { count, digest } = this.finished;

@@ -1,15 +1,20 @@
 /** Rank 0's duties in `iterate`: choosing the state to resume from, and storing new states. */
 import type { Identity } from './identity.ts';
-import { beginsAnewNotice, finishedNotice, noticesOfOthers, resumedNotice } from './notices.ts';
+import {
+  restartNotice,
+  finishedNotice,
+  otherComputationNotices,
+  resumedNotice,
+} from './notices.ts';
 import type { UsedValueCheck } from './used-values.ts';
-import { newestRecords, type Program, type State } from './records.ts';
-import { fileOf, StateStore, type Stored } from './state-store.ts';
+import { readNewestRecords, type IterationProgram, type State } from './records.ts';
+import { stateValueFile, StateStore, type StoredIterationState } from './state-store.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { GroupContext } from '../context.ts';
 import type { Roster } from '../rosters.ts';
 
-export interface Begun extends Identity {
+export interface IterateCall extends Identity {
   readonly used: UsedValueCheck;
   /** Whether the program can keep a state in its own memory until the agent requests it. */
   readonly canHold: boolean;
@@ -22,7 +27,7 @@ export class Leader {
   /** The size of the group when this member last started or resumed rounds as rank 0. */
   members = 0;
   private readonly context: GroupContext;
-  private readonly begun: Begun;
+  private readonly begun: IterateCall;
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /**
@@ -31,12 +36,12 @@ export class Leader {
    */
   private isNoticeDue = false;
 
-  constructor(context: GroupContext, begun: Begun) {
+  constructor(context: GroupContext, begun: IterateCall) {
     this.context = context;
     this.begun = begun;
   }
 
-  get newest(): Stored | undefined {
+  get newest(): StoredIterationState | undefined {
     return this.opened?.stored[0];
   }
 
@@ -51,7 +56,7 @@ export class Leader {
    * oldest member.
    */
   async resume(
-    program: Program,
+    program: IterationProgram,
     roster: Roster,
     held: State,
     damaged: readonly string[],
@@ -60,11 +65,11 @@ export class Leader {
     this.members = roster.ids.length;
     if (this.opened === null) await this.open(program, roster, held);
     for (const file of damaged) this.store.forget(file);
-    const isHeldWhole = !damaged.includes(fileOf(held) ?? '');
+    const isHeldIntact = !damaged.includes(stateValueFile(held) ?? '');
     const stored = this.newest?.state;
-    if (stored === undefined && !(isHeldWhole && held.round > 0)) throw this.store.allDamaged();
+    if (stored === undefined && !(isHeldIntact && held.round > 0)) throw this.store.allDamaged();
     const state =
-      stored === undefined || (isHeldWhole && held.round > stored.round) ? held : stored;
+      stored === undefined || (isHeldIntact && held.round > stored.round) ? held : stored;
     this.isNoticeDue &&= damaged.length === 0;
     if (damaged.length > 0)
       notify(
@@ -112,10 +117,10 @@ export class Leader {
     await this.opened?.saveFailure(text).catch(ignoreFailure);
   }
 
-  private async open(program: Program, { view }: Roster, held: State): Promise<void> {
+  private async open(program: IterationProgram, { view }: Roster, held: State): Promise<void> {
     const { link, agent } = this.context;
     const { clock, notify } = agent;
-    const records = newestRecords(link.directory, link.epoch, program.position);
+    const records = readNewestRecords(link.directory, link.epoch, program.position);
     this.opened = await StateStore.open({ ...link, ...this.begun, program, view, clock, notify });
     const round = this.newest?.state.round ?? 0;
     // If this member has unstored rounds, store the next state immediately. If every new rank 0
@@ -123,9 +128,9 @@ export class Leader {
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
     this.isNoticeDue = this.newest?.isLast === true;
     if (held.round > 0 && !this.isNoticeDue) return;
-    const notice = round > 0 ? resumedNotice(round) : beginsAnewNotice(this.begun, records);
+    const notice = round > 0 ? resumedNotice(round) : restartNotice(this.begun, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
-    for (const line of noticesOfOthers(this.begun, program, records)) notify(line);
+    for (const line of otherComputationNotices(this.begun, program, records)) notify(line);
     if (this.newest !== undefined) this.begun.used.compareWithStored(this.newest);
   }
 }

@@ -4,14 +4,14 @@
  */
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { differenceOf } from './identity.ts';
-import type { Program } from './records.ts';
+import type { IterationProgram } from './records.ts';
 
-export type MemberStatus = Extract<IterationMessage, { type: 'standing' }>;
-export type Failure = NonNullable<MemberStatus['failure']>;
+export type IterationStatus = Extract<IterationMessage, { type: 'standing' }>;
+export type IterationFailure = NonNullable<IterationStatus['failure']>;
 
-export type MeetingVerdict =
+export type MeetingDecision =
   /** All members run the same program, and can compute the next round. */
-  | { readonly kind: 'compute'; readonly program: Program }
+  | { readonly kind: 'compute'; readonly program: IterationProgram }
   /** Another member must leave or catch up first. */
   | { readonly kind: 'meet-again' }
   /**
@@ -20,13 +20,16 @@ export type MeetingVerdict =
    */
   | { readonly kind: 'behind' }
   | { readonly kind: 'refused'; readonly difference: string }
-  | { readonly kind: 'failed'; readonly rank: number; readonly failure: Failure };
+  | { readonly kind: 'failed'; readonly rank: number; readonly failure: IterationFailure };
 
 /**
  * `statuses` is indexed by rank. If programs differ, the lowest rank wins. That is the oldest
  * member, so a joiner cannot displace a running program.
  */
-export const verdictOf = (statuses: readonly MemberStatus[], own: MemberStatus): MeetingVerdict => {
+export const decideAfterMeeting = (
+  statuses: readonly IterationStatus[],
+  own: IterationStatus,
+): MeetingDecision => {
   const failures = statuses.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
   // A member that cannot read the state makes the others' collective fail. Ignore those secondary
   // failures, because all members will fall back to an earlier state.

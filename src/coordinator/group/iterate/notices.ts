@@ -1,7 +1,7 @@
 /** Notices that explain which stored `iterate` computation is resumed, or why none is. */
 import { printable } from '../../../base/strings/words.ts';
-import { differenceOf, differingParts, LASTING_MARK, type Identity } from './identity.ts';
-import { keyOf, type Iteration, type Program } from './records.ts';
+import { differenceOf, differingParts, STABLE_DIGEST_PREFIX, type Identity } from './identity.ts';
+import { computationKey, type Iteration, type IterationProgram } from './records.ts';
 
 const OPTION = 'compareCode: false (in Python, compare_code=False)';
 const CHANGES_SHOWN_MAX = 3;
@@ -15,7 +15,7 @@ export const resumedNotice = (round: number): string =>
 
 /** Undefined if the program has not described the fields of its first state. */
 const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
-  const fields = caller?.firstParts?.filter(({ name }) => !name.startsWith(LASTING_MARK));
+  const fields = caller?.firstParts?.filter(({ name }) => !name.startsWith(STABLE_DIGEST_PREFIX));
   return fields?.length === 0 && caller?.firstParts?.length !== 0 ? undefined : fields;
 };
 
@@ -41,7 +41,7 @@ const changesOfFirst = (own: Identity, stored: Identity): string => {
  * The notice for a computation that restarts because it matches none of `records`. Null if no
  * notice is needed.
  */
-export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): string | null => {
+export const restartNotice = (own: Identity, records: readonly Iteration[]): string | null => {
   const withRounds = records.filter(({ state }) => state.round > 0);
   const edited = withRounds.find((record) => differingParts(own, record).join() === 'step');
   const closest = edited ?? withRounds[0] ?? records[0];
@@ -60,12 +60,14 @@ export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): 
 };
 
 /** Notices about the other computations in `records`, shown when `program` is resumed. */
-export const noticesOfOthers = (
+export const otherComputationNotices = (
   own: Identity,
-  program: Program,
+  program: IterationProgram,
   records: readonly Iteration[],
 ): string[] => {
-  const chosen = records.find((record) => keyOf(record.program) === keyOf(program));
+  const chosen = records.find(
+    (record) => computationKey(record.program) === computationKey(program),
+  );
   if (chosen === undefined || chosen.state.round === 0) return [];
   const notices: string[] = [];
   const rounds = records

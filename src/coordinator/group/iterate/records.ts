@@ -14,7 +14,7 @@ import { ITERATION, type Iteration } from '../../../base/records/generated/itera
 import { layout } from '../../../base/records/layout.ts';
 
 export type { Iteration };
-export type Program = Iteration['program'];
+export type IterationProgram = Iteration['program'];
 /**
  * The state after `round` rounds. Round 0 stores no value, because every member already has the
  * first state.
@@ -28,11 +28,17 @@ export interface ListedFiles {
 }
 
 /** How many states are retained: the newest, and one to fall back to. */
-export const STATES_KEPT = 2;
+export const RETAINED_STATES = 2;
 
 const NAME = /^([1-9][0-9]*-[0-9a-f]{32})\.(?:([1-9][0-9]*)\.json|(.*\.value))$/;
 
-export const keyOf = ({ position, first, step, version, earlier }: Program): string => {
+export const computationKey = ({
+  position,
+  first,
+  step,
+  version,
+  earlier,
+}: IterationProgram): string => {
   const digest = contentDigest(Buffer.from([first, step, version, earlier].join()));
   return `${position}-${digest.slice(0, 32)}`;
 };
@@ -60,7 +66,7 @@ export const listIterations = (
  * selects one `iterate` call of the program. Reads are not retried. A computation whose newest
  * record is unreadable is skipped, unless `fallsBack` allows an older record to be used.
  */
-export const newestRecords = (
+export const readNewestRecords = (
   directory: SharedDirectory,
   epoch: string,
   position?: number,
@@ -71,7 +77,7 @@ export const newestRecords = (
     .flatMap(([key, { numbers }]) => {
       for (const number of fallsBack ? numbers : numbers.slice(0, 1)) {
         const opened = readRecordOnce(directory, layout.iteration(epoch, key, number), ITERATION);
-        if (opened.ok && keyOf(opened.value.program) === key) return [opened.value];
+        if (opened.ok && computationKey(opened.value.program) === key) return [opened.value];
       }
       return [];
     })

@@ -10,22 +10,28 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
-import { sealRecord, UNKNOWN_VERSION } from '../../../base/records/envelope.ts';
+import { sealRecord, UNKNOWN_VERSION_PREFIX } from '../../../base/records/envelope.ts';
 import { FlockstepError, hasCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { ITERATION } from '../../../base/records/generated/iteration.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { Identity } from './identity.ts';
-import { keyOf, listIterations, STATES_KEPT, type Iteration, type State } from './records.ts';
+import {
+  computationKey,
+  listIterations,
+  RETAINED_STATES,
+  type Iteration,
+  type State,
+} from './records.ts';
 import type { MemberLink } from '../member-link.ts';
 
 /**
  * More records than states are retained, so that a directory listing that is a few rounds stale
  * still leads to the newest record.
  */
-const RECORDS_KEPT = 8;
+const RETAINED_RECORDS = 8;
 
-export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;
+export type StoredIterationState = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;
 
 export interface StoreContext extends Identity, Pick<MemberLink, 'directory' | 'epoch' | 'id'> {
   readonly clock: Clock;
@@ -35,7 +41,7 @@ export interface StoreContext extends Identity, Pick<MemberLink, 'directory' | '
   readonly notify: (text: string) => void;
 }
 
-export const fileOf = ({ value }: State): string | undefined =>
+export const stateValueFile = ({ value }: State): string | undefined =>
   value !== undefined && 'file' in value ? value.file : undefined;
 
 const superseded = (): FlockstepError =>
@@ -43,7 +49,7 @@ const superseded = (): FlockstepError =>
 
 export class StateStore {
   /** The stored states, newest first. Empty only if all of them are damaged. */
-  stored: readonly Stored[] = [];
+  stored: readonly StoredIterationState[] = [];
   private readonly context: StoreContext;
   private readonly key: string;
   private readonly values = new Set<string>();
@@ -52,7 +58,7 @@ export class StateStore {
 
   private constructor(context: StoreContext) {
     this.context = context;
-    this.key = keyOf(context.program);
+    this.key = computationKey(context.program);
   }
 
   /**
@@ -74,15 +80,15 @@ export class StateStore {
    * Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. After
    * any other failure, the store must be reopened, because the record may or may not exist.
    */
-  async save(stored: Stored): Promise<void> {
-    const file = fileOf(stored.state);
+  async save(stored: StoredIterationState): Promise<void> {
+    const file = stateValueFile(stored.state);
     if (file !== undefined) await this.context.directory.makeDurable(this.valuePath(file));
     if (!(await this.append(stored))) {
       this.number -= 1;
       throw superseded();
     }
     const earlier = this.stored.filter(({ state }) => state.round < stored.state.round);
-    this.stored = [stored, ...earlier].slice(0, STATES_KEPT);
+    this.stored = [stored, ...earlier].slice(0, RETAINED_STATES);
   }
 
   /**
@@ -95,14 +101,14 @@ export class StateStore {
 
   /** Moves the file of a new state out of `payloads/`, which `gc` empties. */
   async adopt(state: State): Promise<void> {
-    const file = fileOf(state);
+    const file = stateValueFile(state);
     if (file === undefined) return;
     this.values.add(file);
     await this.context.directory.move(`${layout.payloads}/${file}`, this.valuePath(file));
   }
 
   forget(file: string): void {
-    this.stored = this.stored.filter(({ state }) => fileOf(state) !== file);
+    this.stored = this.stored.filter(({ state }) => stateValueFile(state) !== file);
   }
 
   /**
@@ -110,7 +116,7 @@ export class StateStore {
    * have read `current` first.
    */
   async sweep(current: State): Promise<void> {
-    const kept = [current, ...this.stored.map(({ state }) => state)].map(fileOf);
+    const kept = [current, ...this.stored.map(({ state }) => state)].map(stateValueFile);
     for (const file of this.values) {
       if (kept.includes(file)) continue;
       this.values.delete(file);
@@ -122,7 +128,7 @@ export class StateStore {
    * Writes a record under the next number. Returns false if another member has already used that
    * number or a higher one.
    */
-  private async append(stored: Stored, failure?: string): Promise<boolean> {
+  private async append(stored: StoredIterationState, failure?: string): Promise<boolean> {
     const { directory, id, view, call, program, caller } = this.context;
     const { state, isLast, members, at, used } = stored;
     const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
@@ -145,12 +151,12 @@ export class StateStore {
       return false;
     }
     for (const number of numbers)
-      if (number <= this.number - RECORDS_KEPT) await this.remove(this.recordPath(number));
+      if (number <= this.number - RETAINED_RECORDS) await this.remove(this.recordPath(number));
     return true;
   }
 
   /** Reads the newest states from the records numbered up to `this.number`. */
-  private async read(): Promise<Stored[]> {
+  private async read(): Promise<StoredIterationState[]> {
     const { directory, view, notify } = this.context;
     const older = (await this.list()).filter((number) => number < this.number);
     const found: Iteration[] = [];
@@ -161,7 +167,7 @@ export class StateStore {
       if (record === null) continue;
       if (record.view > view) throw superseded();
       if (record.state.round < (found.at(-1)?.state.round ?? Infinity)) found.push(record);
-      if (found.length === STATES_KEPT) break;
+      if (found.length === RETAINED_STATES) break;
     }
     if (found.length === 0) throw this.allDamaged();
     return found;
@@ -178,10 +184,11 @@ export class StateStore {
   private async readUnlessDamaged(number: number): Promise<Iteration | null> {
     try {
       const record = await readRecord(this.context, this.recordPath(number), ITERATION);
-      return keyOf(record.program) === this.key ? record : null;
+      return computationKey(record.program) === this.key ? record : null;
     } catch (error) {
       const isRefused = hasCode(error, 'E_RECORD');
-      if (isRefused && !String(error.details.reason).startsWith(UNKNOWN_VERSION)) return null;
+      if (isRefused && !String(error.details.reason).startsWith(UNKNOWN_VERSION_PREFIX))
+        return null;
       throw error;
     }
   }

@@ -9,14 +9,14 @@ import { LOCK_CALL } from '../../../base/records/generated/lock-call.ts';
 import { describeLock } from '../../../base/records/lock-names.ts';
 import type { Procedure } from '../../rpc/index.ts';
 import type { AgentRequestOf } from '../../wire/messages.ts';
-import { groupFailure, type Wait } from '../../wire/wait.ts';
-import { procedureOf, type GroupContext } from '../context.ts';
-import { nameIn } from '../rosters.ts';
+import { groupFailure, type OperationWait } from '../../wire/wait.ts';
+import { defineRepeatableProcedure, type GroupContext } from '../context.ts';
+import { describeRosterMember } from '../rosters.ts';
 import { LOCK_PROCEDURE } from './calls.ts';
-import { LockRequester, type LockRefusal, type LockRequest } from './requester.ts';
+import { LockRequester, type LockRefusal, type NamedLockRequest } from './requester.ts';
 import { LockServer } from './server.ts';
 
-export interface Holding {
+export interface HeldNamedLock {
   /** The id of the program's request. */
   readonly id: number;
   readonly name: string;
@@ -41,8 +41,8 @@ export class NamedLocks {
   private readonly server: LockServer;
   private readonly requester: LockRequester;
   /** The requests that hold or await a lock, keyed by the program's request id. */
-  private readonly requests = new Map<number, { request: LockRequest; wait: Wait }>();
-  private readonly holdings = new Map<number, Holding>();
+  private readonly requests = new Map<number, { request: NamedLockRequest; wait: OperationWait }>();
+  private readonly holdings = new Map<number, HeldNamedLock>();
   private readonly blocksEnded = deferred();
   private isLeaving = false;
 
@@ -50,7 +50,7 @@ export class NamedLocks {
     this.context = context;
     this.server = new LockServer(context);
     this.requester = new LockRequester(context);
-    this.procedure = procedureOf(LOCK_PROCEDURE, LOCK_CALL, (call, caller) => {
+    this.procedure = defineRepeatableProcedure(LOCK_PROCEDURE, LOCK_CALL, (call, caller) => {
       if (call.type === 'report') return this.requester.report(call, caller.signal);
       if (call.type === 'update') return this.server.update(call, caller);
       return this.server.watch(call, caller);
@@ -58,7 +58,7 @@ export class NamedLocks {
   }
 
   /** The locks currently held, oldest first. */
-  get held(): Holding[] {
+  get held(): HeldNamedLock[] {
     return [...this.holdings.values()];
   }
 
@@ -86,7 +86,7 @@ export class NamedLocks {
    * Resolves to the lock's fencing token. On failure, the request is withdrawn even if root has
    * already granted it.
    */
-  async acquire(lock: AgentRequestOf<'lock'>, wait: Wait): Promise<number> {
+  async acquire(lock: AgentRequestOf<'lock'>, wait: OperationWait): Promise<number> {
     const { id, name, deadlineMs, inside = [] } = lock;
     if (this.requests.has(id)) refuseUsage(`id ${id} is in use until its lock is released`);
     if (inside.some((outer) => this.holdings.get(outer)?.name === name))
@@ -122,11 +122,11 @@ export class NamedLocks {
     await this.requester.remove(entry.request);
   }
 
-  private deadlineError(name: string, { token }: LockRequest): FlockstepError {
+  private deadlineError(name: string, { token }: NamedLockRequest): FlockstepError {
     const { current, rootId } = this.context.rosters;
     const cause =
       token === null
-        ? `${nameIn(current, rootId)}, which grants locks, has not answered`
+        ? `${describeRosterMember(current, rootId)}, which grants locks, has not answered`
         : 'it was held; `flockstep status` shows the holder';
     return groupFailure('deadline', `${describeLock(name)} was not acquired in time: ${cause}`);
   }
@@ -142,7 +142,7 @@ export class NamedLocks {
       );
     return new FlockstepError(
       'E_USAGE',
-      `${lock}: ${nameIn(current, rootId)} runs a release of flockstep without named locks; upgrade it`,
+      `${lock}: ${describeRosterMember(current, rootId)} runs a release of flockstep without named locks; upgrade it`,
     );
   }
 }

@@ -15,7 +15,7 @@ import type { LockDecision } from './rules/table.ts';
 
 export type LockRefusal = 'busy' | 'exhausted' | 'unsupported';
 
-export interface LockRequest {
+export interface NamedLockRequest {
   readonly serial: number;
   readonly key: string;
   readonly mayWait: boolean;
@@ -34,9 +34,9 @@ const firstBatch = <T>(values: Iterable<T>): T[] => {
 export class LockRequester {
   private readonly context: GroupContext;
   /** The requests that hold a lock or wait for one, in the order of their serial numbers. */
-  private readonly requests = new Map<number, LockRequest>();
-  private readonly unanswered = new Set<LockRequest>();
-  private readonly queued = new Set<LockRequest>();
+  private readonly requests = new Map<number, NamedLockRequest>();
+  private readonly unanswered = new Set<NamedLockRequest>();
+  private readonly queued = new Set<NamedLockRequest>();
   /** The removals that root has not acknowledged, by serial number. */
   private readonly removals = new Map<number, Deferred>();
   /** The grants in the reply to the last watch. */
@@ -50,11 +50,11 @@ export class LockRequester {
     this.context = context;
   }
 
-  add(name: string, { mayWait }: { readonly mayWait: boolean }): LockRequest {
+  add(name: string, { mayWait }: { readonly mayWait: boolean }): NamedLockRequest {
     this.lastSerial += 1;
     const serial = this.lastSerial;
     const key = contentDigest(Buffer.from(name));
-    const request: LockRequest = { serial, key, mayWait, token: null, outcome: deferred() };
+    const request: NamedLockRequest = { serial, key, mayWait, token: null, outcome: deferred() };
     this.requests.set(serial, request);
     this.unanswered.add(request);
     void this.sendUpdates();
@@ -62,7 +62,7 @@ export class LockRequester {
   }
 
   /** Releases the lock or withdraws the request. Resolves when root has done so. */
-  async remove(request: LockRequest): Promise<void> {
+  async remove(request: NamedLockRequest): Promise<void> {
     if (!this.requests.has(request.serial)) return;
     this.forget(request);
     const removal = deferred();
@@ -159,12 +159,12 @@ export class LockRequester {
     request.outcome.resolve(decision.token);
   }
 
-  private refuse(request: LockRequest, refusal: LockRefusal): void {
+  private refuse(request: NamedLockRequest, refusal: LockRefusal): void {
     this.forget(request);
     request.outcome.resolve(refusal);
   }
 
-  private forget(request: LockRequest): void {
+  private forget(request: NamedLockRequest): void {
     this.requests.delete(request.serial);
     this.unanswered.delete(request);
     this.queued.delete(request);

@@ -4,7 +4,7 @@ import type { LockReply } from '../../../base/records/generated/lock-reply.ts';
 import type { CallContext } from '../../rpc/index.ts';
 import type { GroupContext } from '../context.ts';
 import { callLockProcedure, LOCK_BATCH_MAX, type LockCallOf } from './calls.ts';
-import { LockTable, type QueuedRequest } from './rules/table.ts';
+import { NamedLockTable, type QueuedRequest } from './rules/table.ts';
 
 const AGAIN: LockReply = { type: 'again' };
 
@@ -14,13 +14,13 @@ export class LockServer {
   /** The sequence number of each member's latest update. */
   private readonly sequences = new Map<string, number>();
   /** Null until this member is root and has recovered the decisions of previous roots. */
-  private table: LockTable | null;
+  private table: NamedLockTable | null;
   private rebuilding: Promise<void> | null = null;
 
   constructor(context: GroupContext) {
     const { isFounder, rank } = context.rosters;
     this.context = context;
-    this.table = isFounder && rank === 0 ? new LockTable([]) : null;
+    this.table = isFounder && rank === 0 ? new NamedLockTable([]) : null;
   }
 
   onView(): void {
@@ -63,7 +63,7 @@ export class LockServer {
    * Waits until this member has entered `view`, in which it is root, and has built the table.
    * Returns null if `signal` aborts first.
    */
-  private async awaitTable(view: number, signal: AbortSignal): Promise<LockTable | null> {
+  private async awaitTable(view: number, signal: AbortSignal): Promise<NamedLockTable | null> {
     await this.context.rosters.reach(view, signal);
     while (this.table === null && !signal.aborted) {
       this.rebuilding ??= this.rebuild();
@@ -79,7 +79,7 @@ export class LockServer {
   private async rebuild(): Promise<void> {
     const { rosters } = this.context;
     const reports = await Promise.all(rosters.current.ids.map((id) => this.collectReport(id)));
-    this.table = new LockTable(reports.flat().filter(({ member }) => rosters.has(member)));
+    this.table = new NamedLockTable(reports.flat().filter(({ member }) => rosters.has(member)));
     this.changed.notifyAll();
   }
 

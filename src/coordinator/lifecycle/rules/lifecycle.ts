@@ -22,7 +22,7 @@
 import { check } from '../../../base/errors/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
-export type Stage =
+export type LifecycleStage =
   /** The members prove the lock and open the job in the view. */
   | 'opening'
   | 'working'
@@ -38,13 +38,13 @@ export type Stage =
 export const STOP_REQUESTS = ['none', 'leave', 'leave-now', 'drain', 'now'] as const;
 export type StopRequest = (typeof STOP_REQUESTS)[number];
 
-export interface Cause {
+export interface LifecycleCause {
   readonly code: string;
   readonly message: string;
 }
 
-export interface MasterState {
-  readonly stage: Stage;
+export interface LifecycleState {
+  readonly stage: LifecycleStage;
   /** False if no further view can follow: with `--fail-fast` and no outage timeout [P-183]. */
   readonly mayChange: boolean;
   /**
@@ -59,7 +59,7 @@ export interface MasterState {
   /** True while results may be published, for as long as the last proved view's proof is valid. */
   readonly mayPublish: boolean;
   /** The cause of the suspension, and the deadline for the next view. */
-  readonly suspension: { readonly cause: Cause; readonly untilMs: number } | null;
+  readonly suspension: { readonly cause: LifecycleCause; readonly untilMs: number } | null;
 }
 
 export type LifecycleEvent =
@@ -71,7 +71,7 @@ export type LifecycleEvent =
    */
   | {
       readonly kind: 'proof-lost';
-      readonly cause: Cause;
+      readonly cause: LifecycleCause;
       readonly untilMs: number;
       readonly expectsViewChange: boolean;
     }
@@ -81,7 +81,7 @@ export type LifecycleEvent =
   | { readonly kind: 'halted' }
   | { readonly kind: 'stop-requested'; readonly stopRequest: StopRequest }
   | { readonly kind: 'finished' }
-  | { readonly kind: 'failed'; readonly cause: Cause }
+  | { readonly kind: 'failed'; readonly cause: LifecycleCause }
   | { readonly kind: 'time'; readonly nowMs: number };
 
 /** Effects are applied synchronously and in order. */
@@ -94,14 +94,17 @@ export type MasterEffect =
   | { readonly kind: 'drain' }
   /** Like `drain`, and also kill running commands. */
   | { readonly kind: 'kill' }
-  | { readonly kind: 'fail'; readonly cause: Cause };
+  | { readonly kind: 'fail'; readonly cause: LifecycleCause };
 
 export interface MasterStep {
-  readonly state: MasterState;
+  readonly state: LifecycleState;
   readonly effects: readonly MasterEffect[];
 }
 
-export const initialState = (about: { mayChange: boolean; isFounded: boolean }): MasterState => ({
+export const initialState = (about: {
+  mayChange: boolean;
+  isFounded: boolean;
+}): LifecycleState => ({
   ...about,
   stage: 'opening',
   stopRequest: 'none',
@@ -116,20 +119,20 @@ const strengthOf = (stopRequest: StopRequest): number => STOP_REQUESTS.indexOf(s
 /** The request if it stops the whole job, or null. */
 export const stopOf = ({
   stopRequest,
-}: Pick<MasterState, 'stopRequest'>): 'drain' | 'now' | null =>
+}: Pick<LifecycleState, 'stopRequest'>): 'drain' | 'now' | null =>
   stopRequest === 'drain' || stopRequest === 'now' ? stopRequest : null;
 
-export const isLeaving = ({ stopRequest }: Pick<MasterState, 'stopRequest'>): boolean =>
+export const isLeaving = ({ stopRequest }: Pick<LifecycleState, 'stopRequest'>): boolean =>
   stopRequest === 'leave' || stopRequest === 'leave-now';
 
-export const isEnding = ({ stage }: Pick<MasterState, 'stage'>): boolean =>
+export const isExiting = ({ stage }: Pick<LifecycleState, 'stage'>): boolean =>
   stage === 'finishing' || stage === 'failing';
 
 /** True if this master would lose leases by being evicted. */
-export const holdsWork = (state: MasterState): boolean => state.hasWorked && !isEnding(state);
+export const holdsWork = (state: LifecycleState): boolean => state.hasWorked && !isExiting(state);
 
 /** The lifecycle state to publish to the other masters, or null to leave it unchanged. */
-export const lifecycleOf = (state: MasterState): Frame['lifecycle'] | null => {
+export const lifecycleOf = (state: LifecycleState): Frame['lifecycle'] | null => {
   switch (state.stage) {
     case 'opening':
       return 'qualifying';
@@ -148,20 +151,20 @@ export const lifecycleOf = (state: MasterState): Frame['lifecycle'] | null => {
 
 const NONE: readonly MasterEffect[] = [];
 const PAUSED = { mayStart: false, mayPublish: false };
-const unchanged = (state: MasterState): MasterStep => ({ state, effects: NONE });
+const unchanged = (state: LifecycleState): MasterStep => ({ state, effects: NONE });
 
-const fail = (state: MasterState, cause: Cause): MasterStep => ({
+const fail = (state: LifecycleState, cause: LifecycleCause): MasterStep => ({
   state: { ...state, ...PAUSED, stage: 'failing', suspension: null },
   effects: [{ kind: 'pause' }, { kind: 'fail', cause }],
 });
 
-const halt = (state: MasterState): MasterStep =>
+const halt = (state: LifecycleState): MasterStep =>
   state.mayStart
     ? { state: { ...state, ...PAUSED }, effects: [{ kind: 'pause' }] }
     : unchanged(state);
 
 const suspend = (
-  state: MasterState,
+  state: LifecycleState,
   { cause, untilMs, expectsViewChange }: Extract<LifecycleEvent, { kind: 'proof-lost' }>,
 ): MasterStep => {
   const suspension = { cause, untilMs };
@@ -186,13 +189,13 @@ const stopEffects = (stopRequest: StopRequest): readonly MasterEffect[] => {
   return [{ kind: isImmediate ? 'kill' : 'drain' }];
 };
 
-const requestStop = (state: MasterState, stopRequest: StopRequest): MasterStep => {
-  if (isEnding(state) || strengthOf(stopRequest) <= strengthOf(state.stopRequest))
+const requestStop = (state: LifecycleState, stopRequest: StopRequest): MasterStep => {
+  if (isExiting(state) || strengthOf(stopRequest) <= strengthOf(state.stopRequest))
     return unchanged(state);
   return { state: { ...state, stopRequest }, effects: stopEffects(stopRequest) };
 };
 
-export const stepMaster = (state: MasterState, event: LifecycleEvent): MasterStep => {
+export const stepMaster = (state: LifecycleState, event: LifecycleEvent): MasterStep => {
   switch (event.kind) {
     case 'proved':
       if (state.stage !== 'opening') return unchanged(state);
@@ -212,7 +215,9 @@ export const stepMaster = (state: MasterState, event: LifecycleEvent): MasterSte
       return event.cause.code === 'E_EVICTED' && step.state.mayStart ? halt(step.state) : step;
     }
     case 'superseded':
-      return unchanged(isEnding(state) ? state : { ...state, stage: 'changing', suspension: null });
+      return unchanged(
+        isExiting(state) ? state : { ...state, stage: 'changing', suspension: null },
+      );
     case 'halted':
       return state.stage === 'working' ? unchanged(state) : halt(state);
     case 'entered':
@@ -222,7 +227,7 @@ export const stepMaster = (state: MasterState, event: LifecycleEvent): MasterSte
       return requestStop(state, event.stopRequest);
     case 'finished':
       return unchanged(
-        isEnding(state) ? state : { ...state, ...PAUSED, stage: 'finishing', suspension: null },
+        isExiting(state) ? state : { ...state, ...PAUSED, stage: 'finishing', suspension: null },
       );
     case 'failed':
       return state.stage === 'failing' ? unchanged(state) : fail(state, event.cause);

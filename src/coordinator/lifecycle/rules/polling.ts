@@ -1,6 +1,6 @@
 /** How often the main loop polls its peers. The interval grows while nothing changes [P-188]. */
 import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
-import { BUSY_POLL_MS, nextPollMs, type Pace } from '../../members/rules/pace.ts';
+import { BUSY_POLL_MS, nextPollMs, type MemberIntervals } from '../../members/rules/intervals.ts';
 
 /** Initial poll interval while a worker is idle or this master waits for a peer. */
 const WAITING_POLL_MS = 25;
@@ -24,7 +24,7 @@ export interface PollFacts {
  * The interval until the next poll. Root has a higher upper bound, because each of its polls reads
  * a file from every member.
  */
-export const pollIntervalFor = ({ beatMs, pollMs }: Pace, facts: PollFacts): number => {
+export const pollIntervalFor = ({ beatMs, pollMs }: MemberIntervals, facts: PollFacts): number => {
   const { isRoot, largeView } = facts;
   // Root is about to request a renewal of the lock proof. That blocks no worker, so polling once
   // per heartbeat is fast enough.

@@ -35,7 +35,9 @@ const digestOf = (options: readonly string[], values: readonly unknown[]): strin
     .padEnd(DIGEST_DIGITS, '0');
 
 /** An option that is left out counts as null. */
-export const optionsDigest = (values: Partial<Record<(typeof OPTIONS)[number], unknown>>): string =>
+export const sharedOptionsDigest = (
+  values: Partial<Record<(typeof OPTIONS)[number], unknown>>,
+): string =>
   digestOf(
     OPTIONS,
     OPTIONS.map((name) => values[name] ?? null),
@@ -78,7 +80,7 @@ export const qualificationDigest = (configuration: {
   readonly memberTtlMs: number;
   readonly clusterTimeoutMs: number;
 }): string =>
-  optionsDigest({
+  sharedOptionsDigest({
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
     '--renew': configuration.renewals,

@@ -22,13 +22,17 @@ export const contributionOf = (frame: Frame | null, key: PhaseKey): object | nul
   return contribution.payload;
 };
 
-export type Decision =
+export type ExchangeDecision =
   | { readonly kind: 'records'; readonly records: readonly object[] }
   | { readonly kind: 'file'; readonly digest: string }
   | { readonly kind: 'failed'; readonly error: string };
 
 /** Root's decision for this phase, or null if it has not decided yet. */
-export const decisionOf = (frame: Frame | null, key: PhaseKey, size: number): Decision | null => {
+export const decisionOf = (
+  frame: Frame | null,
+  key: PhaseKey,
+  size: number,
+): ExchangeDecision | null => {
   const decision = frame?.decision;
   if (decision?.token !== key.token) return null;
   if (decision.phase === key.phase)
@@ -42,7 +46,7 @@ export const INCOMPLETE_RESPONSE = 'incomplete cluster exchange response';
 const recordsOf = (
   decided: { readonly records: readonly object[]; readonly recordsDigest: string },
   size: number,
-): Decision => {
+): ExchangeDecision => {
   if (decided.recordsDigest !== '') return { kind: 'file', digest: decided.recordsDigest };
   if (decided.records.length !== size) return { kind: 'failed', error: INCOMPLETE_RESPONSE };
   return { kind: 'records', records: decided.records };

@@ -13,12 +13,12 @@
  * number that they have seen [P-12].
  */
 import {
-  openText,
+  parseSealedRecord,
   sealCanonical,
   type Opened,
   type RecordKind,
 } from '../../../base/records/envelope.ts';
-import { jsonTextOf, parseJson } from '../../../base/strings/json.ts';
+import { tryStringifyJson, parseJson } from '../../../base/strings/json.ts';
 import { check } from '../../../base/errors/assert.ts';
 import { REGISTER_PAGE_BYTES } from '../../../base/records/limits.ts';
 import { FRAME, type Frame } from '../../../base/records/record-kinds.ts';
@@ -73,7 +73,7 @@ const headOf = (frame: FrameState & Partial<Frame>): string => {
 };
 
 /** The canonical text of a frame without its digest. `calls` is canonical text too. */
-export const frameText = (state: FrameState, sequence: number, calls: string): string =>
+export const canonicalFrameText = (state: FrameState, sequence: number, calls: string): string =>
   `${headOf(state)}"calls":${calls},"sequence":${sequence}}`;
 
 /** Whether two frames from the same master are equal except for their RPC messages. */
@@ -135,7 +135,7 @@ const isPadded = (rest: Buffer): boolean => {
 const isPadding = (byte: number): boolean => byte === SPACE || byte === NEWLINE || byte === 0;
 
 /** Checks the padding of a line, and passes its text to `open`. Returns null if the line is blank. */
-const openPadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Opened<T> | null => {
+const parsePadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Opened<T> | null => {
   const bytes = Buffer.from(line.buffer, line.byteOffset, line.byteLength);
   const end = bytes.lastIndexOf(BRACE) + 1;
   if (end === 0 && bytes.every(isPadding)) return null;
@@ -144,19 +144,19 @@ const openPadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Ope
 };
 
 /** Decodes and validates the record in a line. Returns null if the line is blank. */
-export const openLine = <T extends { digest: string }>(
+export const parseRegisterLine = <T extends { digest: string }>(
   line: Uint8Array,
   kind: RecordKind<T>,
-): Opened<T> | null => openPadded(line, (text) => openText(text, kind));
+): Opened<T> | null => parsePadded(line, (text) => parseSealedRecord(text, kind));
 
 /** The newest record in the two lines, or null if none was written yet. */
-export const latestIn = <T extends { digest: string; sequence: number }>(
+export const parseLatestRecord = <T extends { digest: string; sequence: number }>(
   bytes: Uint8Array,
   kind: RecordKind<T>,
 ): Opened<T> | null => {
   const capacity = capacityOf(bytes.length);
   const [first = null, second = null] = [0, capacity].map((start) =>
-    openLine(bytes.subarray(start, start + capacity), kind),
+    parseRegisterLine(bytes.subarray(start, start + capacity), kind),
   );
   if (first?.ok !== true || second?.ok !== true) return second?.ok === true ? second : first;
   return first.value.sequence >= second.value.sequence ? first : second;
@@ -167,13 +167,13 @@ export const latestIn = <T extends { digest: string; sequence: number }>(
  * only the fields after the state, but verifies the digest of the whole text. Returns null if the
  * fast path does not apply.
  */
-const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
+const parseSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
   const head = headOf(previous);
   if (text.slice(0, head.length) !== head) return null;
   const rest = parseJson(`{${text.slice(head.length)}`) as Partial<Frame> | undefined;
   const { calls = null, sequence = 0, digest = '' } = rest ?? {};
   if (!Number.isSafeInteger(sequence) || sequence <= previous.sequence) return null;
-  const tail = jsonTextOf({ calls, sequence });
+  const tail = tryStringifyJson({ calls, sequence });
   if (tail === null || sealCanonical(head + tail.slice(1)) !== text) return null;
   const frame = { ...previous, calls, sequence, digest };
   heads.set(frame, head);
@@ -187,9 +187,9 @@ const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
 export const decodeLine = (line: Uint8Array, previous: Frame | null = null): LineReading => {
   // Skip the fast path for a master without calls, which writes only when its state has changed.
   const mayRepeat = previous !== null && previous.calls !== null;
-  const opened = openPadded(
+  const opened = parsePadded(
     line,
-    (text) => (mayRepeat ? openSuccessor(text, previous) : null) ?? openText(text, FRAME),
+    (text) => (mayRepeat ? parseSuccessor(text, previous) : null) ?? parseSealedRecord(text, FRAME),
   );
   if (opened === null) return { kind: 'blank' };
   return opened.ok
@@ -200,7 +200,7 @@ export const decodeLine = (line: Uint8Array, previous: Frame | null = null): Lin
 /**
  * Picks the valid line with the higher sequence number. It is normal for one of the two to be torn.
  */
-export const choose = (a: LineReading, b: LineReading): LineReading => {
+export const chooseNewestLine = (a: LineReading, b: LineReading): LineReading => {
   if (a.kind === 'frame' && b.kind === 'frame') return a.frame.sequence >= b.frame.sequence ? a : b;
   if (a.kind === 'frame') return a;
   if (b.kind === 'frame') return b;
@@ -209,9 +209,11 @@ export const choose = (a: LineReading, b: LineReading): LineReading => {
 };
 
 /** Whether a frame, or a status row derived from it, shows that its master has exited. */
-export const hasEnded = (master: { readonly lifecycle: string | null } | null): boolean =>
+export const hasMasterExited = (master: { readonly lifecycle: string | null } | null): boolean =>
   master?.lifecycle === 'left' || master?.lifecycle === 'failed';
 
 /** Whether the master was asked to stop or leave, and has not exited yet. */
 export const isStopAnnounced = (frame: Frame | null): boolean =>
-  frame !== null && !hasEnded(frame) && (frame.stop !== null || frame.lifecycle === 'leaving');
+  frame !== null &&
+  !hasMasterExited(frame) &&
+  (frame.stop !== null || frame.lifecycle === 'leaving');

@@ -18,7 +18,7 @@ import { ROSTER, type Roster, type View } from '../../../base/records/record-kin
 import { describeMember, memberOf, type Member } from './view.ts';
 import { locksAgree, type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
 
-export interface Candidate {
+export interface RendezvousCandidate {
   readonly roster: Roster;
   readonly live: boolean;
   /** The failure that the candidate reports in its register, or null. */
@@ -33,7 +33,7 @@ export interface PreviousMember {
 export interface RendezvousSnapshot {
   readonly self: Roster;
   /** All candidates of this run, including the observer, which is always live. */
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly RendezvousCandidate[];
   /** The latest view, which does not include the observer; null if there is none. */
   readonly previous: { readonly view: View; readonly members: readonly PreviousMember[] } | null;
   /**
@@ -47,7 +47,7 @@ export interface RendezvousSnapshot {
 export const hasLiveOwnRun = ({ self, previous }: RendezvousSnapshot): boolean =>
   previous?.view.run === self.run && previous.members.some(({ state }) => state === 'alive');
 
-export type Judgement =
+export type RendezvousDecision =
   | {
       readonly kind: 'wait';
       readonly why: string;
@@ -66,23 +66,23 @@ export type Judgement =
  * In a large ranked run only rank 0 reads all candidates, which avoids a quadratic number of reads
  * [P-190].
  */
-export const followsFirst = ({ rank, size, wants }: Roster): boolean =>
+export const followsRankZero = ({ rank, size, wants }: Roster): boolean =>
   wants === 'found' && rank !== null && rank !== 0 && size > MASTERS_INLINE_MAX;
 
-const refuse = (code: string, text: string): Judgement => ({
+const refuse = (code: string, text: string): RendezvousDecision => ({
   kind: 'refuse',
   code,
   text,
 });
 
-const who = (roster: Roster): string =>
+const describeCandidate = (roster: Roster): string =>
   `${roster.rank === null ? 'a master' : `rank ${roster.rank}`} (host ${roster.host}, pid ${roster.pid})`;
 
 /**
  * Waits for a previous member to time out. A killed master cannot report its exit, so only the TTL
  * reveals it.
  */
-const awaitEnd = ({ member }: PreviousMember, { run }: View): Judgement => ({
+const awaitEnd = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
   kind: 'wait',
   why: `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`,
   untilGone: true,
@@ -91,7 +91,7 @@ const awaitEnd = ({ member }: PreviousMember, { run }: View): Judgement => ({
 const otherEpoch = (held: string, wanted: string): string =>
   `--epoch ${wanted} is not the job of this directory, which is ${held}`;
 
-const judgePrevious = ({ previous, self }: RendezvousSnapshot): Judgement | null => {
+const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDecision | null => {
   if (previous === null) return null;
   if (self.epoch !== '' && self.epoch !== previous.view.epoch)
     return refuse('E_EPOCH', otherEpoch(previous.view.epoch, self.epoch));
@@ -119,23 +119,36 @@ const otherOptions = (options: string): string =>
 const otherLock = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
   `uses the lock ${theirs} and this master ${own}: all need the same --lock`;
 
-const judgeAgreement = (self: Roster, others: readonly Candidate[]): Judgement | null => {
+const checkAgreement = (
+  self: Roster,
+  others: readonly RendezvousCandidate[],
+): RendezvousDecision | null => {
   for (const { roster } of others) {
     if (roster.size !== self.size)
       return refuse(
         'E_RENDEZVOUS',
-        `${who(roster)} was started with --size ${roster.size}, this one with ${self.size}`,
+        `${describeCandidate(roster)} was started with --size ${roster.size}, this one with ${self.size}`,
       );
     const options = differingOptions(roster, self);
-    if (options !== '') return refuse('E_RENDEZVOUS', `${who(roster)} ${otherOptions(options)}`);
+    if (options !== '')
+      return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherOptions(options)}`);
     if (roster.clusterKey !== self.clusterKey)
-      return refuse('E_RENDEZVOUS', `${who(roster)} ${otherKey(roster, self)}`);
+      return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherKey(roster, self)}`);
     if (!locksAgree(roster.lock, self.lock))
-      return refuse('E_RENDEZVOUS', `${who(roster)} ${otherLock(roster.lock, self.lock)}`);
+      return refuse(
+        'E_RENDEZVOUS',
+        `${describeCandidate(roster)} ${otherLock(roster.lock, self.lock)}`,
+      );
     if (roster.epoch !== self.epoch)
-      return refuse('E_RENDEZVOUS', `${who(roster)} was started with a different --epoch`);
+      return refuse(
+        'E_RENDEZVOUS',
+        `${describeCandidate(roster)} was started with a different --epoch`,
+      );
     if ((roster.rank === null) !== (self.rank === null))
-      return refuse('E_RENDEZVOUS', `${who(roster)}: either all masters get a rank or none`);
+      return refuse(
+        'E_RENDEZVOUS',
+        `${describeCandidate(roster)}: either all masters get a rank or none`,
+      );
   }
   return null;
 };
@@ -150,14 +163,14 @@ export interface JoinSnapshot extends Pick<RendezvousSnapshot, 'self' | 'previou
 }
 
 /** Decides the next step of a master that wants to join. */
-export const judgeJoin = ({
+export const decideJoin = ({
   self,
   previous,
   member,
   requiresRun,
   lock = null,
-}: JoinSnapshot): Judgement => {
-  const alone: Judgement = { kind: 'propose', members: [memberOf(self, 0)] };
+}: JoinSnapshot): RendezvousDecision => {
+  const alone: RendezvousDecision = { kind: 'propose', members: [memberOf(self, 0)] };
   if (previous === null) return alone;
   const { view, members } = previous;
   if (self.epoch !== '' && self.epoch !== view.epoch)
@@ -196,7 +209,7 @@ export interface JoinerStatus {
  * The candidates that `view` may admit. A mismatched candidate reports the difference itself
  * [P-177].
  */
-export const fittingJoiners = (
+export const compatibleJoiners = (
   view: View,
   member: Pick<Roster, 'timing' | 'clusterKey' | 'lock'>,
   candidates: readonly JoinerStatus[],
@@ -212,7 +225,10 @@ export const fittingJoiners = (
     return isReadable && live && !failed && fits && ofEpoch;
   });
 
-const judgeRanks = (self: Roster, live: readonly Candidate[]): Judgement | null => {
+const checkRanks = (
+  self: Roster,
+  live: readonly RendezvousCandidate[],
+): RendezvousDecision | null => {
   const byRank = new Map<number, Roster>();
   for (const { roster } of live) {
     if (roster.rank === null) continue;
@@ -229,14 +245,18 @@ const judgeRanks = (self: Roster, live: readonly Candidate[]): Judgement | null 
 };
 
 /** Decides the next step of a candidate that is starting a run rather than joining one. */
-export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
+export const decideRendezvous = (snapshot: RendezvousSnapshot): RendezvousDecision => {
   const { self, candidates, previous, isFollowing = false } = snapshot;
   const live = candidates.filter((candidate) => candidate.live);
   const failed = live.find((candidate) => candidate.failure !== null);
-  const refusal = judgePrevious(snapshot) ?? judgeAgreement(self, live) ?? judgeRanks(self, live);
+  const refusal =
+    checkPreviousView(snapshot) ?? checkAgreement(self, live) ?? checkRanks(self, live);
   if (refusal !== null) return refusal;
   if (failed?.failure)
-    return refuse(failed.failure.code, `${who(failed.roster)} gave up: ${failed.failure.text}`);
+    return refuse(
+      failed.failure.code,
+      `${describeCandidate(failed.roster)} gave up: ${failed.failure.text}`,
+    );
   if (!isFollowing && live.length < self.size)
     return {
       kind: 'wait',

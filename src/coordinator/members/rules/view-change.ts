@@ -17,7 +17,7 @@
  * itself excluded and rejoins.
  */
 import type { Roster, View } from '../../../base/records/record-kinds.ts';
-import { memberOf, viewFault, type Member } from './view.ts';
+import { memberOf, validateView, type Member } from './view.ts';
 
 export type MemberState = 'here' | 'settling' | 'leaving' | 'gone' | 'lost';
 
@@ -35,7 +35,7 @@ export interface ViewStatus {
   readonly needsProof: boolean;
 }
 
-export type Change = Pick<View, 'members' | 'cause'>;
+export type MembershipChange = Pick<View, 'members' | 'cause'>;
 
 const isDropped = (state: MemberState): boolean => state === 'gone' || state === 'lost';
 
@@ -44,7 +44,7 @@ export const allLeave = (members: readonly MemberStatus[]): boolean =>
   members.every(({ state }) => state !== 'here');
 
 /** The members and cause of the next view, or null if no change is needed. */
-export const neededChange = (status: ViewStatus): Change | null => {
+export const neededChange = (status: ViewStatus): MembershipChange | null => {
   const { members, joiners } = status;
   const ending = allLeave(members);
   const isStaying = ({ state }: MemberStatus): boolean =>
@@ -89,9 +89,9 @@ export const turnOf = (members: readonly MemberStatus[], incarnation: string): n
 };
 
 /** Why `view` is not a valid successor of `previous`, or ''. */
-export const transitionFault = (previous: View, view: View): string => {
-  const fault = viewFault(view, previous.view + 1);
-  if (fault !== '') return fault;
+export const validateViewTransition = (previous: View, view: View): string => {
+  const problem = validateView(view, previous.view + 1);
+  if (problem !== '') return problem;
   if (view.previous !== previous.digest) return 'it does not follow its predecessor';
   if (view.epoch !== previous.epoch) return 'it is of another epoch';
   const { kind, joined, left, evicted } = view.cause;

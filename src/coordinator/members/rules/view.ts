@@ -58,7 +58,7 @@ export const latestViewNumber = (names: readonly string[]): number =>
   }, 0);
 
 /** Why a view is invalid although it matches its schema, or ''. */
-export const viewFault = (view: View, number: number): string => {
+export const validateView = (view: View, number: number): string => {
   if (view.view !== number) return `says it is view ${view.view}, but is named ${number}`;
   if (view.members.some((member, index) => member.rank !== index))
     return 'its ranks are not 0..n-1 in order';

@@ -13,7 +13,7 @@
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
-import { isToken, type Token } from '../../../base/records/ids.ts';
+import { isHex256, type Hex256 } from '../../../base/records/ids.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 
 /** The number of a proof within a view: 0 for the first, then one more for each renewal. */
@@ -26,13 +26,13 @@ export const isGeneration = (value: unknown): value is Generation =>
 const NUL = Buffer.alloc(1);
 
 /** Concatenates first, because one call per part would cost more than the hashing. */
-const sha256 = (domain: string, ...parts: readonly Uint8Array[]): Token =>
+const sha256 = (domain: string, ...parts: readonly Uint8Array[]): Hex256 =>
   hash('sha256', Buffer.concat([Buffer.from(domain, 'ascii'), NUL, ...parts]), 'hex');
 
 const ascii = (text: string): Buffer => Buffer.from(text, 'ascii');
 
-const raw = (token: Token): Buffer => {
-  check(isToken(token), 'a digest argument is 64 lowercase hex characters');
+const raw = (token: Hex256): Buffer => {
+  check(isHex256(token), 'a digest argument is 64 lowercase hex characters');
   return Buffer.from(token, 'hex');
 };
 
@@ -60,8 +60,8 @@ const f64 = (value: number): Buffer => {
  * The identity of an epoch's cluster lock. It is the only digest that takes the epoch as 64 ASCII
  * characters. A malformed epoch yields a fixed identity, so that its master can still report it.
  */
-export const lockIdentity = (epoch: unknown): Token =>
-  sha256('symcc-cluster-lock-v1', ascii(isToken(epoch) ? epoch : 'invalid-epoch'));
+export const lockIdentity = (epoch: unknown): Hex256 =>
+  sha256('symcc-cluster-lock-v1', ascii(isHex256(epoch) ? epoch : 'invalid-epoch'));
 
 /** The content of the cluster lock file. It is the same in every generation of the epoch. */
 export const lockRecord = (epoch: unknown): Uint8Array =>
@@ -71,7 +71,7 @@ export const lockRecord = (epoch: unknown): Uint8Array =>
  * The exchange token (X_g), which binds a proof's messages to the epoch and generation g. An
  * invalid generation counts as 0.
  */
-export const exchangeToken = (identity: Token, generation: unknown): Token =>
+export const exchangeToken = (identity: Hex256, generation: unknown): Hex256 =>
   sha256(
     'symcc-cluster-lock-exchange-v2',
     raw(identity),
@@ -82,7 +82,7 @@ export const exchangeToken = (identity: Token, generation: unknown): Token =>
  * The token carried by every message of one proof. The view digest covers the members' unique ids,
  * so a resumed job never mistakes old messages for new ones.
  */
-export const envelopeToken = (exchange: Token, viewDigest: Token): Token =>
+export const envelopeToken = (exchange: Hex256, viewDigest: Hex256): Hex256 =>
   sha256('flockstep-exchange-v1', raw(exchange), raw(viewDigest));
 
 /** The three numbers on which all masters must agree before the first renewal. */
@@ -113,7 +113,7 @@ const isJitter = (intervalSeconds: number, jitterFraction: number): boolean =>
   Number.isFinite(intervalSeconds * (1 + jitterFraction));
 
 /** The fingerprint (F) of the renewal configuration. */
-export const configurationFingerprint = (epoch: Token, timing: RenewalTiming): Token => {
+export const configurationFingerprint = (epoch: Hex256, timing: RenewalTiming): Hex256 => {
   check(isRenewalTiming(timing), 'renewal timing is within its bounds');
   return sha256(
     'symcc-cluster-lock-renewal-config-v1',
@@ -127,16 +127,16 @@ export const configurationFingerprint = (epoch: Token, timing: RenewalTiming): T
 
 /** The token (R_g) of root's request to start generation g, which must be at least 1. */
 export const renewalRequestToken = (
-  epoch: Token,
+  epoch: Hex256,
   generation: Generation,
-  fingerprint: Token,
-): Token => {
+  fingerprint: Hex256,
+): Hex256 => {
   check(isGeneration(generation) && generation >= 1n, 'a renewal has generation 1 or later');
   return sha256('symcc-cluster-lock-renewal-v2', raw(epoch), u64(generation), raw(fingerprint));
 };
 
 /** The digest (J_g) from which the jitter of generation g is derived. */
-export const jitterDigest = (epoch: Token, generation: Generation): Token => {
+export const jitterDigest = (epoch: Hex256, generation: Generation): Hex256 => {
   check(isGeneration(generation) && generation >= 1n, 'a renewal has generation 1 or later');
   return sha256('symcc-cluster-lock-renewal-jitter-v1', raw(epoch), u64(generation));
 };
@@ -154,7 +154,7 @@ const nextBelow = (value: number): number => {
  * jitter). Do not reorder the floating-point operations: every master must compute the same bits.
  */
 export const delayFromDigest = (
-  digest: Token,
+  digest: Hex256,
   intervalSeconds: number,
   jitterFraction: number,
 ): number => {
@@ -174,7 +174,7 @@ export const delayFromDigest = (
 
 /** The delay (D_g), in seconds, from the end of generation g-1 to the start of generation g. */
 export const scheduledDelaySeconds = (
-  epoch: Token,
+  epoch: Hex256,
   generation: Generation,
   intervalSeconds: number,
   jitterFraction: number,
@@ -184,8 +184,8 @@ export const scheduledDelaySeconds = (
  * The facts that a proof establishes. They exclude everything local to a client (device, inode,
  * path).
  */
-export interface ProofFacts {
-  readonly epoch: Token;
+export interface TranscriptFacts {
+  readonly epoch: Hex256;
   readonly generation: Generation;
   /** In rank order; not empty. */
   readonly members: readonly { readonly rank: number; readonly client: string }[];
@@ -202,7 +202,7 @@ export interface ProofFacts {
  * The transcript (T): the digest that all masters must agree on before any of them relies on the
  * lock.
  */
-export const proofTranscript = (facts: ProofFacts): Token => {
+export const proofTranscript = (facts: TranscriptFacts): Hex256 => {
   check(facts.members.length > 0, 'a proof has members');
   const counts = [
     facts.generation,

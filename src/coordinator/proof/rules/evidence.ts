@@ -18,7 +18,7 @@ import {
   MEMBERSHIP,
   NO_COUNTS,
   phaseNamesOf,
-  WAYS,
+  READ_METHODS,
   areHoldersOf,
   expectedCounts,
   topologyOf,
@@ -205,7 +205,7 @@ const timeFindings = (record: Evidence): string[] => {
 };
 
 /** The lock holders, counts and phases of a complete proof. */
-const completeOf = (
+const expectedProofOf = (
   record: Evidence,
   { members, representatives }: Topology,
 ): { holders: readonly number[]; counts: Counts; phases: readonly string[] } => {
@@ -231,7 +231,7 @@ const countFindings = (record: Evidence, expected: Counts): string[] =>
   );
 
 const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
-  const { holders, counts, phases } = completeOf(record, topology);
+  const { holders, counts, phases } = expectedProofOf(record, topology);
   const found = countFindings(record, counts);
   if (!record.clean) found.push('verified, but not clean');
   if (record.scope !== 'cross-client-files-v1') found.push(`verified with scope ${record.scope}`);
@@ -277,7 +277,7 @@ const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
 };
 
 const failedFindings = (record: Evidence, topology: Topology): string[] => {
-  const { counts: limits, phases } = completeOf(record, topology);
+  const { counts: limits, phases } = expectedProofOf(record, topology);
   const found = COUNT_NAMES.filter((name) => record.counts[name] > limits[name]).map(
     (name) => `${name} is ${record.counts[name]}, at most ${limits[name]} are possible`,
   );
@@ -298,7 +298,8 @@ export const verifyEvidence = (record: Evidence): string[] => {
     found.push(`generation ${record.generation} exceeds 63 bits`);
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
     found.push(`the writer ${record.writer} is not a member`);
-  if (record.ways.some((way) => !WAYS.includes(way))) found.push('a way of reading is unknown');
+  if (record.ways.some((way) => !READ_METHODS.includes(way)))
+    found.push('a way of reading is unknown');
   const kind = record.verified
     ? verifiedFindings
     : record.clean
@@ -325,7 +326,7 @@ export const evidenceName = ({ view, generation }: EvidenceKey): string =>
   `${view}.${generation}.json`;
 
 /** Parses an evidence file name. Returns null for any other name. */
-export const evidenceKey = (name: string): EvidenceKey | null => {
+export const parseEvidenceName = (name: string): EvidenceKey | null => {
   const match = /^([1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,18})\.json$/.exec(name);
   if (match === null) return null;
   return { view: Number(match[1]), generation: BigInt(match[2] ?? '0') };
@@ -334,7 +335,7 @@ export const evidenceKey = (name: string): EvidenceKey | null => {
 /** The keys of the evidence files among `names`, in order. */
 export const evidenceKeys = (names: readonly string[]): EvidenceKey[] =>
   names
-    .map(evidenceKey)
+    .map(parseEvidenceName)
     .filter((key) => key !== null)
     .sort(compareKeys);
 

@@ -7,7 +7,7 @@ import type { Generation } from './digest.ts';
 import type { PayloadMembership } from '../../../base/records/generated/payload-membership.ts';
 import type { PayloadPhase } from '../../../base/records/generated/payload-phase.ts';
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
-import type { Token } from '../../../base/records/ids.ts';
+import type { Hex256 } from '../../../base/records/ids.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
@@ -45,7 +45,7 @@ export const membershipMessage = (
 export const transcriptMessage = (
   rank: number,
   generation: Generation,
-  outcome: { readonly transcript: Token } | { readonly error: string },
+  outcome: { readonly transcript: Hex256 } | { readonly error: string },
 ): PayloadTranscript => ({
   schema: 'flockstep-payload-transcript-v1',
   rank,

@@ -27,22 +27,22 @@ import {
 } from '../../../base/records/generated/payload-transcript.ts';
 import type { Generation } from './digest.ts';
 import { INCOMPLETE_RESPONSE } from '../../members/rules/exchange.ts';
-import type { Token } from '../../../base/records/ids.ts';
+import type { Hex256 } from '../../../base/records/ids.ts';
 import { LOCK_HOLDERS_MAX } from '../../../base/records/limits.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
 import type { Reach } from '../../../base/ports/reach.ts';
-import { decodeFailure, isUnanswered } from '../../../base/records/proof-failure.ts';
+import { decodeProofFailure, isUnanswered } from '../../../base/records/proof-failure.ts';
 
 /**
  * Methods of reading another client's write: reopen a known name, or find a fresh name by listing.
  */
-export type Way = PayloadPhase['ways'][number];
-export const WAYS: readonly Way[] = ['reopen', 'fresh-name'];
+export type ReadMethod = PayloadPhase['ways'][number];
+export const READ_METHODS: readonly ReadMethod[] = ['reopen', 'fresh-name'];
 
-export interface Member {
+export interface ProofMember {
   readonly rank: number;
   /** Client identity; empty only for a member that reports a local failure. */
   readonly client: string;
@@ -51,14 +51,14 @@ export interface Member {
 
 export interface Topology {
   /** In rank order. */
-  readonly members: readonly Member[];
+  readonly members: readonly ProofMember[];
   /** Lowest rank of each client, in order of first appearance. */
   readonly representatives: readonly number[];
   readonly syntheticTopology: boolean;
 }
 
 /** Members must already be in rank order. */
-export const topologyOf = (members: readonly Member[]): Topology => {
+export const topologyOf = (members: readonly ProofMember[]): Topology => {
   const firstOfClient = new Map<string, number>();
   for (const { rank, client } of members)
     if (!firstOfClient.has(client)) firstOfClient.set(client, rank);
@@ -163,9 +163,9 @@ export const LOCK_PHASES = [
 export const ATTESTATION = 'attested';
 /** Replaces `open` with `--lock names`: all masters race to create the same name [P-105]. */
 const RACE = 'raced';
-export type Phase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typeof RACE;
+export type ProofPhase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typeof RACE;
 
-export const lockPhasesOf = (kind?: LockKind): readonly Phase[] =>
+export const lockPhasesOf = (kind?: LockKind): readonly ProofPhase[] =>
   LOCK_PHASES.map((phase) => (kind === 'names' && phase === 'open' ? RACE : phase));
 
 export const MEMBERSHIP = 'membership';
@@ -224,12 +224,12 @@ export const expectedCounts = (masters: number, holders: number): Counts => ({
 });
 
 /** The state of a proof after the phases that have passed so far. */
-export interface Progress {
+export interface ProofProgress {
   readonly topology: Topology;
   readonly locks: readonly ProofLock[];
   readonly counts: Counts;
   /** The read methods that returned current data under every lock. */
-  readonly ways: readonly Way[];
+  readonly ways: readonly ReadMethod[];
   /** Nonce file of each representative, by rank. */
   readonly nonceFiles: ReadonlyMap<number, string>;
   /** The nonce that each holder wrote before its release, by rank. */
@@ -237,7 +237,7 @@ export interface Progress {
 }
 
 type Refusal = { readonly ok: false; readonly error: string };
-export type Admission<T> = ({ readonly ok: true } & T) | Refusal;
+export type PhaseEvaluation<T> = ({ readonly ok: true } & T) | Refusal;
 
 const refuse = (error: string): Refusal => ({ ok: false, error: boundedText(error) });
 const malformed = (rank: number): Refusal =>
@@ -253,13 +253,13 @@ const isMembershipOf = (payload: unknown, rank: number): payload is PayloadMembe
  * Evaluates the membership phase. A local failure on any master ends the proof for all, in which
  * case the result lists the members that are known.
  */
-export const admitMembership = (
+export const evaluateMembership = (
   ranks: readonly number[],
   payloads: readonly unknown[],
   { generation, isWhole }: { readonly generation: Generation; readonly isWhole: boolean },
 ):
-  | { readonly ok: true; readonly progress: Progress }
-  | { readonly ok: false; readonly error: string; readonly members: readonly Member[] } => {
+  | { readonly ok: true; readonly progress: ProofProgress }
+  | { readonly ok: false; readonly error: string; readonly members: readonly ProofMember[] } => {
   if (payloads.length !== ranks.length) return { ...refuse(INCOMPLETE_RESPONSE), members: [] };
   const records: PayloadMembership[] = [];
   for (const [index, rank] of ranks.entries()) {
@@ -276,7 +276,12 @@ export const admitMembership = (
     };
   const topology = topologyOf(members);
   const locks = locksOf(topology.representatives, generation, isWhole);
-  const nothing = { counts: NO_COUNTS, ways: WAYS, nonceFiles: new Map(), nonces: new Map() };
+  const nothing = {
+    counts: NO_COUNTS,
+    ways: READ_METHODS,
+    nonceFiles: new Map(),
+    nonces: new Map(),
+  };
   return { ok: true, progress: { topology, locks, ...nothing } };
 };
 
@@ -286,11 +291,11 @@ const reason = (error: string): string => (error === '' ? 'no reason given' : er
  * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.
  * Timeouts come last, so that a hung call on one master cannot hide a wrong answer on another.
  */
-export const admitPhase = (
-  progress: Progress,
-  phase: Phase,
+export const evaluatePhase = (
+  progress: ProofProgress,
+  phase: ProofPhase,
   payloads: readonly unknown[],
-): Admission<{ readonly progress: Progress }> => {
+): PhaseEvaluation<{ readonly progress: ProofProgress }> => {
   const { topology, locks } = progress;
   if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
   const announce = new Set(phase === 'prepare' ? topology.representatives : []);
@@ -307,19 +312,20 @@ export const admitPhase = (
     messages.push(message);
   }
   const failures = messages.filter(({ ok }) => !ok);
-  const failed = failures.find(({ error }) => !isUnanswered(decodeFailure(error))) ?? failures[0];
+  const failed =
+    failures.find(({ error }) => !isUnanswered(decodeProofFailure(error))) ?? failures[0];
   if (failed !== undefined) return refuse(phaseFailure(failed.rank, phase, reason(failed.error)));
   return advance(progress, phase, messages);
 };
 
 /** The state after a phase that every master passed. */
 const advance = (
-  progress: Progress,
-  phase: Phase,
+  progress: ProofProgress,
+  phase: ProofPhase,
   messages: readonly PayloadPhase[],
-): Admission<{ readonly progress: Progress }> => {
+): PhaseEvaluation<{ readonly progress: ProofProgress }> => {
   const { counts, locks } = progress;
-  const moved = (change: Partial<Progress>): { ok: true; progress: Progress } => ({
+  const moved = (change: Partial<ProofProgress>): { ok: true; progress: ProofProgress } => ({
     ok: true,
     progress: { ...progress, ...change },
   });
@@ -347,7 +353,9 @@ const advance = (
       return moved({ nonces: announced });
     case 'reacquired': {
       const read = messages.filter((message) => message.ways.length > 0);
-      const ways = WAYS.filter((way) => read.every((message) => message.ways.includes(way)));
+      const ways = READ_METHODS.filter((way) =>
+        read.every((message) => message.ways.includes(way)),
+      );
       if (ways.length === 0) return refuse('no way of reading was current under every lock');
       const { length } = read;
       const taken = { rounds: length, releaseChecks: length, visibilityChecks: length };
@@ -366,11 +374,11 @@ const advance = (
  * Evaluates the last phase: all masters must report the same generation and transcript (the proof's
  * digest) [P-44].
  */
-export const admitTranscripts = (
+export const evaluateTranscripts = (
   topology: Topology,
-  own: { readonly generation: Generation; readonly transcript: Token },
+  own: { readonly generation: Generation; readonly transcript: Hex256 },
   payloads: readonly unknown[],
-): Admission<object> => {
+): PhaseEvaluation<object> => {
   if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
   const records: PayloadTranscript[] = [];
   for (const [index, { rank }] of topology.members.entries()) {
@@ -393,9 +401,9 @@ export const admitTranscripts = (
  * Counts the members that share a client with this master, and those that do not. Members with
  * injected identities (in tests) count as sharing one client, because they share a kernel.
  */
-export const reachOf = (members: readonly Member[], rank: number): Reach => {
+export const reachOf = (members: readonly ProofMember[], rank: number): Reach => {
   const own = members.find((member) => member.rank === rank);
-  const isHere = (member: Member): boolean =>
+  const isHere = (member: ProofMember): boolean =>
     member.client === own?.client || (member.synthetic && own?.synthetic === true);
   const here = members.filter(isHere).length;
   return { here, elsewhere: members.length - here };

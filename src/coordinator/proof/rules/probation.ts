@@ -16,7 +16,11 @@ import {
 import { type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
 import { ATTESTATION } from './phases.ts';
 import type { ProofResult } from './result.ts';
-import { decodeFailure, isSlow, type ProofFailure } from '../../../base/records/proof-failure.ts';
+import {
+  decodeProofFailure,
+  isSlow,
+  type ProofFailure,
+} from '../../../base/records/proof-failure.ts';
 
 /**
  * The ranks within a probation. A proof reports the error of the lowest failing rank, so the
@@ -25,7 +29,7 @@ import { decodeFailure, isSlow, type ProofFailure } from '../../../base/records/
 export const CANDIDATE = 0;
 export const EXAMINER = 1;
 
-export type ProbationVerdict =
+export type ProbationDecision =
   | { readonly kind: 'passed'; readonly lock: LockKind }
   | { readonly kind: 'refused'; readonly text: string }
   | { readonly kind: 'undecided'; readonly why: string };
@@ -118,13 +122,13 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
  * Decides a probation from its proof's result. `isSilent` means that the other master or the server
  * did not respond.
  */
-export const probationVerdict = (
+export const decideProbation = (
   { clean, error, lock = 'flock' }: Pick<ProofResult, 'clean' | 'error' | 'lock'>,
   isSilent: boolean,
   facts: ProbationFacts,
-): ProbationVerdict => {
+): ProbationDecision => {
   if (clean) return { kind: 'passed', lock };
-  const failure = decodeFailure(error);
+  const failure = decodeProofFailure(error);
   const { rank, phase = '' } = failure.origin ?? {};
   const isOfRoot = rank === EXAMINER;
   const isRootsOwn = isOfRoot && !SHARED_PHASES.has(phase);

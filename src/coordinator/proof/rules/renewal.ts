@@ -24,14 +24,14 @@ import {
   isRenewalRequest,
   type RenewalRequest,
 } from '../../../base/records/generated/renewal-request.ts';
-import type { Token } from '../../../base/records/ids.ts';
+import type { Hex256 } from '../../../base/records/ids.ts';
 import type { ProofResult } from './result.ts';
 
 /** The values that are constant within a view. */
 interface RenewalConstants {
-  readonly epoch: Token;
+  readonly epoch: Hex256;
   /** Digest of the view. */
-  readonly view: Token;
+  readonly view: Hex256;
   readonly timing: RenewalTiming;
   /**
    * The view's first proof. Renewals must find the same clients and file system capabilities
@@ -81,7 +81,10 @@ const delayBefore = ({ epoch, timing }: RenewalConstants, generation: Generation
   scheduledDelaySeconds(epoch, generation, timing.intervalSeconds, timing.jitterFraction);
 
 /** The initial state, after the first proof of a view. */
-export const renewalOf = (constants: RenewalConstants, nowSeconds: number): RenewalState => ({
+export const initialRenewalState = (
+  constants: RenewalConstants,
+  nowSeconds: number,
+): RenewalState => ({
   ...constants,
   generation: 0n,
   isInFlight: false,
@@ -112,7 +115,7 @@ const AFTER_RENEWAL_SECONDS = 1;
  * the renewal can safely be skipped: a proof stays valid for one timeout after its renewal is due,
  * and root will have left by then.
  */
-export const fitsInto = ({ timing }: RenewalState, leftSeconds: number): boolean =>
+export const hasTimeForRenewal = ({ timing }: RenewalState, leftSeconds: number): boolean =>
   leftSeconds > timing.timeoutSeconds + AFTER_RENEWAL_SECONDS;
 
 /**
@@ -141,7 +144,7 @@ export const nextRequest = ({ epoch, view, timing, generation }: RenewalState): 
 };
 
 /** Why `request` is not a valid request for the next generation, or '' [P-92]. */
-export const requestRefusal = (state: RenewalState, request: unknown): string => {
+export const validateRenewalRequest = (state: RenewalState, request: unknown): string => {
   if (!isRenewalRequest(request)) return 'the request is malformed';
   const expected = nextRequest(state);
   const fields = Object.keys(expected) as (keyof RenewalRequest)[];
@@ -152,7 +155,7 @@ export const requestRefusal = (state: RenewalState, request: unknown): string =>
 export const begun = (state: RenewalState): RenewalState => ({ ...state, isInFlight: true });
 
 /** Why a result does not renew the proof, or '' [P-95]. */
-export const resultRefusal = ({ first }: RenewalState, result: ProofResult): string => {
+export const validateRenewalResult = ({ first }: RenewalState, result: ProofResult): string => {
   const { clean, verified, error, members, capability } = result;
   if (!clean) return error;
   if (!verified) return 'only one client is left: no lock can be proved across clients';

@@ -8,17 +8,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
 import { isGeneration, type Generation } from './digest.ts';
-import { isToken, type Token } from '../../../base/records/ids.ts';
+import { isHex256, type Hex256 } from '../../../base/records/ids.ts';
 import {
   areHoldersOf,
   expectedCounts,
   NO_COUNTS,
   topologyOf,
-  WAYS,
+  READ_METHODS,
   type Counts,
-  type Member,
+  type ProofMember,
   type Topology,
-  type Way,
+  type ReadMethod,
 } from './phases.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
 import { type RootIdentity, type Capability, operationsFor } from '../../../base/ports/identity.ts';
@@ -34,7 +34,7 @@ export const isClient = (value: unknown): value is string =>
   (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
   !value.includes('\0');
 
-export const isCapability = (value: unknown): value is Capability =>
+export const isFileSystemCapability = (value: unknown): value is Capability =>
   typeof value === 'object' &&
   value !== null &&
   'operations' in value &&
@@ -57,14 +57,14 @@ export interface Preconditions {
  * checks decides which of several causes the peers see: an invalid epoch or generation comes first.
  */
 export const preconditionError = (given: Preconditions): string => {
-  if (!isToken(given.epoch)) return 'invalid work epoch';
+  if (!isHex256(given.epoch)) return 'invalid work epoch';
   if (!isGeneration(given.generation)) return 'invalid cluster lock generation';
   if (given.localError !== '') return boundedText(given.localError);
   if (!isClient(given.client)) return 'invalid client identity';
   const { capability } = given;
   if (capability === null || capability === undefined)
     return 'local filesystem capability is unavailable';
-  if (!isCapability(capability)) return 'filesystem capability input is invalid';
+  if (!isFileSystemCapability(capability)) return 'filesystem capability input is invalid';
   const missing = operationsFor(given.lock).filter((name) => !capability.operations.includes(name));
   if (missing.length > 0)
     return boundedText(`local filesystem operations are not qualified: ${missing.join(', ')}`);
@@ -85,7 +85,7 @@ const changedOptions = (before: string, after: string): string => {
  * Describes how the job's directories differ from those that were probed at startup, or returns ''
  * if they match.
  */
-export const bindingError = (
+export const describeRootMismatch = (
   expected: readonly RootIdentity[],
   observed: readonly RootIdentity[],
 ): string => {
@@ -109,11 +109,11 @@ export const bindingError = (
 };
 
 /** The facts that decide whether the lock is verified. */
-export interface Evidence extends Counts {
+export interface ProofEvidence extends Counts {
   /** Default: flock. */
   readonly lock?: LockKind | undefined;
   readonly capability: Capability | null;
-  readonly members: readonly Member[];
+  readonly members: readonly ProofMember[];
   readonly representatives: readonly number[];
   readonly generation: Generation;
   /**
@@ -122,12 +122,12 @@ export interface Evidence extends Counts {
    */
   readonly holders: readonly number[];
   /** The read methods that returned current data under every lock. */
-  readonly ways: readonly Way[];
+  readonly ways: readonly ReadMethod[];
 }
 
 export const COUNT_NAMES = Object.keys(NO_COUNTS) as readonly (keyof Counts)[];
 
-const membersRefusal = (members: readonly Member[]): string => {
+const validateMembers = (members: readonly ProofMember[]): string => {
   const ranks = new Set<number>();
   for (const { rank, client } of members) {
     if (!Number.isSafeInteger(rank) || rank < 0)
@@ -143,14 +143,14 @@ const membersRefusal = (members: readonly Member[]): string => {
  * Returns why the lock cannot count as verified, or ''. This runs several times per proof while
  * peers are waiting, so it avoids allocations.
  */
-export const verificationRefusal = (evidence: Evidence): string => {
+export const validateProofEvidence = (evidence: ProofEvidence): string => {
   const { capability, members, representatives, generation, holders, ways } = evidence;
   const local = capability?.operations ?? [];
   const isProbed =
     local.includes('advisory_lock_exclusion') && local.includes('advisory_lock_release');
   if (evidence.lock !== 'names' && !isProbed)
     return 'local lock exclusion and release are not both proved';
-  const refusal = membersRefusal(members);
+  const refusal = validateMembers(members);
   if (refusal !== '') return refusal;
   const topology = topologyOf(members.toSorted((left, right) => left.rank - right.rank));
   if (topology.representatives.length < 2) return 'fewer than two clients';
@@ -162,13 +162,13 @@ export const verificationRefusal = (evidence: Evidence): string => {
   for (const name of COUNT_NAMES)
     if (evidence[name] !== expected[name])
       return `${name} is ${evidence[name]} instead of ${expected[name]}`;
-  if (ways.length === 0 || !ways.every((way) => WAYS.includes(way)))
+  if (ways.length === 0 || !ways.every((way) => READ_METHODS.includes(way)))
     return 'no way of reading was current under the lock';
   return '';
 };
 
 /** What a clean result proved, and by which means. A failed result has 'none'. */
-export type Scope = 'same-client-v1' | 'cross-client-files-v1' | 'none';
+export type ProofScope = 'same-client-v1' | 'cross-client-files-v1' | 'none';
 
 export interface PhaseTime {
   readonly phase: string;
@@ -189,10 +189,10 @@ export interface WriteDelay {
  * The result of a proof. It has one of three forms: clean and verified; clean and unverified,
  * because there is only one client; or not clean, with the error and the counts reached.
  */
-export interface ProofResult extends Evidence, ResultFacts {
+export interface ProofResult extends ProofEvidence, ResultFacts {
   readonly clean: boolean;
   readonly verified: boolean;
-  readonly scope: Scope;
+  readonly scope: ProofScope;
   readonly clients: number;
   /** True if any member's identity was injected, in which case the result describes a test. */
   readonly syntheticTopology: boolean;
@@ -223,8 +223,8 @@ export const verifiedResult = (
     readonly topology: Topology;
     readonly holders: readonly number[];
     readonly counts: Counts;
-    readonly ways: readonly Way[];
-    readonly transcript: Token;
+    readonly ways: readonly ReadMethod[];
+    readonly transcript: Hex256;
   },
 ): ProofResult => {
   const result: ProofResult = {
@@ -240,10 +240,10 @@ export const verifiedResult = (
     error: '',
   };
   check(
-    verificationRefusal(result) === '',
+    validateProofEvidence(result) === '',
     'only evidence that passed the gate is called verified',
   );
-  check(isToken(proof.transcript), 'a proof has a transcript');
+  check(isHex256(proof.transcript), 'a proof has a transcript');
   return result;
 };
 
@@ -268,10 +268,10 @@ export const failedResult = (
   facts: ResultFacts,
   failure: {
     readonly error: string;
-    readonly members?: readonly Member[];
+    readonly members?: readonly ProofMember[];
     readonly holders?: readonly number[];
     readonly counts?: Counts;
-    readonly ways?: readonly Way[];
+    readonly ways?: readonly ReadMethod[];
   },
 ): ProofResult => ({
   ...facts,

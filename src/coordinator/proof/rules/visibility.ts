@@ -17,7 +17,7 @@ import {
 } from '../../../base/records/generated/payload-visibility.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
-import type { Admission } from './phases.ts';
+import type { PhaseEvaluation } from './phases.ts';
 
 /**
  * In the order of measurement. The kind that lists the directory is last, because a listing
@@ -88,11 +88,11 @@ const isMessageOf = (payload: unknown, rank: number): payload is PayloadVisibili
   isPayloadVisibility(payload) && payload.rank === rank;
 
 /** Applies the messages of a step, given in rank order. */
-export const admitVisibility = (
+export const applyVisibilityStep = (
   progress: VisibilityProgress,
   step: VisibilityStep,
   payloads: readonly unknown[],
-): Admission<{ readonly progress: VisibilityProgress }> => {
+): PhaseEvaluation<{ readonly progress: VisibilityProgress }> => {
   const messages = payloads.every(isMessageOf) ? payloads : null;
   const writerMessage = messages?.[step.writer];
   if (messages === null || writerMessage === undefined)

@@ -10,7 +10,7 @@ import { isCallOutboxSession } from '../../../base/records/generated/call-outbox
 import { recoverOutbox } from '../rules/requester/outbox.ts';
 import { describeCall } from './mail.ts';
 import type { CallLife } from '../../../base/records/generated/call-life.ts';
-import { recover, type Recovery } from '../rules/replier/recovery.ts';
+import { recover, type JournalRecovery } from '../rules/replier/recovery.ts';
 import { readSegment } from '../rules/segment.ts';
 import type { CallTable, SessionEntry } from '../rules/replier/table.ts';
 import { U32_MAX } from '../rules/sequence.ts';
@@ -26,7 +26,7 @@ import {
 import { plural } from '../../../base/strings/words.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 
-export const describeLife = (life: CallLife, context: InspectContext): Description => {
+export const describeJournalGeneration = (life: CallLife, context: InspectContext): Description => {
   const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
     headline: `number ${life.life} of the writer of this journal`,
@@ -39,12 +39,12 @@ const SESSIONS_SHOWN = 16;
 
 const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   const used = slots.filter(({ state }) => state !== 'free');
-  const keptBytes = slots.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
+  const cachedBytes = slots.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
   const states = used.length === 0 ? 'none used' : tally(used.map(({ state }) => state));
   return fact(
     'session',
     `${record.session} of ${record.requester}: ${plural(slots.length, 'slot')} (${states}), ` +
-      `${plural(keptBytes, 'byte')} of replies kept${record.dead ? ', answers retries only' : ''}`,
+      `${plural(cachedBytes, 'byte')} of replies kept${record.dead ? ', answers retries only' : ''}`,
   );
 };
 
@@ -70,7 +70,7 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
   ];
 };
 
-const recoveryFindings = (recovery: Recovery): string[] => {
+const recoveryFindings = (recovery: JournalRecovery): string[] => {
   if (recovery.kind === 'refused') return [`a replier would not start from it: ${recovery.reason}`];
   const { damaged, lostSessions, lostClients } = recovery.report;
   return [

@@ -9,8 +9,8 @@ import {
   PROCEDURE_STEPS,
   PROGRAM,
   PROGRAM_VERSION,
-  openCall,
-  openReply,
+  parseSealedCall,
+  parseSealedReply,
   parseMailName,
   workDigestOf,
   isSameAddress,
@@ -19,7 +19,7 @@ import {
   type Reply,
   type SlotAddress,
 } from '../rules/envelope.ts';
-import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
+import { isVerified, parseCredential, VERIFIER } from '../rules/authentication.ts';
 import { envelopeText, type MailAnnouncement } from '../rules/announcements.ts';
 import { announcedBulletin } from '../rules/bulletin.ts';
 import { announcedPairs } from '../rules/callers.ts';
@@ -77,7 +77,7 @@ const nameFindings = (context: InspectContext, address: SlotAddress | null): str
 };
 
 const workFindings = (call: Call): string[] => {
-  const named = principalOf(call.credential);
+  const named = parseCredential(call.credential);
   if (!named.ok) return [];
   return workDigestOf(call, named.principal) === call.workDigest
     ? []
@@ -124,7 +124,7 @@ const shortAddress = ({ session, slot, sequence }: SlotAddress): string =>
 
 export const describeCall = (call: Call, context: InspectContext): Description => {
   const header = headerOf(call);
-  const named = principalOf(call.credential);
+  const named = parseCredential(call.credential);
   const where = header === null ? 'outside a session' : shortAddress(header);
   return {
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
@@ -160,7 +160,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
 const bodyOf = ({ body }: Reply): ReplyBody | null => (isReplyBody(body) ? body : null);
 
 /** The outcome of the call, starting with "refused" or "answered". */
-const verdictOf = (reply: Reply): string => {
+const describeOutcome = (reply: Reply): string => {
   const { denied, accepted, header } = reply;
   if (denied !== null)
     return denied.status === REJECT.AUTH_ERROR
@@ -190,7 +190,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
   const body = bodyOf(reply);
   const where = header === null ? '' : ` (${shortAddress(header)})`;
   return {
-    headline: `${reply.from} to ${reply.to}, ${verdictOf(reply)}${where}`,
+    headline: `${reply.from} to ${reply.to}, ${describeOutcome(reply)}${where}`,
     facts: [
       fact('job', reply.epoch),
       header &&
@@ -250,14 +250,14 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
   const within = { ...context, name };
   const description =
     kind === 'call'
-      ? describeOpened(openCall(text), describeCall, within)
-      : describeOpened(openReply(text), describeReply, within);
+      ? describeOpened(parseSealedCall(text), describeCall, within)
+      : describeOpened(parseSealedReply(text), describeReply, within);
   if (typeof description === 'string')
     return fact('rings', `${head}, inside but damaged: ${description}`);
-  const faults = (description.findings ?? [])
+  const problems = (description.findings ?? [])
     .map((finding) => `; DOES NOT HOLD: ${finding}`)
     .join('');
-  return fact('rings', `${head}: ${description.headline}${faults}`);
+  return fact('rings', `${head}: ${description.headline}${problems}`);
 };
 
 export const announcementFacts = (

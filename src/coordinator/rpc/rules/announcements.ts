@@ -13,7 +13,7 @@ import {
   type MailAnnouncement,
 } from '../../../base/records/generated/mail-announcement.ts';
 import type { EnvelopeText } from '../../../base/ports/mail.ts';
-import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
+import { parseJson, tryStringifyJson } from '../../../base/strings/json.ts';
 
 export type { MailAnnouncement };
 
@@ -58,7 +58,7 @@ const entryBytes = (mail: WaitingMail, envelopeBytes: number): number =>
 export const isCanonicalObject = (text: string): boolean => {
   const value = parseJson(text);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return jsonTextOf(value) === text;
+  return tryStringifyJson(value) === text;
 };
 
 /** Re-encodes an envelope that was parsed as part of a frame. */

@@ -9,7 +9,7 @@
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
-import type { Call, OpenedCall, OpenedReply, Principal } from './envelope.ts';
+import type { Call, UnsealedCall, UnsealedReply, Principal } from './envelope.ts';
 import { AUTH, type AuthStatus } from './status.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import type { Bulletin } from '../../../base/records/generated/bulletin.ts';
@@ -26,9 +26,9 @@ export const VERIFIER = { NONE: 0, HMAC: 0x2002_0001 } as const;
 export const CREDENTIAL_BYTES_MAX = 400;
 
 export type Credential = Call['credential'];
-export type Verifier = Call['verifier'];
+export type CallVerifier = Call['verifier'];
 
-export const NO_VERIFIER: Verifier = { flavor: VERIFIER.NONE, body: '' };
+export const NO_VERIFIER: CallVerifier = { flavor: VERIFIER.NONE, body: '' };
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,127}$/;
 const MACHINE = /^[^\0]{0,255}$/u;
@@ -79,7 +79,7 @@ export type Authenticated =
 const refused = (status: AuthStatus): Authenticated => ({ ok: false, status });
 
 /** Validates a credential and returns the principal that it names. */
-export const principalOf = (credential: Credential): Authenticated => {
+export const parseCredential = (credential: Credential): Authenticated => {
   const { flavor, body } = credential;
   if (flavor === CREDENTIAL.NONE) return refused(AUTH.BADCRED);
   if (Buffer.byteLength(JSON.stringify(body)) > CREDENTIAL_BYTES_MAX) return refused(AUTH.BADCRED);
@@ -99,7 +99,7 @@ export const mayUse = (principal: Principal, endpoint: string): boolean =>
 
 const DOMAIN = 'flockstep-call-verifier-v1\0';
 
-type Envelope = OpenedCall | OpenedReply | Bulletin;
+type Envelope = UnsealedCall | UnsealedReply | Bulletin;
 
 /** The HMAC of the envelope without the fields that are computed last: verifier and digest. */
 const macOf = (envelope: Envelope, key: Uint8Array): Buffer => {
@@ -112,7 +112,7 @@ const macOf = (envelope: Envelope, key: Uint8Array): Buffer => {
 };
 
 /** Returns the envelope with its verifier filled in. The order of its fields is unchanged. */
-export const signed = <E extends Envelope>(envelope: E, key: ClusterKey): E => ({
+export const signEnvelope = <E extends Envelope>(envelope: E, key: ClusterKey): E => ({
   ...envelope,
   verifier:
     key === null
@@ -135,10 +135,10 @@ export const isVerified = (envelope: Envelope, key: ClusterKey): boolean => {
  * that order, and stops at the first failure [P-242].
  */
 export const authenticate = (
-  call: OpenedCall,
+  call: UnsealedCall,
   { endpoint, key }: { readonly endpoint: string; readonly key: ClusterKey },
 ): Authenticated => {
-  const named = principalOf(call.credential);
+  const named = parseCredential(call.credential);
   if (!named.ok) return named;
   if (!isVerified(call, key)) return refused(AUTH.BADVERF);
   return mayUse(named.principal, endpoint) ? named : refused(AUTH.TOOWEAK);

@@ -6,7 +6,7 @@
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { isBulletin, type Bulletin } from '../../../base/records/generated/bulletin.ts';
 import { readAnnouncements, type MailAnnouncement } from './announcements.ts';
-import { isVerified, NO_VERIFIER, signed } from './authentication.ts';
+import { isVerified, NO_VERIFIER, signEnvelope } from './authentication.ts';
 
 const ENDPOINT = 'group';
 
@@ -26,7 +26,7 @@ export const announcementOfBulletin = (
     peer: ENDPOINT,
     kind: 'reply',
     name: `${from}.${number}`,
-    envelope: signed(bulletin, key),
+    envelope: signEnvelope(bulletin, key),
   };
 };
 
@@ -38,7 +38,7 @@ export const announcedBulletin = (calls: unknown): MailAnnouncement | null =>
  * Returns the bulletin's body, or null unless it matches its schema and was signed by the member
  * `from`.
  */
-export const bodyOf = (
+export const verifiedBulletinBody = (
   { envelope }: MailAnnouncement,
   from: string,
   key: ClusterKey,

@@ -6,16 +6,16 @@
  * The seal only detects corruption. For authenticity, see authentication.ts.
  */
 import { hash } from 'node:crypto';
-import { openText, sealText, type Opened } from '../../../base/records/envelope.ts';
+import { parseSealedRecord, sealText, type Opened } from '../../../base/records/envelope.ts';
 import { CALL, type Call } from '../../../base/records/generated/call.ts';
 import { REPLY, type Reply } from '../../../base/records/generated/reply.ts';
 import { isReplyBody, type ReplyBody } from '../../../base/records/generated/reply-body.ts';
-import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
+import { parseJson, tryStringifyJson } from '../../../base/strings/json.ts';
 
 export type { Call, Reply, ReplyBody };
 /** Envelopes without their digest, which sealing adds. */
-export type OpenedCall = Omit<Call, 'digest'>;
-export type OpenedReply = Omit<Reply, 'digest'>;
+export type UnsealedCall = Omit<Call, 'digest'>;
+export type UnsealedReply = Omit<Reply, 'digest'>;
 export type CallStep = Call['steps'][number];
 export type StepResult = ReplyBody['results'][number];
 export type ReplyHeader = NonNullable<Reply['header']>;
@@ -70,10 +70,10 @@ export const workDigestOf = (
 export const sealCall = (body: Omit<Call, 'digest'>): string => sealText(body);
 export const sealReply = (body: Omit<Reply, 'digest'>): string => sealText(body);
 
-export const openCall = (text: string, source?: object): Opened<Call> =>
-  openText(text, CALL, source);
-export const openReply = (text: string, source?: object): Opened<Reply> =>
-  openText(text, REPLY, source);
+export const parseSealedCall = (text: string, source?: object): Opened<Call> =>
+  parseSealedRecord(text, CALL, source);
+export const parseSealedReply = (text: string, source?: object): Opened<Reply> =>
+  parseSealedRecord(text, REPLY, source);
 
 /** Serializes a reply's body for the reply cache. */
 export const bodyText = (body: ReplyBody): string => JSON.stringify(body);
@@ -82,9 +82,9 @@ export const bodyText = (body: ReplyBody): string => JSON.stringify(body);
  * Parses a cached body. Returns null if it is invalid, so that a damaged journal cannot produce a
  * reply.
  */
-export const openBody = (text: string): ReplyBody | null => {
+export const parseReplyBody = (text: string): ReplyBody | null => {
   const value = parseJson(text);
-  return isReplyBody(value) && jsonTextOf(value) === text ? value : null;
+  return isReplyBody(value) && tryStringifyJson(value) === text ? value : null;
 };
 
 // --- Message names ---

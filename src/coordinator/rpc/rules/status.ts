@@ -43,7 +43,7 @@ export const STATUS = {
   REFUSED_BY_PROCEDURE: 20001,
 } as const;
 
-export type Status = (typeof STATUS)[keyof typeof STATUS];
+export type RpcStatus = (typeof STATUS)[keyof typeof STATUS];
 
 /** RFC 5531 accept_stat: the outcome of an accepted call. */
 export const ACCEPT = {

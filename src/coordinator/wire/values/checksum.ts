@@ -12,7 +12,7 @@ interface Checksums {
   readonly sha256?: string;
 }
 
-export interface Verifier {
+export interface ChecksumVerifier {
   update(part: Uint8Array): void;
   /** Throws E_RECORD unless the parts match the sender's checksum. */
   finish(): void;
@@ -28,7 +28,7 @@ export const extendCrc32 = (sum: number, part: Uint8Array): number =>
 /**
  * If both checksums are given, verifies only the cheaper CRC-32. `path` is for the error message.
  */
-export const createVerifier = (path: string, expected: Checksums): Verifier => {
+export const createVerifier = (path: string, expected: Checksums): ChecksumVerifier => {
   const hash = expected.crc32 === undefined ? createHash('sha256') : null;
   let sum = 0;
   return {

@@ -165,12 +165,14 @@ const textWithIntegers = (json: unknown): string => {
 };
 
 /** `JSON.stringify` is faster, but cannot write a `bigint`. */
-export const jsonTextOf = ({ json, marks }: Parts): string =>
+export const stringifyParts = ({ json, marks }: Parts): string =>
   marks.some(({ type }) => type === 'integer') ? textWithIntegers(json) : JSON.stringify(json);
 
 const headerOf = (parts: Parts): Buffer => {
   try {
-    return Buffer.from(`{"value":${jsonTextOf(parts)},"marks":${JSON.stringify(parts.marks)}}\n`);
+    return Buffer.from(
+      `{"value":${stringifyParts(parts)},"marks":${JSON.stringify(parts.marks)}}\n`,
+    );
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new FlockstepError('E_BUDGET', 'the value has too much JSON: use typed arrays');

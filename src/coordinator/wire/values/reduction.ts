@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { compileFunction } from 'node:vm';
 import { callForeign } from '../../../base/errors/expected-failures.ts';
-import { ignoreRefusal } from '../wait.ts';
+import { ignoreRequestFailure } from '../wait.ts';
 import { NdArray } from './nd-array.ts';
 import type { LineValue, Transfer } from './transfer.ts';
 
@@ -64,10 +64,10 @@ export const reduceInIsolation = <T>(
 ): { readonly result: T } | null => {
   // Among the standard globals, only `Math.random` would give each member a different result.
   if (/\brandom\b/.test(String(reducer))) return null;
-  let hasAsked = false;
+  let usesOuterVariable = false;
   // Also set a flag, because the reducer may catch the error.
   const refuse = (): never => {
-    hasAsked = true;
+    usesOuterVariable = true;
     throw new ReferenceError('the reducer uses a variable of its program');
   };
   const program = new Proxy({}, { has: refuse, get: refuse, set: refuse });
@@ -81,14 +81,14 @@ export const reduceInIsolation = <T>(
     ) => Reducer<T>;
     return reduce(values, bind(...Object.values(STANDARD_NAMES)));
   });
-  return 'value' in outcome && !hasAsked ? { result: outcome.value } : null;
+  return 'value' in outcome && !usesOuterVariable ? { result: outcome.value } : null;
 };
 
 /**
  * Prepares rank 0's result for the other members. Returns null if sending would change the value,
  * or if it cannot be written.
  */
-export const sharedResult = async (
+export const prepareSharedResult = async (
   result: unknown,
   transfer: Transfer,
 ): Promise<LineValue | null> => {
@@ -96,7 +96,7 @@ export const sharedResult = async (
     const copy = transfer.copy(result);
     return isDeepStrictEqual(copy, result) ? await transfer.prepare(copy)() : null;
   } catch (error) {
-    ignoreRefusal(error);
+    ignoreRequestFailure(error);
     return null;
   }
 };

@@ -1,14 +1,14 @@
 /** Builds the elements of the page. Strings always become text nodes, never markup. */
 import { printable } from '../../../base/strings/words.ts';
 
-export type Child = Node | string | number;
-export type Attributes = Readonly<Record<string, string | number | boolean>>;
+export type ElementChild = Node | string | number;
+export type ElementAttributes = Readonly<Record<string, string | number | boolean>>;
 
 /** A false attribute is omitted; a true one is set without a value. */
 export const el = <K extends keyof HTMLElementTagNameMap>(
   tag: K,
-  attributes: Attributes = {},
-  ...children: readonly Child[]
+  attributes: ElementAttributes = {},
+  ...children: readonly ElementChild[]
 ): HTMLElementTagNameMap[K] => {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes))
@@ -19,7 +19,7 @@ export const el = <K extends keyof HTMLElementTagNameMap>(
   return element;
 };
 
-export const button = (text: string, press: () => void, attributes: Attributes = {}) => {
+export const button = (text: string, press: () => void, attributes: ElementAttributes = {}) => {
   const element = el('button', { type: 'button', ...attributes }, text);
   element.addEventListener('click', press);
   return element;
@@ -36,7 +36,7 @@ export interface TableColumn {
   readonly isMinor?: boolean;
 }
 
-const classOf = ({ isNumber, isNarrow, isMinor }: Partial<TableColumn> = {}): Attributes => {
+const classOf = ({ isNumber, isNarrow, isMinor }: Partial<TableColumn> = {}): ElementAttributes => {
   const words = [isNumber && 'number', isNarrow && 'narrow', isMinor && 'minor'].filter(Boolean);
   return { class: words.length > 0 && words.join(' ') };
 };
@@ -44,12 +44,12 @@ const classOf = ({ isNumber, isNarrow, isMinor }: Partial<TableColumn> = {}): At
 export const table = (
   caption: string,
   columns: readonly TableColumn[],
-  rows: readonly (readonly Child[])[],
+  rows: readonly (readonly ElementChild[])[],
 ): HTMLElement => {
   const titles = columns.map((column) =>
     el('th', { scope: 'col', ...classOf(column) }, column.title),
   );
-  const rowOf = (cells: readonly Child[]): HTMLElement =>
+  const rowOf = (cells: readonly ElementChild[]): HTMLElement =>
     el('tr', {}, ...cells.map((cell, index) => el('td', classOf(columns[index]), cell)));
   const parts = [
     el('caption', { class: 'unseen' }, caption),
@@ -65,7 +65,7 @@ const ROWS_SHOWN = 12;
 export const longTable = (
   caption: string,
   columns: readonly TableColumn[],
-  rows: readonly (readonly Child[])[],
+  rows: readonly (readonly ElementChild[])[],
 ): HTMLElement[] => {
   const first = table(caption, columns, rows.slice(0, ROWS_SHOWN));
   if (rows.length <= ROWS_SHOWN) return [first];
@@ -80,14 +80,14 @@ export const longTable = (
 export const asTable = (
   caption: string,
   titles: readonly string[],
-  rows: readonly (readonly Child[])[],
+  rows: readonly (readonly ElementChild[])[],
 ): HTMLElement => {
   const columns = titles.map((title, index) => ({ title, isNumber: index > 0 }));
   return el('details', {}, el('summary', {}, 'As a table'), table(caption, columns, rows));
 };
 
 /** A stacked bar; each `part` is a fraction of 1. It is decorative: the numbers are beside it. */
-export const bar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {
+export const stackedBar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {
   const element = el('span', { class: 'bar', 'aria-hidden': 'true' });
   for (const { part, kind } of parts) {
     if (part <= 0) continue;
@@ -98,7 +98,11 @@ export const bar = (parts: readonly { readonly part: number; readonly kind: stri
   return element;
 };
 
-export const section = (id: string, title: string, ...children: readonly Child[]): HTMLElement =>
+export const section = (
+  id: string,
+  title: string,
+  ...children: readonly ElementChild[]
+): HTMLElement =>
   el(
     'section',
     { id, 'aria-labelledby': `${id}-title` },

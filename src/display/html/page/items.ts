@@ -6,9 +6,9 @@ import { shortNumber } from '../../../base/strings/numbers.ts';
 import { printable, shellWords, sizeText } from '../../../base/strings/words.ts';
 import type { ITEM_HEADINGS, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
-import { EVERYTHING, Selection, type Filter, type Order, type SortKey } from '../selection.ts';
-import { button, el, section, type Child } from './dom.ts';
-import { momentText, timeText } from '../../text/time.ts';
+import { EVERYTHING, Selection, type Filter, type SortOrder, type SortKey } from '../selection.ts';
+import { button, el, section, type ElementChild } from './dom.ts';
+import { momentText, formatCompactDuration } from '../../text/time.ts';
 
 const ROW_PX = 28;
 /** Extra height, so that a horizontal scroll bar does not hide the last row. */
@@ -52,7 +52,7 @@ const widthFor = (texts: readonly string[], most: number): number =>
   );
 
 /** Returns a cell formatter for a numeric column. Unknown (negative) values become empty cells. */
-const known =
+const numberCells =
   (numbers: readonly number[], text: (value: number) => string) =>
   (item: number): string => {
     const value = numbers[item] ?? -1;
@@ -60,7 +60,7 @@ const known =
   };
 
 const indexed = (indexes: readonly number[], texts: readonly string[]): Column['text'] =>
-  known(indexes, (at) => texts[at] ?? '');
+  numberCells(indexes, (at) => texts[at] ?? '');
 
 const column = (
   title: (typeof ITEM_HEADINGS)[number],
@@ -78,9 +78,9 @@ const columnsOf = (data: ReportData): Column[] => {
   const { items, hosts, outcomes, lines, causes } = data;
   const lastLine = (item: number): string =>
     lines[items.line[item] ?? -1] || (causes[items.cause[item] ?? -1]?.text ?? '');
-  const began = known(items.start, (since) => momentText(data.from + since));
+  const began = numberCells(items.start, (since) => momentText(data.from + since));
   const usage = [
-    { title: 'cpu time', key: 'cpu', text: timeText },
+    { title: 'cpu time', key: 'cpu', text: formatCompactDuration },
     {
       title: 'peak memory',
       key: 'memory',
@@ -111,14 +111,14 @@ const columnsOf = (data: ReportData): Column[] => {
       text: indexed(value, values),
     })),
     column('exit', 'outcome', 'exit minor', indexed(items.outcome, outcomes)),
-    column('took', 'took', 'number', known(items.took, timeText)),
-    column('tries', 'attempts', 'number tries minor', known(items.attempts, String)),
+    column('took', 'took', 'number', numberCells(items.took, formatCompactDuration)),
+    column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
     column('host', 'host', 'host minor', indexed(items.host, hosts)),
     column('began', 'start', 'began minor', began),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>
-        column(title, key, 'number usage minor', known(items[key], text)),
+        column(title, key, 'number usage minor', numberCells(items[key], text)),
       ),
   ];
 };
@@ -130,13 +130,13 @@ const columnsOf = (data: ReportData): Column[] => {
 const cellOf = (text: string, className: string): string =>
   (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
 
-export class ItemTable {
+export class ItemTableView {
   readonly element: HTMLElement;
   private readonly data: ReportData;
   private readonly columns: readonly Column[];
   private readonly selection: Selection;
   private filter = EVERYTHING;
-  private order: Order = { key: 'input', isDescending: false };
+  private order: SortOrder = { key: 'input', isDescending: false };
   private rows: Uint32Array;
   private chosen: number | null = null;
   private isPrinted = false;
@@ -187,10 +187,10 @@ export class ItemTable {
       this.pane,
       this.details,
     );
-    this.search.addEventListener('input', () => this.narrow({ text: this.search.value }));
-    this.status.addEventListener('change', () => this.narrow({ status: this.status.value }));
+    this.search.addEventListener('input', () => this.updateFilter({ text: this.search.value }));
+    this.status.addEventListener('change', () => this.updateFilter({ status: this.status.value }));
     this.pane.addEventListener('scroll', () => this.draw(), { passive: true });
-    this.table.addEventListener('keydown', (event) => this.press(event));
+    this.table.addEventListener('keydown', (event) => this.handleKey(event));
     this.body.addEventListener('click', (event) => this.click(event));
     addEventListener('beforeprint', () => this.print(true));
     addEventListener('afterprint', () => this.print(false));
@@ -219,7 +219,7 @@ export class ItemTable {
   only(part: Partial<Filter>): void {
     this.search.value = '';
     this.status.value = '';
-    this.narrow({ ...EVERYTHING, ...part });
+    this.updateFilter({ ...EVERYTHING, ...part });
     this.element.scrollIntoView();
     this.table.focus({ preventScroll: true });
   }
@@ -231,11 +231,11 @@ export class ItemTable {
     this.element.scrollIntoView();
   }
 
-  private narrow(part: Partial<Filter>): void {
+  private updateFilter(part: Partial<Filter>): void {
     this.filter = { ...this.filter, ...part };
     const { cause, host } = this.filter;
     const chip = (text: string, without: Partial<Filter>): HTMLElement =>
-      button(`${text} ×`, () => this.narrow(without), { 'aria-label': `Without ${text}` });
+      button(`${text} ×`, () => this.updateFilter(without), { 'aria-label': `Without ${text}` });
     this.chips.replaceChildren(
       ...(cause === null ? [] : [chip(this.data.causes[cause]?.text ?? '', { cause: null })]),
       ...(host === null ? [] : [chip(this.data.hosts[host] ?? '', { host: null })]),
@@ -364,7 +364,7 @@ export class ItemTable {
     if (row?.dataset['place'] !== undefined) this.choose(Number(row.dataset['place']));
   }
 
-  private press(event: KeyboardEvent): void {
+  private handleKey(event: KeyboardEvent): void {
     if (event.target !== this.table) return;
     const page = Math.floor(this.pane.clientHeight / ROW_PX) - 2;
     const now = this.chosen ?? -1;
@@ -407,7 +407,7 @@ export class ItemTable {
     const cause = this.data.causes[items.cause[item] ?? -1]?.text ?? '';
     const logs = shellWords(['flockstep', 'logs', place, this.data.words[item] ?? name]);
     const isPlain = printable(logs) === logs;
-    const facts: (readonly [string, Child])[] = [
+    const facts: (readonly [string, ElementChild])[] = [
       ...rows,
       ...(cause === '' ? [] : [['cause', cause] as const]),
       ...(isPlain ? [['logs', el('code', {}, logs)] as const] : []),

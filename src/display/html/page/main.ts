@@ -1,16 +1,25 @@
 /** Entry point of the report page: decompresses the embedded data and builds the sections. */
 import { plural } from '../../../base/strings/words.ts';
 import type { ReportData } from '../data.ts';
-import { hostsOf, spansOf, timesOf, totalsOf, type Totals } from '../figures.ts';
+import { hostsOf, spansOf, computeDurationStatistics, totalsOf, type Totals } from '../figures.ts';
 import { countText, headlineOf, hostsText } from '../headline.ts';
 import { coverageSection, progressSection } from './progress.ts';
-import { bar, button, el, longTable, section, table, type Child, type TableColumn } from './dom.ts';
-import { ItemTable } from './items.ts';
+import {
+  stackedBar,
+  button,
+  el,
+  longTable,
+  section,
+  table,
+  type ElementChild,
+  type TableColumn,
+} from './dom.ts';
+import { ItemTableView } from './items.ts';
 import { TimeCharts } from './time-charts.ts';
-import { momentText, timeText, zoneText } from '../../text/time.ts';
+import { momentText, formatCompactDuration, zoneText } from '../../text/time.ts';
 import { timelineSection } from './timeline.ts';
 
-const unpacked = async (packed: string): Promise<ReportData> => {
+const unpackReport = async (packed: string): Promise<ReportData> => {
   const text = atob(packed);
   const bytes = new Uint8Array(text.length);
   for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
@@ -52,22 +61,22 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
         ? []
         : [
             figure(
-              timeText(wallMs),
-              pausedMs > 0 ? `wall time, ${timeText(pausedMs)} idle` : 'wall time',
+              formatCompactDuration(wallMs),
+              pausedMs > 0 ? `wall time, ${formatCompactDuration(pausedMs)} idle` : 'wall time',
             ),
-            figure(timeText(commandMs), 'command time'),
+            figure(formatCompactDuration(commandMs), 'command time'),
             figure(atOnce.toFixed(1), 'at once, mean'),
           ]),
     ),
   ];
 };
 
-const causesSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
+const causesSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
   const { causes } = data;
   if (causes.length === 0) return null;
   const counts = causes.map(() => 0);
   for (const cause of data.items.cause) if (cause >= 0) counts[cause] = (counts[cause] ?? 0) + 1;
-  const rows = causes.map(({ text, item, said }, cause): Child[] => [
+  const rows = causes.map(({ text, item, said }, cause): ElementChild[] => [
     button(countText(counts[cause] ?? 0), () => items.only({ cause }), {
       'aria-label': `Show ${plural(counts[cause] ?? 0, 'item')}`,
     }),
@@ -91,21 +100,21 @@ const causesSection = (data: ReportData, items: ItemTable): HTMLElement | null =
   );
 };
 
-const hostsSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
+const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
   const hosts = hostsOf(data);
   if (hosts.length === 0) return null;
   const most = Math.max(...hosts.map(({ done, failed }) => done + failed), 1);
   const hasRetried = data.retried.item.length > 0;
-  const rows = hosts.map(({ host, done, failed, retried, commandMs }): Child[] => [
+  const rows = hosts.map(({ host, done, failed, retried, commandMs }): ElementChild[] => [
     button(host, () => items.only({ host: data.hosts.indexOf(host) })),
-    bar([
+    stackedBar([
       { part: done / most, kind: 'done' },
       { part: failed / most, kind: 'failed' },
     ]),
     countText(done),
     countText(failed),
     ...(hasRetried ? [countText(retried)] : []),
-    timeText(commandMs),
+    formatCompactDuration(commandMs),
   ]);
   const columns: TableColumn[] = [
     { title: 'host' },
@@ -118,18 +127,18 @@ const hostsSection = (data: ReportData, items: ItemTable): HTMLElement | null =>
   return section('hosts', 'Hosts', ...longTable('Items by host', columns, rows));
 };
 
-const timesSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
-  const times = timesOf(data);
+const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
+  const times = computeDurationStatistics(data);
   if (times.count === 0) return null;
   const most = Math.max(...times.bins.map(({ count }) => count));
-  const bins = times.bins.map(({ fromMs, toMs, count }): Child[] => [
-    `${timeText(fromMs)} to ${timeText(toMs)}`,
-    bar([{ part: count / most, kind: 'busy' }]),
+  const bins = times.bins.map(({ fromMs, toMs, count }): ElementChild[] => [
+    `${formatCompactDuration(fromMs)} to ${formatCompactDuration(toMs)}`,
+    stackedBar([{ part: count / most, kind: 'busy' }]),
     countText(count),
   ]);
-  const slowest = times.slowest.map((item): Child[] => [
+  const slowest = times.slowest.map((item): ElementChild[] => [
     button(data.items.names[item] ?? '', () => items.show(item)),
-    timeText(data.items.took[item] ?? 0),
+    formatCompactDuration(data.items.took[item] ?? 0),
     data.hosts[data.items.host[item] ?? -1] ?? '',
   ]);
   return section(
@@ -138,8 +147,9 @@ const timesSection = (data: ReportData, items: ItemTable): HTMLElement | null =>
     el(
       'p',
       {},
-      `Half of them took at most ${timeText(times.medianMs)}, nine of ten ${timeText(times.p90Ms)}, ` +
-        `99 of 100 ${timeText(times.p99Ms)}; the mean is ${timeText(times.meanMs)}.`,
+      `Half of them took at most ${formatCompactDuration(times.medianMs)}, ` +
+        `nine of ten ${formatCompactDuration(times.p90Ms)}, ` +
+        `99 of 100 ${formatCompactDuration(times.p99Ms)}; the mean is ${formatCompactDuration(times.meanMs)}.`,
     ),
     el(
       'div',
@@ -161,7 +171,7 @@ const timesSection = (data: ReportData, items: ItemTable): HTMLElement | null =>
 const runSection = (data: ReportData): HTMLElement | null => {
   const { commands, machines, proof } = data;
   if (commands.length + machines.length === 0) return null;
-  const rows = machines.map(({ hosts, masters, kernel, mount }): Child[] => [
+  const rows = machines.map(({ hosts, masters, kernel, mount }): ElementChild[] => [
     hostsText(hosts),
     countText(masters),
     mount,
@@ -194,11 +204,11 @@ const runSection = (data: ReportData): HTMLElement | null => {
 const show = (place: HTMLElement, data: ReportData): void => {
   const spans = spansOf(data);
   const totals = totalsOf(data, spans);
-  const items = new ItemTable(data);
-  const isBegun = totals.wallMs > 0;
-  const progress = isBegun ? progressSection(data, spans, totals) : null;
+  const items = new ItemTableView(data);
+  const hasStarted = totals.wallMs > 0;
+  const progress = hasStarted ? progressSection(data, spans, totals) : null;
   const timeline = timelineSection(data, spans, totals.wallMs, (item) => items.show(item));
-  const coverage = isBegun ? coverageSection(data, totals) : null;
+  const coverage = hasStarted ? coverageSection(data, totals) : null;
   const sections = [
     document.getElementById('outdated'),
     document.getElementById('bugs'),
@@ -224,7 +234,7 @@ const place = document.getElementById('report');
 if (packed !== null && place !== null) {
   const text = packed.textContent ?? '';
   packed.remove();
-  unpacked(text).then(
+  unpackReport(text).then(
     (data) => {
       show(place, data);
       document.documentElement.dataset['shown'] = '';

@@ -7,8 +7,8 @@ import { plural, printable } from '../../../base/strings/words.ts';
 import type { JobEvent, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import type { Span } from '../figures.ts';
-import { lanesOf, type HostLanes } from '../lanes.ts';
-import { asTable, el, longTable, section, type Child } from './dom.ts';
+import { assignLanes, type HostLanes } from '../lanes.ts';
+import { asTable, el, longTable, section, type ElementChild } from './dom.ts';
 import {
   axisOf,
   chartBox,
@@ -17,7 +17,7 @@ import {
   type TimeChart,
   type TimeCharts,
 } from './time-charts.ts';
-import { momentText, timeText } from '../../text/time.ts';
+import { momentText, formatCompactDuration } from '../../text/time.ts';
 
 const HEIGHT = 640;
 const LANE_MAX = 12;
@@ -75,7 +75,7 @@ const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Str
 /**
  * An image with one pixel row per lane, to be stretched. One rectangle per span would be too slow.
  */
-const picture = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCanvasElement => {
+const renderLanes = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCanvasElement => {
   const canvas = el('canvas', { width: stretch.width, height: lanes.length });
   const context = canvas.getContext('2d');
   if (context === null) return canvas;
@@ -107,7 +107,7 @@ const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
   const begin = (min ?? 0) * 1000 - from;
   const all = bands.flatMap(({ host }) => host.lanes);
   const stretch = { width: Math.round(bbox.width), at: (time: number) => (time - begin) * scale };
-  const image = picture(all, stretch);
+  const image = renderLanes(all, stretch);
   context.imageSmoothingEnabled = false;
   let row = 0;
   for (const { host, top, lane } of bands)
@@ -147,7 +147,7 @@ const spanAt = (
   return span === undefined || span.end < time ? null : { band, span };
 };
 
-const laneRows = (hosts: readonly HostLanes[], wallMs: number): Child[][] =>
+const laneRows = (hosts: readonly HostLanes[], wallMs: number): ElementChild[][] =>
   hosts.map(({ host, lanes }) => {
     const spans = lanes.flat();
     const busy = spans.reduce((sum, { start, end }) => sum + end - start, 0);
@@ -158,8 +158,8 @@ const laneRows = (hosts: readonly HostLanes[], wallMs: number): Child[][] =>
       host,
       countText(lanes.length),
       countText(spans.length),
-      timeText(first),
-      timeText(last),
+      formatCompactDuration(first),
+      formatCompactDuration(last),
       `${Math.round(share * 100)} %`,
     ];
   });
@@ -203,7 +203,7 @@ const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Point
   const texts = near === undefined ? [] : [near.text];
   if (found !== null) {
     const { band, span } = found;
-    const took = timeText(span.end - span.start);
+    const took = formatCompactDuration(span.end - span.start);
     texts.push(`${data.items.names[span.item]} on ${band.host.host}: ${span.kind}, ${took}`);
   }
   return { span: found?.span ?? null, text: texts.join(' · ') };
@@ -257,7 +257,7 @@ export const timelineSection = (
   wallMs: number,
   choose: (item: number) => void,
 ): { element: HTMLElement; draw: (charts: TimeCharts) => void } | null => {
-  const hosts = lanesOf(data.hosts, spans);
+  const hosts = assignLanes(data.hosts, spans);
   if (hosts.length === 0) return null;
   const bands = bandsOf(hosts);
   const box = chartBox();

@@ -11,29 +11,34 @@ import { plural, shellWords } from '../../../base/strings/words.ts';
 import { fact, tally } from '../../../base/records/inspection.ts';
 import { PIPELINE_STEP } from '../../../base/records/generated/pipeline-step.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
-import { sealed, type Row } from './rows.ts';
+import { sealedRecordRow, type InspectorRow } from './rows.ts';
 
-export const ALLOCATION_ROWS: readonly Row[] = [
-  sealed('submission', SUBMISSION, RECORD_BYTES_MAX, (submission) => ({
+export const ALLOCATION_ROWS: readonly InspectorRow[] = [
+  sealedRecordRow('submission', SUBMISSION, RECORD_BYTES_MAX, (submission) => ({
     headline: `number ${submission.number}: ${submission.system} jobs called ${submission.name}`,
     facts: [
       fact('options', shellWords(submission.options)),
       fact('replacements', `at most ${submission.replacementsMax} of each`),
     ],
   })),
-  sealed('end of an allocation', ALLOCATION_END, RECORD_BYTES_MAX, (end) => ({
+  sealedRecordRow('end of an allocation', ALLOCATION_END, RECORD_BYTES_MAX, (end) => ({
     headline: `exit status ${end.exitCode}${end.code === '' ? '' : `, ${end.code}`}`,
     facts: [fact('cause', end.text), end.batchJob !== '' && fact('batch job', end.batchJob)],
   })),
-  sealed('ticket of a batch job', TICKET, RECORD_BYTES_MAX, ({ number, slot, replaces }) => ({
-    headline: `number ${number}, in slot ${slot}`,
-    facts: replaces === 0 ? [] : [fact('replaces', `ticket ${replaces}`)],
-  })),
-  sealed('nodes wanted', WANTED, RECORD_BYTES_MAX, ({ nodes, options }) => ({
+  sealedRecordRow(
+    'ticket of a batch job',
+    TICKET,
+    RECORD_BYTES_MAX,
+    ({ number, slot, replaces }) => ({
+      headline: `number ${number}, in slot ${slot}`,
+      facts: replaces === 0 ? [] : [fact('replaces', `ticket ${replaces}`)],
+    }),
+  ),
+  sealedRecordRow('nodes wanted', WANTED, RECORD_BYTES_MAX, ({ nodes, options }) => ({
     headline: plural(nodes, 'node'),
     facts: [fact('options', shellWords(options))],
   })),
-  sealed('step of a pipeline', PIPELINE_STEP, RECORD_BYTES_MAX, (record) => {
+  sealedRecordRow('step of a pipeline', PIPELINE_STEP, RECORD_BYTES_MAX, (record) => {
     const { from, with: shared = [], end } = record;
     return {
       headline: `reads ${plural(from.length, 'job')}`,
@@ -46,7 +51,7 @@ export const ALLOCATION_ROWS: readonly Row[] = [
       ],
     };
   }),
-  sealed('queue', QUEUE, RECORD_BYTES_MAX, ({ jobs }) => ({
+  sealedRecordRow('queue', QUEUE, RECORD_BYTES_MAX, ({ jobs }) => ({
     headline: plural(jobs.length, 'batch job'),
     facts: jobs.length === 0 ? [] : [fact('states', tally(jobs.map(({ state }) => state)))],
   })),

@@ -7,7 +7,7 @@
  * digest. It may still be incorrect, stale or inconsistent with other records; `verify` checks
  * that.
  */
-import { openText, type RecordKind } from '../../../base/records/envelope.ts';
+import { parseSealedRecord, type RecordKind } from '../../../base/records/envelope.ts';
 import {
   EVIDENCE_BYTES_MAX,
   RECORD_BYTES_MAX,
@@ -19,7 +19,7 @@ import {
   describeCall,
   describeReply,
   describeJournal,
-  describeLife,
+  describeJournalGeneration,
   describeOutbox,
 } from '../../../coordinator/rpc/index.ts';
 import { describeOverview, describeProof, describeRegister, RECORD_ROWS } from './records.ts';
@@ -33,7 +33,7 @@ import {
   describeSnapshot,
   describeLogIndex,
   describeNotes,
-  textOf,
+  decodeFileText,
 } from './plain.ts';
 import {
   fact,
@@ -53,7 +53,7 @@ import { CALL_SNAPSHOT } from '../../../base/records/generated/call-snapshot.ts'
 import { SNAPSHOT } from '../../../base/records/generated/snapshot.ts';
 import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { INSPECT_BYTES_MAX, rowOf, sealed, type Row } from './rows.ts';
+import { INSPECT_BYTES_MAX, inspectorRow, sealedRecordRow, type InspectorRow } from './rows.ts';
 
 export interface Inspection
   extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
@@ -73,13 +73,17 @@ export interface Inspection
  * Defines the entry for an RPC call or reply. The final newline is optional, because these messages
  * have none when embedded in a register (a master's state file).
  */
-const mail = <T extends { digest: string }>(
+const rpcMessageRow = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,
   describe: Describe<T>,
-): Row =>
-  rowOf(kind, [record.schema], (bytes, context) =>
-    describeOpened(openText(textOf(bytes).replace(/\n$/, ''), record), describe, context),
+): InspectorRow =>
+  inspectorRow(kind, [record.schema], (bytes, context) =>
+    describeOpened(
+      parseSealedRecord(decodeFileText(bytes).replace(/\n$/, ''), record),
+      describe,
+      context,
+    ),
   );
 
 const FRAMES: readonly string[] = readableVersions(FRAME);
@@ -87,26 +91,31 @@ const OUTBOX_LINES = ['session', 'posted', 'settled'].map(
   (line) => `flockstep-call-outbox-${line}-v1`,
 );
 
-const KINDS: readonly Row[] = [
+const KINDS: readonly InspectorRow[] = [
   ...RECORD_ROWS,
   ...ALLOCATION_ROWS,
-  mail('call', CALL, describeCall),
-  mail('reply', REPLY, describeReply),
-  rowOf('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
-  rowOf('overview', readableVersions(OVERVIEW), describeOverview),
-  rowOf('register of a proof', [PROOF.schema], describeProof),
-  sealed('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeLife),
+  rpcMessageRow('call', CALL, describeCall),
+  rpcMessageRow('reply', REPLY, describeReply),
+  inspectorRow('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
+  inspectorRow('overview', readableVersions(OVERVIEW), describeOverview),
+  inspectorRow('register of a proof', [PROOF.schema], describeProof),
+  sealedRecordRow('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeJournalGeneration),
   // A segment of the RPC journal is identified by the schema of its first line.
-  rowOf('journal', [CALL_COMMIT.schema, CALL_SNAPSHOT.schema], describeJournal, INSPECT_BYTES_MAX),
-  rowOf('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
-  rowOf('mark', ['flockstep-directory-v1'], describeMarker),
-  rowOf('state of a member', ['flockstep-member-state-v1'], describeMemberState),
-  rowOf('ranks of an MPI program', ['flockstep-mpi-ranks-v1'], describeMpiRanks),
-  rowOf('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
-  rowOf('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
-  rowOf('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
-  rowOf('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
-  rowOf('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
+  inspectorRow(
+    'journal',
+    [CALL_COMMIT.schema, CALL_SNAPSHOT.schema],
+    describeJournal,
+    INSPECT_BYTES_MAX,
+  ),
+  inspectorRow('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
+  inspectorRow('mark', ['flockstep-directory-v1'], describeMarker),
+  inspectorRow('state of a member', ['flockstep-member-state-v1'], describeMemberState),
+  inspectorRow('ranks of an MPI program', ['flockstep-mpi-ranks-v1'], describeMpiRanks),
+  inspectorRow('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
+  inspectorRow('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
+  inspectorRow('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
+  inspectorRow('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
+  inspectorRow('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
 ];
 
 const ROWS = new Map(KINDS.flatMap((kind) => kind.schemas.map((schema) => [schema, kind])));
@@ -123,13 +132,13 @@ const namedSchema = (value: unknown): string | null => {
  * Finds the schema name by matching the start of the file, then by parsing the whole file as JSON,
  * and finally by parsing only its first line.
  */
-export const schemaOf = (bytes: Uint8Array): string | null => {
-  const text = textOf(bytes);
+export const detectSchema = (bytes: Uint8Array): string | null => {
+  const text = decodeFileText(bytes);
   // A register has two lines, and the first may be damaged. The second starts at a page boundary,
   // so it can be found regardless.
   const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
   const second =
-    capacity > 0 ? SCHEMA_FIRST.exec(textOf(bytes.subarray(capacity)))?.[1] : undefined;
+    capacity > 0 ? SCHEMA_FIRST.exec(decodeFileText(bytes.subarray(capacity)))?.[1] : undefined;
   if (second !== undefined && FRAMES.includes(second)) return second;
   const first = SCHEMA_FIRST.exec(text)?.[1];
   if (first !== undefined) return first;
@@ -181,25 +190,25 @@ const described = (
   isOpen: true,
 });
 
-const withoutSchema = (bytes: Uint8Array, context: InspectContext): Inspection => {
+const inspectSchemaless = (bytes: Uint8Array, context: InspectContext): Inspection => {
   const bare = describeSchemaless(bytes, context);
   if (bare !== null) return described(bytes, { record: '', kind: bare.kind }, bare.description);
   if (bytes.length === 0)
     return rejected(bytes, { exitCode: 1 }, 'empty: nothing was ever written');
   if (bytes.length >= 2 * REGISTER_PAGE_BYTES && bytes.every(isPadding)) {
-    const row = ROWS.get(FRAME.schema) as Row;
-    return opened(bytes, FRAME.schema, row, { name: '', clusterKey: null });
+    const row = ROWS.get(FRAME.schema) as InspectorRow;
+    return inspectRecord(bytes, FRAME.schema, row, { name: '', clusterKey: null });
   }
-  const text = textOf(bytes);
+  const text = decodeFileText(bytes);
   if (parseJson(text) === undefined)
     return rejected(bytes, { exitCode: 69 }, 'is not a record: not JSON');
   return rejected(bytes, { exitCode: 69 }, 'is not a record: it has no schema');
 };
 
-const opened = (
+const inspectRecord = (
   bytes: Uint8Array,
   record: string,
-  row: Row,
+  row: InspectorRow,
   context: InspectContext,
 ): Inspection => {
   const { kind } = row;
@@ -220,7 +229,7 @@ const opened = (
 export const inspectSize = (size: number, beginning: Uint8Array): Inspection | null => {
   if (size <= EVIDENCE_BYTES_MAX) return null;
   const file = { length: size };
-  const record = schemaOf(beginning) ?? '';
+  const record = detectSchema(beginning) ?? '';
   const row = ROWS.get(record);
   const { kind = '', bytesMax = EVIDENCE_BYTES_MAX } = row ?? {};
   if (size <= bytesMax) return null;
@@ -231,16 +240,16 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
 };
 
 export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection => {
-  const schema = schemaOf(bytes);
-  if (schema === null) return withoutSchema(bytes, context);
+  const schema = detectSchema(bytes);
+  if (schema === null) return inspectSchemaless(bytes, context);
   const row = ROWS.get(schema);
   if (row === undefined)
     return rejected(bytes, { exitCode: 69, record: schema }, unknownText(schema));
-  return opened(bytes, schema, row, context);
+  return inspectRecord(bytes, schema, row, context);
 };
 
 /** The headline, the aligned facts and the findings. Ends with a newline. */
-export const textInspection = (path: string, inspection: Inspection): string => {
+export const formatInspection = (path: string, inspection: Inspection): string => {
   const { kind, headline, facts, findings, verdict: intact = 'holds' } = inspection;
   const width = Math.max(6, ...facts.map(({ name }) => name.length)) + 2;
   const verdict =

@@ -25,11 +25,11 @@ import {
 import { plural } from '../../../base/strings/words.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 
-export const textOf = (bytes: Uint8Array): string =>
+export const decodeFileText = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
 
 export const describeMarker = (bytes: Uint8Array): Description | string => {
-  const text = textOf(bytes);
+  const text = decodeFileText(bytes);
   const mark = parseJson(text);
   return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
     ? { headline: 'marks its directory as one of flockstep' }
@@ -37,7 +37,7 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
 };
 
 export const describeMemberState = (bytes: Uint8Array): Description | string => {
-  const state = parseJson(textOf(bytes));
+  const state = parseJson(decodeFileText(bytes));
   if (!isMemberState(state)) return 'it does not match its schema';
   const waits = state.waits.map(({ type, name }) => name ?? type).join(', ');
   return {
@@ -47,7 +47,7 @@ export const describeMemberState = (bytes: Uint8Array): Description | string => 
 };
 
 export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
-  const ranks = parseJson(textOf(bytes));
+  const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
     headline: `one of ${plural(ranks.masters, 'master')}`,
@@ -65,7 +65,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
   bytes: Uint8Array,
   is: (value: unknown) => value is T,
 ): { readonly whole: readonly T[] } & Required<Pick<Description, 'facts' | 'findings'>> => {
-  const lines = textOf(bytes).split('\n');
+  const lines = decodeFileText(bytes).split('\n');
   const rest = lines.pop() ?? '';
   const records = lines.map(parseJson);
   const whole = records.filter((record): record is T => is(record));
@@ -88,7 +88,7 @@ export const describeLog = (bytes: Uint8Array): Description => {
 };
 
 export const describeLogIndex = (bytes: Uint8Array): Description => {
-  const lines = textOf(bytes).split('\n').slice(0, -1);
+  const lines = decodeFileText(bytes).split('\n').slice(0, -1);
   const parts = lines.map(parseJson).filter((part) => isLogIndex(part));
   const items = new Set(parts.flatMap((part) => part.items.map(({ item }) => item)));
   const damaged = lines.length - parts.length;
@@ -118,13 +118,13 @@ export const describeSnapshot = (bytes: Uint8Array): Description | string => {
   if (!opened.ok) return opened.reason;
   const { shard, number, since, sha256 } = opened.value;
   const body = Buffer.from(bytes.buffer, bytes.byteOffset + end, bytes.length - end);
-  const isWhole = [TEXT, BINARY].some((form) => {
+  const isIntact = [TEXT, BINARY].some((form) => {
     const sum = createHash('sha256');
     let start = 0;
     while (start < body.length) start = form.read(body, start, sum)?.end ?? Infinity;
     return start === body.length && sum.digest('hex') === sha256;
   });
-  if (!isWhole) return 'its checksum does not match';
+  if (!isIntact) return 'its checksum does not match';
   const what = since === undefined ? 'the items' : 'the changed items';
   return { headline: `${what} of shard ${shard} after ${plural(number, 'transaction')}` };
 };
@@ -149,7 +149,7 @@ export const describeSchemaless = (
   bytes: Uint8Array,
   context: InspectContext,
 ): { readonly kind: string; readonly description: Description } | null => {
-  const text = bytes.length > 4096 ? '' : textOf(bytes);
+  const text = bytes.length > 4096 ? '' : decodeFileText(bytes);
   const identity = CLUSTER_LOCK.exec(text)?.[1];
   if (identity !== undefined) {
     const headline = `of the job whose lock has the identity ${short(identity)}`;
@@ -161,7 +161,7 @@ export const describeSchemaless = (
     return { kind, description: { headline } };
   }
   const [, selection, named] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
-  if (named !== undefined && /^\[[0-9]/.test(textOf(bytes.subarray(0, 2)))) {
+  if (named !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
     const headline = `positions of inputs in selection ${selection}`;
     return {
       kind: 'order of the inputs',
@@ -169,7 +169,7 @@ export const describeSchemaless = (
     };
   }
   const digest = /^([0-9a-f]{64})\.json$/.exec(context.name)?.[1];
-  const value = digest === undefined ? undefined : parseJson(textOf(bytes));
+  const value = digest === undefined ? undefined : parseJson(decodeFileText(bytes));
   if (!Array.isArray(value)) return null;
   const names = value.map((payload: unknown) =>
     typeof payload === 'object' && payload !== null && 'schema' in payload

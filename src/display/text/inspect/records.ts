@@ -9,9 +9,9 @@ import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
 import { verifyEvidence } from '../../../coordinator/proof/rules/evidence.ts';
 import {
   capacityOf,
-  choose,
+  chooseNewestLine,
   decodeLine,
-  latestIn,
+  parseLatestRecord,
 } from '../../../coordinator/members/rules/register.ts';
 import type { LineReading } from '../../../base/ports/directory.ts';
 import {
@@ -37,7 +37,7 @@ import { NONCE } from '../../../base/records/generated/nonce.ts';
 import { DECLARED_OUTPUT } from '../../../base/records/generated/declared-output.ts';
 import { PROOF_DELAYS } from '../../../base/records/generated/proof-delays.ts';
 import { type Result, RESULT, RESULT_BYTES_MAX } from '../../../base/records/result.ts';
-import { viewFault } from '../../../coordinator/members/rules/view.ts';
+import { validateView } from '../../../coordinator/members/rules/view.ts';
 import { announcementFacts } from '../../../coordinator/rpc/index.ts';
 import {
   fact,
@@ -61,7 +61,7 @@ import {
   TRANSACTION_BYTES_MAX,
   EVIDENCE_BYTES_MAX,
 } from '../../../base/records/limits.ts';
-import { INSPECT_BYTES_MAX, sealed, type Row } from './rows.ts';
+import { INSPECT_BYTES_MAX, sealedRecordRow, type InspectorRow } from './rows.ts';
 import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 
 const rankText = (rank: number | null): string => (rank === null ? 'no rank yet' : `rank ${rank}`);
@@ -145,7 +145,7 @@ export const describeRegister = (
   const lines = [0, 1].map((index) =>
     decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
   ) as [LineReading, LineReading];
-  const current = choose(...lines);
+  const current = chooseNewestLine(...lines);
   if (current.kind === 'damaged') return `neither line is intact: ${current.reason}`;
   const lineFacts = lines.map((line, index) =>
     fact(
@@ -169,7 +169,7 @@ export const describeRegister = (
 };
 
 export const describeOverview = (bytes: Uint8Array): Description | string => {
-  const latest = latestIn(bytes, OVERVIEW);
+  const latest = parseLatestRecord(bytes, OVERVIEW);
   if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
@@ -187,7 +187,7 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
 
 /** Describes the register of a process that proves the lock. */
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
-  const latest = latestIn(bytes, PROOF);
+  const latest = parseLatestRecord(bytes, PROOF);
   if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const word = words.at(-1);
@@ -210,8 +210,8 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   };
 };
 
-export const RECORD_ROWS: readonly Row[] = [
-  sealed('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
+export const RECORD_ROWS: readonly InspectorRow[] = [
+  sealedRecordRow('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
     headline: `a master of run ${roster.run} arrived on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
     facts: [
       fact('incarnation', roster.incarnation),
@@ -222,8 +222,8 @@ export const RECORD_ROWS: readonly Row[] = [
       roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   })),
-  sealed('view', VIEW, RECORD_BYTES_MAX, (view, context) => {
-    const fault = viewFault(view, numberInName(context) ?? view.view);
+  sealedRecordRow('view', VIEW, RECORD_BYTES_MAX, (view, context) => {
+    const problem = validateView(view, numberInName(context) ?? view.view);
     return {
       headline: `number ${view.view} of run ${view.run}: ${plural(view.members.length, 'master')}`,
       facts: [
@@ -239,10 +239,10 @@ export const RECORD_ROWS: readonly Row[] = [
           ),
         ),
       ],
-      findings: fault === '' ? [] : [fault],
+      findings: problem === '' ? [] : [problem],
     };
   }),
-  sealed('abort record', ABORT, RECORD_BYTES_MAX, (abort) => ({
+  sealedRecordRow('abort record', ABORT, RECORD_BYTES_MAX, (abort) => ({
     headline: `view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`,
     facts: [
       fact('cause', abort.text),
@@ -253,7 +253,7 @@ export const RECORD_ROWS: readonly Row[] = [
     ],
     verdict: 'the record is intact: the run FAILED',
   })),
-  sealed('job', JOB, RECORD_BYTES_MAX, (job) => ({
+  sealedRecordRow('job', JOB, RECORD_BYTES_MAX, (job) => ({
     headline: `${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`,
     facts: [
       fact('job', job.epoch),
@@ -262,23 +262,23 @@ export const RECORD_ROWS: readonly Row[] = [
       fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
     ],
   })),
-  sealed('retired results', RETIRED_RESULTS, INSPECT_BYTES_MAX, ({ epoch, current }) => ({
+  sealedRecordRow('retired results', RETIRED_RESULTS, INSPECT_BYTES_MAX, ({ epoch, current }) => ({
     headline: plural(current, 'current result'),
     facts: [fact('job', epoch)],
   })),
-  sealed('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
+  sealedRecordRow('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
     headline: `of selection ${selection}`,
     facts: files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
   })),
-  sealed('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
+  sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline: `of selection ${selection}, ${plural(count, 'item')}`,
     facts: [fact('list', list)],
   })),
-  sealed('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
+  sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
     headline: 'for `status`',
     facts: [fact('line', line.text), fact('directory', line.directory)],
   })),
-  sealed('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
+  sealedRecordRow('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
     headline: `${revision.round}, ${revision.rerun === null ? 'what is left' : `${revision.rerun} items again`}`,
     facts: [
       fact('job', revision.epoch),
@@ -287,7 +287,7 @@ export const RECORD_ROWS: readonly Row[] = [
       fact('begun by', revision.incarnation),
     ],
   })),
-  sealed('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({
+  sealedRecordRow('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({
     headline: `number ${number}: ${plural(roots.length, 'input root')}, ${plural(tables.length, 'table')}`,
     facts: [
       ...roots
@@ -298,7 +298,7 @@ export const RECORD_ROWS: readonly Row[] = [
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
     ],
   })),
-  sealed('entry of the coverage log', COVERAGE, COVERAGE_BYTES_MAX, (record) => {
+  sealedRecordRow('entry of the coverage log', COVERAGE, COVERAGE_BYTES_MAX, (record) => {
     const { number, inputs, totals, incarnation } = record;
     return {
       headline: `number ${number}: ${plural(inputs.length, 'file')} kept`,
@@ -315,7 +315,7 @@ export const RECORD_ROWS: readonly Row[] = [
       ],
     };
   }),
-  sealed(
+  sealedRecordRow(
     'request of a user',
     STORED_REQUEST,
     INSPECT_BYTES_MAX,
@@ -330,11 +330,11 @@ export const RECORD_ROWS: readonly Row[] = [
       ],
     }),
   ),
-  sealed('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
+  sealedRecordRow('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
     headline: kept === undefined ? plural(items.length, 'item') : 'calls that were done',
     facts: [fact('job', epoch)],
   })),
-  sealed('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
+  sealedRecordRow('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
     const { configuration, fingerprint, epoch } = record;
     return {
       headline: `the proof is renewed every ${configuration.intervalSeconds} s`,
@@ -353,11 +353,11 @@ export const RECORD_ROWS: readonly Row[] = [
       ],
     };
   }),
-  sealed('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
+  sealedRecordRow('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
     headline: `number ${nonce.sequence} of a litmus`,
     facts: [fact('nonce', nonce.nonce)],
   })),
-  sealed('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
+  sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
     const { shard, number, operations } = transaction;
     const named = numberInName(context) ?? number;
     return {
@@ -377,7 +377,7 @@ export const RECORD_ROWS: readonly Row[] = [
       findings: named === number ? [] : [`is named transaction ${named}`],
     };
   }),
-  sealed('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
+  sealedRecordRow('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
     const { epoch, shard, segment, endings } = record;
     const failed = endings.filter(({ reason }) => reason !== undefined).length;
     return {
@@ -385,7 +385,7 @@ export const RECORD_ROWS: readonly Row[] = [
       facts: [fact('job', epoch), fact('segment', segment)],
     };
   }),
-  sealed('evidence', EVIDENCE, EVIDENCE_BYTES_MAX, (evidence) => {
+  sealedRecordRow('evidence', EVIDENCE, EVIDENCE_BYTES_MAX, (evidence) => {
     const verdict = evidence.verified
       ? `the lock excluded across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
       : evidence.clean
@@ -414,17 +414,27 @@ export const RECORD_ROWS: readonly Row[] = [
     if (evidence.clean) return described;
     return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
   }),
-  sealed('delays of a proof', PROOF_DELAYS, RECORD_BYTES_MAX, ({ view, generation, delays }) => ({
-    headline: `generation ${generation} of view ${view}, on the clock of rank 0`,
-    facts: delays.map(({ holder, reader, ms }) =>
-      fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
-    ),
-  })),
-  sealed('declared output', DECLARED_OUTPUT, RECORD_BYTES_MAX, ({ path, found, left }) => ({
-    headline: `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
-    facts: [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
-  })),
-  sealed('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
+  sealedRecordRow(
+    'delays of a proof',
+    PROOF_DELAYS,
+    RECORD_BYTES_MAX,
+    ({ view, generation, delays }) => ({
+      headline: `generation ${generation} of view ${view}, on the clock of rank 0`,
+      facts: delays.map(({ holder, reader, ms }) =>
+        fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
+      ),
+    }),
+  ),
+  sealedRecordRow(
+    'declared output',
+    DECLARED_OUTPUT,
+    RECORD_BYTES_MAX,
+    ({ path, found, left }) => ({
+      headline: `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
+      facts: [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
+    }),
+  ),
+  sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {
       headline: `after round ${state.round} of computation ${program.position}`,
@@ -435,7 +445,7 @@ export const RECORD_ROWS: readonly Row[] = [
       ],
     };
   }),
-  sealed('result', RESULT, RESULT_BYTES_MAX, (result, context) => ({
+  sealedRecordRow('result', RESULT, RESULT_BYTES_MAX, (result, context) => ({
     headline: `of item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
     facts: [
       fact('job', result.epoch),

@@ -16,7 +16,7 @@ import { RESULT_BYTES_MAX } from '../../../base/records/result.ts';
 /** Larger files are not read. The largest record is a result with many files. */
 export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
 
-export interface Row {
+export interface InspectorRow {
   readonly kind: string;
   readonly schemas: readonly string[];
   readonly bytesMax: number;
@@ -24,23 +24,23 @@ export interface Row {
   readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
 }
 
-export const rowOf = (
+export const inspectorRow = (
   kind: string,
   schemas: readonly string[],
-  describe: Row['describe'],
+  describe: InspectorRow['describe'],
   bytesMax = RECORD_BYTES_MAX,
-): Row => ({ kind, schemas, bytesMax, describe });
+): InspectorRow => ({ kind, schemas, bytesMax, describe });
 
 /**
  * Builds the row for all readable versions of a sealed record: one that includes its own digest,
  * and is stored as canonical JSON followed by a newline.
  */
-export const sealed = <T extends { digest: string }>(
+export const sealedRecordRow = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,
   bytesMax: number,
   describe: Describe<T>,
-): Row => ({
+): InspectorRow => ({
   kind,
   schemas: readableVersions(record),
   bytesMax,

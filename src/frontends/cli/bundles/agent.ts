@@ -1,6 +1,6 @@
 /** Entry point of the separately built JavaScript bundle for `flockstep agent`. */
 import '../../../host/fs/hangs/install.ts';
 import { agent } from '../commands/agent.ts';
-import { answerWith } from '../run-command.ts';
+import { createMain } from '../run-command.ts';
 
-export const answer = answerWith({ perform: agent });
+export const answer = createMain({ perform: agent });

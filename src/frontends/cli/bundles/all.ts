@@ -22,10 +22,10 @@ import { top } from '../commands/top.ts';
 import { verify } from '../commands/verify.ts';
 import { why } from '../commands/why.ts';
 import { executor } from '../../executor/executor.ts';
-import { submit } from '../../submit/command.ts';
+import { performSubmit } from '../../submit/command.ts';
 import { runMasters } from '../commands/masters.ts';
 import type { Streams } from '../../terminal/streams.ts';
-import { answerWith, runCommand as runAmong, type Perform } from '../run-command.ts';
+import { createMain, runCommand as runAmong, type Perform } from '../run-command.ts';
 import { withUserCommand } from '../user-command.ts';
 
 /** Commands not listed here (`run`, `master` and `explore`) are handled by `runMasters`. */
@@ -48,7 +48,7 @@ const COMMANDS: Readonly<Record<string, Perform>> = {
   resume: pauseOrResume,
   status,
   stop,
-  submit,
+  submit: performSubmit,
   top,
   verify,
   wait,
@@ -62,4 +62,4 @@ const ALL = { perform, withUserCommand, executor };
 export const runCommand = (words: readonly string[], output: Streams): Promise<number> =>
   runAmong(ALL, words, output);
 
-export const answer = answerWith(ALL);
+export const answer = createMain(ALL);

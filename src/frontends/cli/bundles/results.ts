@@ -1,5 +1,5 @@
 /** Entry point of the separately built JavaScript bundle for `flockstep results`. */
 import { results } from '../commands/results.ts';
-import { answerWith } from '../run-command.ts';
+import { createMain } from '../run-command.ts';
 
-export const answer = answerWith({ perform: results });
+export const answer = createMain({ perform: results });

@@ -18,7 +18,7 @@ import {
   FAIL_FAST,
   type AgentMessage,
 } from '../../../coordinator/wire/messages.ts';
-import { processState, TICK_MS } from '../../../host/process/process-table.ts';
+import { processState, PROC_TICK_MS } from '../../../host/process/process-table.ts';
 import { FlockstepError, type ErrorCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { RealClock, withinRealTime } from '../../../host/process/clock.ts';
@@ -30,14 +30,14 @@ import { runPlainMaster } from '../../../runner/master/plain-master.ts';
 import { memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { FiguresPublisher } from '../../run/figures.ts';
 import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';
-import { eventLine } from '../../../display/text/progress.ts';
+import { formatEventLine } from '../../../display/text/progress.ts';
 import { Notes } from '../../run/notes.ts';
 import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
 import { callDeadlineMs } from '../../../host/fs/hangs/deadline.ts';
 import { EXIT_MS, exitWith, guardEventLoop, guardExit, guardStop } from '../../run/guard.ts';
-import { stopRequests } from '../../terminal/stop-requests.ts';
+import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
@@ -124,7 +124,7 @@ class Program {
     let state = parent;
     while (state !== null && state.pid !== pid) state = processState(state.parent);
     state ??= parent;
-    return state && { usedMs: state.usedTicks * TICK_MS, isStopped: state.isStopped };
+    return state && { usedMs: state.usedTicks * PROC_TICK_MS, isStopped: state.isStopped };
   }
 
   /**
@@ -193,7 +193,7 @@ const openAndRun = (
         notes.onEvent(event);
         figures?.onEvent(event);
         if (event.kind === 'renewals' && event.hasFailed && !settings.quiet)
-          void printMessage(`flockstep: ${eventLine(event)}\n`);
+          void printMessage(`flockstep: ${formatEventLine(event)}\n`);
         control.onEvent?.(event);
       },
     });
@@ -233,7 +233,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     randomRun: randomBytes(8).toString('hex'),
   });
   const startedMs = performance.now();
-  const stop = stopRequests(null);
+  const stop = listenForStopRequests(null);
   const output = new Output();
   const program = new Program();
   const log = {

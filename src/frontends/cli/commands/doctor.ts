@@ -2,19 +2,19 @@
 import { hostname, release, type } from 'node:os';
 import { resolve } from 'node:path';
 import { examineDirectory } from '../../../host/doctor/examine.ts';
-import { doctorOf, doctorText } from '../../../display/text/doctor.ts';
+import { buildDoctorRecord, formatDoctorRecord } from '../../../display/text/doctor.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../../../base/records/limits.ts';
 import { printRecord } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { stopRequests } from '../../terminal/stop-requests.ts';
+import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { streams } from '../../terminal/streams.ts';
 
 const SILENCE_MS_DEFAULT = 20_000;
 
 export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<number> => {
   const startedMs = performance.now();
-  const stop = stopRequests(null);
+  const stop = listenForStopRequests(null);
   const silenceMs = values['probe-timeout'] ?? SILENCE_MS_DEFAULT;
   const directory = resolve(dir);
   const peer = values['peer-dir'] === undefined ? null : resolve(values['peer-dir']);
@@ -26,7 +26,7 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
     silenceMs,
     stop: stop.drain,
   }).finally(() => stop.dispose());
-  const record = doctorOf({
+  const record = buildDoctorRecord({
     ...examination,
     directory,
     peerDirectory: peer,
@@ -36,5 +36,5 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
     elapsedMs: performance.now() - startedMs,
   });
   const colour = wantsColour(process.env, streams.stdout.isTTY);
-  return printRecord(record, values, () => doctorText(record, { colour }));
+  return printRecord(record, values, () => formatDoctorRecord(record, { colour }));
 };

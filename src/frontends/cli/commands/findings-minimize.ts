@@ -24,7 +24,7 @@ import {
 } from '../../../base/errors/errors.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { stateOf, type ListedBug } from '../../../display/text/findings.ts';
+import { bugStateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
@@ -69,7 +69,7 @@ const minimizeOne = async (
   options: MinimizeOptions,
 ): Promise<Minimization> => {
   const { input, bytes: bytesBefore, isMinimized } = reproducerOf(output, bug, options.build);
-  const refusal = NOT_OPEN[stateOf(bug)];
+  const refusal = NOT_OPEN[bugStateOf(bug)];
   if (refusal !== undefined) return { outcome: 'impossible', bytesBefore, reason: refusal };
   const paths = [input, ...(isMinimized ? [keptPathOf(output, bug)] : [])].filter(existsSync);
   if (paths.length === 0)

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
 import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts';
 import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
-import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
+import { relocateBuild, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
 import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
@@ -17,11 +17,11 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
 import type { Findings } from '../../../base/records/generated/findings.ts';
 import { momentText } from '../../../display/text/time.ts';
 import {
-  detailText,
+  formatBugDetails,
   idCharactersOf,
-  listText,
+  formatBugList,
   minimizationText,
-  stateOf,
+  bugStateOf,
   type FindingsView,
   type ListedBug,
 } from '../../../display/text/findings.ts';
@@ -31,9 +31,9 @@ import { invocationOf, reproducingCommand } from '../../../host/fuzzing/crashes/
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs, typedDirs } from '../job-dirs.ts';
 import { printData, printNotice, printRecord, printWarning } from '../../terminal/output.ts';
-import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
-import { openExploration } from './results-findings.ts';
+import { openExplorationReader } from './results-findings.ts';
 
 const STATES: readonly ListedBug['state'][] = ['open', 'hang', 'unreproduced', 'moved', 'fixed'];
 const MINIMIZE_MS_DEFAULT = 60_000;
@@ -59,7 +59,7 @@ const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs):
 };
 
 const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string | undefined => {
-  if (build === null || stateOf(bug) !== 'open') return undefined;
+  if (build === null || bugStateOf(bug) !== 'open') return undefined;
   const { traits } = invocationOf(build, bug.smallest.isOfSanitizerBuild);
   const report = reportPathOf(bug);
   const text =
@@ -68,7 +68,7 @@ const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string 
   return text === null ? undefined : hintOf(bug, text, traits);
 };
 
-const listed = (bug: Bug, output: string, build: CoverageBuild | null): ListedBug => {
+const toListedBug = (bug: Bug, output: string, build: CoverageBuild | null): ListedBug => {
   const { id, type, frames, count, foundAt, fixedAt, inputs, smallest } = bug;
   const reproducer = reproducerOf(output, bug, build);
   const report = reportPathOf(bug);
@@ -76,7 +76,7 @@ const listed = (bug: Bug, output: string, build: CoverageBuild | null): ListedBu
   const hint = hintFor(bug, output, build);
   return {
     id,
-    state: stateOf(bug),
+    state: bugStateOf(bug),
     ...splitType(type),
     frames,
     count,
@@ -115,15 +115,15 @@ export const findings = async (parsed: Parsed): Promise<number> => {
   const { directory, id } = splitOperands(parsed);
   const dirs = locateResults(directory, namedDirs(parsed));
   const { output } = dirs;
-  const job = await openExploration(dirs);
+  const job = await openExplorationReader(dirs);
   const { bugs, build: stored } = job === null ? { bugs: [], build: null } : await bugsOf(job);
-  const build = stored && buildBeside(stored, output);
+  const build = stored && relocateBuild(stored, output);
   const totals = (await job?.coverage()) ?? NO_TOTALS;
   const { discardedFindings = 0, unexamined = 0 } = totals;
 
   const chosen =
     id === undefined
-      ? STATES.flatMap((state) => bugs.filter((bug) => stateOf(bug) === state))
+      ? STATES.flatMap((state) => bugs.filter((bug) => bugStateOf(bug) === state))
       : [bugNamed(id, bugs, dirs)];
   if (id !== undefined && minimize !== true) warnOfMissing(build);
   const view: FindingsView = {
@@ -133,16 +133,16 @@ export const findings = async (parsed: Parsed): Promise<number> => {
     momentText,
     totals,
   };
-  const wanted = chosen.filter((bug) => id !== undefined || stateOf(bug) === 'open');
+  const wanted = chosen.filter((bug) => id !== undefined || bugStateOf(bug) === 'open');
   const minimized = new Map<Bug, ListedBug>();
   const onMinimized = async (bug: Bug, minimization: Minimization): Promise<void> => {
-    const row = { ...listed(bug, output, build), minimization };
+    const row = { ...toListedBug(bug, output, build), minimization };
     minimized.set(bug, row);
     if (json !== true) await printData(minimizationText(row, view));
   };
   const exitCode =
     minimize === true ? await minimizeEach(wanted, { output, build, limitMs, onMinimized }) : 0;
-  const rows = chosen.map((bug) => minimized.get(bug) ?? listed(bug, output, build));
+  const rows = chosen.map((bug) => minimized.get(bug) ?? toListedBug(bug, output, build));
   const record: Findings = {
     schema: 'flockstep-findings-v1',
     exitCode,
@@ -150,11 +150,11 @@ export const findings = async (parsed: Parsed): Promise<number> => {
     discardedFindings,
     unexamined,
   };
-  if (job === null) await printNotice(NOT_BEGUN);
+  if (job === null) await printNotice(NO_MASTER_STARTED);
   return printRecord(record, parsed.values, ({ bugs: [first] }) => {
     if (minimize === true) return wanted.length === 0 ? 'there is no open bug to minimise\n' : '';
     return id === undefined || first === undefined
-      ? listText(record, view)
-      : detailText(first, view);
+      ? formatBugList(record, view)
+      : formatBugDetails(first, view);
   });
 };

@@ -3,7 +3,7 @@
  * those files with --yes.
  */
 import { existsSync } from 'node:fs';
-import { collect } from '../../../host/fs/collect.ts';
+import { removeWithinBudget } from '../../../host/fs/collect.ts';
 import { underAdministrativeLock } from '../../../host/fs/locks/administrative-lock.ts';
 import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
 import { collectGarbage, type CollectionOptions } from '../../../jobs/gc/collection.ts';
@@ -12,14 +12,14 @@ import { makeRoom } from '../../../jobs/gc/room.ts';
 import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
 import { changeableDirs } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
-import { refusePurged } from '../../../jobs/store/purge.ts';
+import { throwIfPurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { silentLog, type Log, type LogSwitches } from '../../../base/ports/log.ts';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Collection } from '../../../base/records/generated/collection.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { printNotice, printRecord, printWarning } from '../../terminal/output.ts';
-import { collectionText } from '../../../display/text/collection.ts';
+import { formatGcReport } from '../../../display/text/collection.ts';
 import { jobDirsOf } from '../job-dirs.ts';
 import { openForWriting } from '../steering/requester.ts';
 
@@ -64,7 +64,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
     refuseUsage('--replaced and --files remove results: specify the output directory of the job');
-  if (replaced || files) await refusePurged(dirs.dir);
+  if (replaced || files) await throwIfPurged(dirs.dir);
   const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);
   const output =
     dirs.output !== null && (isOutputNamed || existsSync(dirs.output))
@@ -74,11 +74,11 @@ export const gc = async (parsed: Parsed): Promise<number> => {
     ...portsOf(directory),
     log,
     output: isOutputNamed ? output : null,
-    removeTree: collect,
+    removeTree: removeWithinBudget,
   };
   // Skip measuring disk usage if the user limited the work, because measuring reads every record.
   const measures = isOutputNamed && !given.has('max-files') && !given.has('max-seconds');
-  const wishes = { isDry, replaced, files, retire, measures, warn: printWarning };
+  const storeOptions = { isDry, replaced, files, retire, measures, warn: printWarning };
   const options: CollectionOptions = {
     isDry,
     retire,
@@ -87,7 +87,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
     memberTtlMs: given.has('member-ttl') ? values['member-ttl'] : undefined,
     filesMax: values['max-files'],
     durationMsMax: values['max-seconds'],
-    ...(output !== null && { store: new StoreCollection({ ...ports, output }, wishes) }),
+    ...(output !== null && { store: new StoreCollection({ ...ports, output }, storeOptions) }),
   };
   const collectOnce = (): Promise<Collection> => collectGarbage(ports, options);
   const record = isDry
@@ -96,5 +96,5 @@ export const gc = async (parsed: Parsed): Promise<number> => {
         if (lacksSpace(error)) return collectWithoutRoom(ports, options);
         throw error;
       });
-  return printRecord(record, values, collectionText);
+  return printRecord(record, values, formatGcReport);
 };

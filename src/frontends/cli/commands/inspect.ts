@@ -15,7 +15,7 @@ import { readRegularFile } from '../../../host/fs/read.ts';
 import {
   inspect,
   inspectSize,
-  textInspection,
+  formatInspection,
   type Inspection,
 } from '../../../display/text/inspect/inspect.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -124,7 +124,7 @@ const inspectFile = (path: string, clusterKey: Uint8Array | null): InspectedFile
   const inspection = read instanceof Uint8Array ? inspect(read, { name, clusterKey }) : read;
   const { isOpen, verdict: _, facts, findings, ...rest } = inspection;
   const record = { path, ...rest, facts: [...facts], findings: [...findings] };
-  return { record, text: isOpen ? textInspection(path, inspection) : null };
+  return { record, text: isOpen ? formatInspection(path, inspection) : null };
 };
 
 const lineOf = ({ path, headline }: FileRecord): string =>

@@ -18,14 +18,14 @@ import { revokeLeases, type HeldLease, type Released } from '../../../runner/led
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { NO_REGISTER, type MemberLiveness } from '../../../jobs/reader/liveness.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
-import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { openJob, type JobLedger, type JobReader } from '../../../jobs/reader/open.ts';
 import { findItems, ID_CHARACTERS_MIN } from '../../../jobs/reader/results/item-query.ts';
 import { locateAmong } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
-import { hasEnded } from '../../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 
 const LEASES_MAX = 100_000;
 const LEASES_SHOWN = 200;
@@ -42,7 +42,7 @@ interface Request {
   readonly isDry: boolean;
 }
 
-const requestOf = (parsed: Parsed): Request => {
+const parseLeasesRequest = (parsed: Parsed): Request => {
   const { operands, values } = parsed;
   const [action = '', ...words] = operands;
   if (action !== 'list' && action !== 'release')
@@ -105,7 +105,7 @@ const selectLeases = (
 };
 
 /** The lifecycle and liveness of each master that holds one of the leases. */
-const holders = async (job: JobReader, held: readonly HeldLease[]): Promise<Holders> => {
+const readHolders = async (job: JobReader, held: readonly HeldLease[]): Promise<Holders> => {
   const { directory, ports, view } = job;
   const found = new Map<string, Holder>();
   if (held.length === 0) return found;
@@ -127,7 +127,7 @@ const leasesOf = async (
   held: readonly HeldLease[],
   outcomes: readonly (Lease['outcome'] | undefined)[],
 ): Promise<Lease[]> => {
-  const known = await holders(job, held);
+  const known = await readHolders(job, held);
   return held.map(({ item, state, since }, index) => {
     const member = job.view.members.find(({ incarnation }) => incarnation === state.owner);
     return {
@@ -156,7 +156,7 @@ const leasesOf = async (
  */
 const livenessText = ({ lifecycle, alive }: Lease): string => {
   if (lifecycle === null) return 'no register';
-  return alive === true || hasEnded({ lifecycle }) ? lifecycle : 'no heartbeat';
+  return alive === true || hasMasterExited({ lifecycle }) ? lifecycle : 'no heartbeat';
 };
 
 const lineOf = (lease: Lease): string => {
@@ -202,23 +202,27 @@ const textOf = (record: Leases): string => {
 const predictedOutcome = ({ state }: HeldLease): Lease['outcome'] =>
   state.phase === 'committing' ? 'decided' : 'releasable';
 
-const perform = async (job: JobReader, held: readonly HeldLease[]): Promise<Released[]> => {
+const releaseLeases = async (job: JobReader, held: readonly HeldLease[]): Promise<Released[]> => {
   const { shards } = await job.ledger();
   const wanted = held.map(({ item, state }) => ({ item, token: state.grants }));
   return revokeLeases({ epoch: job.view.epoch, shards }, job.ports, wanted);
 };
 
 export const leases = async (parsed: Parsed): Promise<number> => {
-  const request = requestOf(parsed);
+  const request = parseLeasesRequest(parsed);
   const { action, isDry, dir } = request;
   const isList = action === 'list';
   const reading = openCoordinationForReading(dir);
   const directory = isList || isDry ? reading : await openCoordinationDirectory(dir);
   if ((await QueuedJob.open(directory))?.job === null)
-    throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so no item has a lease`);
+    throw new FlockstepError('E_UNANSWERED', `${NO_MASTER_STARTED}, so no item has a lease`);
   const job = await openJob(directory, 'leases');
   const held = selectLeases(job, await job.ledger(), request);
-  const outcomes = isList ? [] : isDry ? held.map(predictedOutcome) : await perform(job, held);
+  const outcomes = isList
+    ? []
+    : isDry
+      ? held.map(predictedOutcome)
+      : await releaseLeases(job, held);
   const isAnswered = isList
     ? held.length > 0 || (request.item === undefined && request.master === undefined)
     : isDry || outcomes.every((outcome) => outcome === 'released');

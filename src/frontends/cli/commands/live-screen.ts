@@ -5,7 +5,7 @@
  * SIGKILL. In that case, the user can run `reset`.
  */
 import { writeSync } from 'node:fs';
-import type { Line, Size } from '../../../display/text/job-screen.ts';
+import type { ScreenLine, Size } from '../../../display/text/job-screen.ts';
 import { paint } from '../../../display/text/format.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -42,7 +42,7 @@ const NAMES: Readonly<Record<string, string>> = {
 const KEY = /\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|[\s\S]/gu;
 
 /** One chunk of input may hold several keys. */
-export const keysIn = (text: string): string[] =>
+export const parseKeystrokes = (text: string): string[] =>
   (text.match(KEY) ?? []).map((key) => (Object.hasOwn(NAMES, key) ? (NAMES[key] ?? key) : key));
 
 export interface ScreenListener {
@@ -94,7 +94,7 @@ export class LiveScreen {
   }
 
   /** Sends only the changed lines, because the connection may be slow. */
-  draw(lines: readonly Line[]): void {
+  draw(lines: readonly ScreenLine[]): void {
     if (!this.isOpen) return;
     const next = lines.map(({ text, how }) =>
       how === undefined ? text : paint(text, how, this.colour),
@@ -108,7 +108,7 @@ export class LiveScreen {
   }
 
   private readonly onInput = (text: string): void => {
-    for (const key of keysIn(text))
+    for (const key of parseKeystrokes(text))
       if (key === 'suspend') this.suspend();
       else this.listener.key(key);
   };

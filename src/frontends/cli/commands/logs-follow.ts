@@ -25,7 +25,7 @@ const POLL_MS = 500;
 const SEARCH_PAUSE_FACTOR = 4;
 const SILENCE_MS = 10_000;
 
-export const BUFFERING =
+export const BUFFERING_HINT =
   'many programs hold it in a buffer until they exit; `python3 -u` or `stdbuf -oL PROGRAM` writes each line';
 
 export interface FollowedItem {
@@ -63,7 +63,7 @@ export class ItemFollower {
   private readonly dirs: JobDirs;
   private readonly query: string;
   private readonly job: StatusFollower;
-  private readonly said = new Set<string>();
+  private readonly printedNotices = new Set<string>();
 
   constructor(dirs: JobDirs, query: string) {
     this.dirs = dirs;
@@ -77,7 +77,7 @@ export class ItemFollower {
     for (;;) {
       await this.job.poll();
       const { status } = this.job;
-      const beganMs = performance.now();
+      const startedMs = performance.now();
       const queued = await this.queuedAs();
       const job = await findJob(directory);
       const hasLedger = job?.hasLedger() === true;
@@ -97,8 +97,8 @@ export class ItemFollower {
       } else if (queued === 'other') return null;
       else if (queued === null && (await job?.members())?.members.some((it) => it.alive) !== true)
         requireJob(await findJob(directory), directory.root, 'logs');
-      await this.sayOnce('waiting for the masters to list the inputs');
-      await sleep(POLL_MS + SEARCH_PAUSE_FACTOR * (performance.now() - beganMs));
+      await this.printNoticeOnce('waiting for the masters to list the inputs');
+      await sleep(POLL_MS + SEARCH_PAUSE_FACTOR * (performance.now() - startedMs));
     }
   }
 
@@ -122,7 +122,7 @@ export class ItemFollower {
       only: (shards) => shardOf(item, shards),
       applied: attempts.note.bind(attempts),
     });
-    let beganMs: number | undefined;
+    let startedMs: number | undefined;
     let hasStdout = false;
     for (;;) {
       // Read the masters' status, then the ledger, then the logs. In this order, once one source
@@ -136,7 +136,7 @@ export class ItemFollower {
       const isStopped = !isActive(this.job) || status.epoch !== epoch;
       const alive = new Set(status.masters.flatMap((it) => (it.alive ? [it.incarnation] : [])));
       for (const entry of attempts.read({ nowMs: performance.now(), state, alive, isStopped })) {
-        beganMs ??= performance.now();
+        startedMs ??= performance.now();
         hasStdout ||= 'stream' in entry && entry.stream === 'stdout';
         yield entry;
         if (DATA.stdout.isClosed) return;
@@ -144,11 +144,16 @@ export class ItemFollower {
       const isLeftOut = !ledger.isListing && !isSelected(state, shard.selection);
       if (attempts.isIdle && (isStopped || isLeftOut || !isOpen(state)))
         return this.conclude(state, isLeftOut);
-      if (this.job.isSuspended) await this.sayOnce('waiting for a master that may be suspended');
-      if (beganMs === undefined) {
-        if (isOpen(state)) await this.sayOnce('waiting for the item to start');
-      } else if (!hasStdout && state.phase === 'leased' && performance.now() - beganMs > SILENCE_MS)
-        await this.sayOnce(`stdout is empty so far: ${BUFFERING}`);
+      if (this.job.isSuspended)
+        await this.printNoticeOnce('waiting for a master that may be suspended');
+      if (startedMs === undefined) {
+        if (isOpen(state)) await this.printNoticeOnce('waiting for the item to start');
+      } else if (
+        !hasStdout &&
+        state.phase === 'leased' &&
+        performance.now() - startedMs > SILENCE_MS
+      )
+        await this.printNoticeOnce(`stdout is empty so far: ${BUFFERING_HINT}`);
       await sleep(POLL_MS);
     }
   }
@@ -165,8 +170,8 @@ export class ItemFollower {
     this.remark = `${JSON.stringify(printable(this.query))} ${what}`;
   }
 
-  private async sayOnce(text: string): Promise<void> {
-    if (!this.said.has(text)) await printNotice(text);
-    this.said.add(text);
+  private async printNoticeOnce(text: string): Promise<void> {
+    if (!this.printedNotices.has(text)) await printNotice(text);
+    this.printedNotices.add(text);
   }
 }

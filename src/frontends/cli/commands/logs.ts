@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fetchEnded } from '../../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../../runner/ledger/finished-items.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
@@ -16,7 +16,7 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';
 import { duration, plural, printable } from '../../../base/strings/words.ts';
-import type { Ending } from '../../../runner/ledger/endings.ts';
+import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import {
@@ -27,17 +27,17 @@ import {
 } from '../../../jobs/reader/logs/log-reader.ts';
 import {
   findItems,
-  fitsQuery,
+  matchesQuery,
   mentionOf,
   ID_CHARACTERS_MIN,
   isIdPrefix,
   findResults,
-  refuseAmbiguous,
+  rejectAmbiguousQuery,
   type FoundItem,
   type Searchable,
 } from '../../../jobs/reader/results/item-query.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
-import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { openJob, portsOf, readJobLedger } from '../../../jobs/reader/open.ts';
 import { withLongOutput } from '../../../jobs/reader/logs/long-output.ts';
 import { findStarted } from '../../../jobs/reader/logs/started-item.ts';
@@ -46,10 +46,10 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { printData, printNotice } from '../../terminal/output.ts';
 import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
-import { BUFFERING, ItemFollower } from './logs-follow.ts';
+import { BUFFERING_HINT, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../../jobs/reader/results/results.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
-import { sortedNames } from '../../../host/fs/read.ts';
+import { listSortedNames } from '../../../host/fs/read.ts';
 
 type End = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
@@ -65,7 +65,9 @@ type Head = Extract<FollowedEntry, { kind: 'execution' }>;
 const lastLoggedEpoch = (dir: string): string | undefined => {
   const changed = (epoch: string): number =>
     unlessFailing(() => statSync(join(dir, layout.logs(epoch))))?.mtimeMs ?? 0;
-  const [latest] = sortedNames(join(dir, layout.epochs)).sort((a, b) => changed(b) - changed(a));
+  const [latest] = listSortedNames(join(dir, layout.epochs)).sort(
+    (a, b) => changed(b) - changed(a),
+  );
   if (latest === undefined) return undefined;
   const [entry] = extractLog(dir, latest, () => true);
   return entry === undefined ? undefined : latest;
@@ -77,7 +79,7 @@ const lastLoggedEpoch = (dir: string): string | undefined => {
  */
 const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
   if (wanted !== undefined) {
-    if (sortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
+    if (listSortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
     throw new FlockstepError('E_EPOCH', `${dir} has no job ${wanted.slice(0, 12)}…`);
   }
   try {
@@ -89,7 +91,7 @@ const epochOf = async (dir: string, wanted: string | undefined): Promise<string>
   }
 };
 
-const ending = (end: End): string => {
+const describeOutcome = (end: End): string => {
   const after = `after ${duration(end.at / 1000)}`;
   if (end.startError !== null) return `could not be started: ${printable(end.startError)}`;
   if (end.cause === 'memory') return `ran out of memory ${after}`;
@@ -103,7 +105,7 @@ type Printed = Record<'stdout' | 'stderr', number>;
  * Notes on output that could not be shown. `printed` counts the bytes of each stream that were shown,
  * and `referred` is the size that the stream's file should have.
  */
-const missing = (end: End, printed: Printed, referred: Printed): string[] =>
+const missingOutputNotes = (end: End, printed: Printed, referred: Printed): string[] =>
   (['stdout', 'stderr'] as const).flatMap((stream) => {
     const { bytes, truncated } = end[stream];
     const left = bytes - printed[stream];
@@ -124,9 +126,11 @@ const leftovers = ({ leftoversKilled }: End): string[] =>
 /** A program that buffers its output writes either nothing or blocks of at least this size. */
 const BUFFER_BYTES_MIN = 4096;
 
-const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
+const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
   if ((!timedOut && signal === null) || (bytes > 0 && bytes < BUFFER_BYTES_MIN)) return [];
-  return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may be incomplete'}: ${BUFFERING}\n`];
+  return [
+    `--- ${bytes === 0 ? 'stdout is empty' : 'stdout may be incomplete'}: ${BUFFERING_HINT}\n`,
+  ];
 };
 
 /**
@@ -176,11 +180,11 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
       await printData(entry.bytes);
     } else if (entry.kind === 'end') {
       const remarks = [
-        ...missing(entry, printed, referred),
-        ...buffered(entry),
+        ...missingOutputNotes(entry, printed, referred),
+        ...bufferingNotes(entry),
         ...leftovers(entry),
       ].join('');
-      await printData(`${closeLine()}${remarks}--- ${ending(entry)}\n`);
+      await printData(`${closeLine()}${remarks}--- ${describeOutcome(entry)}\n`);
     } else
       await printData(
         `${closeLine()}--- no end recorded: it is still running, or its master was killed\n`,
@@ -228,14 +232,14 @@ const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promis
  * Finds the ledger's completion record for the item's last attempt. Returns undefined if there is
  * none, or it cannot be read.
  */
-const lastEndingOf = async (
+const findLastCompletion = async (
   { directory, states }: Job,
   item: string,
-): Promise<Ending | undefined> => {
+): Promise<CompletionRecord | undefined> => {
   if (states === null) return undefined;
   const shard = states[shardOf(item, states.length)] as ShardState;
-  const query = { mentioning: [item], isWanted: (each: Ending) => each.item === item };
-  let last: Ending | undefined;
+  const query = { mentioning: [item], isWanted: (each: CompletionRecord) => each.item === item };
+  let last: CompletionRecord | undefined;
   try {
     for await (const found of fetchEnded(openCoordinationForReading(directory), shard, query)) {
       if (found.state !== null) return found.ending;
@@ -252,12 +256,13 @@ const lastEndingOf = async (
  * failure. The ledger has both for an item's last attempt, and the log index has the former.
  */
 async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
-  const endings = new Map<string, Ending | undefined>();
+  const completions = new Map<string, CompletionRecord | undefined>();
   let known: Pick<End, 'leftoversKilled' | 'cause'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
-      if (!endings.has(entry.item)) endings.set(entry.item, await lastEndingOf(job, entry.item));
-      const latest = endings.get(entry.item);
+      if (!completions.has(entry.item))
+        completions.set(entry.item, await findLastCompletion(job, entry.item));
+      const latest = completions.get(entry.item);
       const result = latest?.token === entry.token ? latest.result : undefined;
       const isKilled = job.logs.hadLeftovers(entry) || result?.leftoversKilled === true;
       known = {
@@ -378,7 +383,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const isPrefix = isIdPrefix(query) && found.every(({ item: key }) => key.startsWith(query));
   if (more.length > 0 && !isPrefix) {
     const isShared = found.every(({ state }) => state.name === item.state.name);
-    refuseAmbiguous(
+    rejectAmbiguousQuery(
       quoted,
       found.map(({ item: key, state }) => (isShared ? state.origin : state.name) ?? key),
     );
@@ -399,7 +404,7 @@ const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> 
     const store = { directory: openCoordinationForReading(directory), epoch };
     const started = logs.started({
       mention: query,
-      isWanted: (key, name) => fitsQuery(query, key, { name }),
+      isWanted: (key, name) => matchesQuery(query, key, { name }),
     });
     const item = started && (await findStarted(store, started, query));
     const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
@@ -424,7 +429,7 @@ const queryQueued = async (
   const empty = { entries: [], remark: '', epoch };
   if (query === undefined)
     return queued.job === null
-      ? { ...empty, nothing: `${NOT_BEGUN}, so no command has failed` }
+      ? { ...empty, nothing: `${NO_MASTER_STARTED}, so no command has failed` }
       : null;
   const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
   const found = findResults((await queued.listing(options)).rows(), query);
@@ -432,7 +437,7 @@ const queryQueued = async (
   const quoted = JSON.stringify(printable(query));
   const rest =
     found.length === 0 ? `no item ${quoted} was submitted` : `no command ran for ${quoted}`;
-  return { ...empty, nothing: `${NOT_BEGUN}, and ${rest}` };
+  return { ...empty, nothing: `${NO_MASTER_STARTED}, and ${rest}` };
 };
 
 /**

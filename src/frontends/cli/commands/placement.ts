@@ -6,7 +6,7 @@ import { isatty } from 'node:tty';
 import { isInSlurmShell, isLaunchNamed, memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { printJson } from '../../terminal/output.ts';
 
-const answer = (): object => {
+const describePlacement = (): object => {
   const launched = memberPlacementOf(process.env);
   if (launched.kind === 'refused') return { refusal: launched.reason('--masters') };
   if (launched.kind === 'none' || isInSlurmShell(process.env, isatty(0)))
@@ -16,6 +16,6 @@ const answer = (): object => {
 };
 
 export const printPlacement = async (): Promise<number> => {
-  await printJson(answer());
+  await printJson(describePlacement());
   return 0;
 };

@@ -17,10 +17,10 @@ import { printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { membershipOfMaster } from '../../../library/options/settings.ts';
 import { guardEventLoop } from '../../run/guard.ts';
-import { stopRequests } from '../../terminal/stop-requests.ts';
+import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { failedOutcome } from '../../run/run.ts';
-import { hasColour, progressOn, SharedTerminal } from '../../run/terminal.ts';
+import { outcomeFromError } from '../../run/run.ts';
+import { hasColour, createProgressPrinter, SharedTerminal } from '../../run/terminal.ts';
 import { qualificationOptionsOf } from '../../../library/api/defaults.ts';
 import { optionsOfFlags } from '../../../library/options/flags.ts';
 
@@ -58,9 +58,9 @@ export const qualify = async (
   const options = optionsOf(parsed, launched);
   const colour = hasColour();
   const quiet = values.quiet ?? false;
-  const stop = stopRequests(null);
+  const stop = listenForStopRequests(null);
   const shown = { progress: values.progress ?? 'auto', quiet, isVerbose: true, mayLead: true };
-  const progress = progressOn(new SharedTerminal(), shown);
+  const progress = createProgressPrinter(new SharedTerminal(), shown);
   const releaseEventLoop = guardEventLoop();
   let outcome: QualificationOutcome;
   try {
@@ -69,7 +69,7 @@ export const qualify = async (
     const onEvent = progress.onEvent.bind(progress);
     outcome = await runQualification(options, ports, { drain, now, onEvent });
   } catch (error) {
-    outcome = failedOutcome(error);
+    outcome = outcomeFromError(error);
   }
   progress.finish();
   stop.dispose();

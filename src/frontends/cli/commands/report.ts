@@ -5,13 +5,13 @@ import { FlockstepError, refuseUsage, storeError } from '../../../base/errors/er
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { lockText } from '../../../display/text/status-text.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
-import { bugsSection, isOpenBug, type BugFacts } from '../../../display/html/bugs.ts';
-import { packedReport, type JobFacts } from '../../../display/html/columns.ts';
-import { eventsOf, machinesOf } from '../../../display/html/events.ts';
+import { renderBugsSection, isOpenBug, type BugFacts } from '../../../display/html/bugs.ts';
+import { packReport, type ReportFacts } from '../../../display/html/columns.ts';
+import { collectJobEvents, groupMachines } from '../../../display/html/events.ts';
 import { statusCounts } from '../../../display/html/figures.ts';
-import { History } from '../../../display/html/history.ts';
-import { outdatedSection } from '../../../display/html/markup.ts';
-import { isReportPage, pageOf } from '../../../display/html/page.ts';
+import { AttemptHistory } from '../../../display/html/history.ts';
+import { renderOutdatedSection } from '../../../display/html/markup.ts';
+import { isReportPage, renderReportPage } from '../../../display/html/page.ts';
 import { replaceRestricted } from '../../../host/fs/user-files.ts';
 import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
@@ -37,14 +37,14 @@ import { ResultRecords } from '../../../jobs/store/records.ts';
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
 
-const STATES: Readonly<Record<JobState['phase'], JobFacts['state']>> = {
+const STATES: Readonly<Record<JobState['phase'], ReportFacts['state']>> = {
   running: 'running',
   done: 'finished',
   resumable: 'stopped',
   failed: 'stopped',
 };
 
-type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
+type Facts = Omit<ReportFacts, 'madeAt' | 'place'> & {
   readonly outdated?: readonly string[];
   readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
 };
@@ -65,7 +65,7 @@ const messageReader = (output: string): ((result: ItemResult) => string) => {
 
 /** Without a coordination directory, the report contains only the results. */
 const readFacts = async (options: ListOptions): Promise<Facts> => {
-  const history = new History();
+  const history = new AttemptHistory();
   const { job, queued, list } = await openResults(options);
   const state = job === null ? null : await readState(job);
   const stored = await list({
@@ -104,9 +104,9 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   return {
     ...common,
     state: waits ?? STATES[state.phase],
-    events: (endedAt) => eventsOf({ ...records, losses }, endedAt),
+    events: (endedAt) => collectJobEvents({ ...records, losses }, endedAt),
     commands,
-    machines: machinesOf(records.views, records.evidence),
+    machines: groupMachines(records.views, records.evidence),
     proof: lockText(state.proof),
     outdated: plan === null ? [] : await outdatedTexts(plan),
     ...(found && {
@@ -155,11 +155,15 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { found, outdated = [], ...facts } = await readFacts({ output, dir, unfinished: true });
-  const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
+  const data = packReport({ ...facts, madeAt: Date.now(), place: output });
   const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);
-  const bugs = found && bugsSection({ ...found, place: output, readHead: read });
-  const sections = outdatedSection(outdated) + (bugs ?? '');
-  const text = await pageOf(readFileSync(packageFile('reportPage'), 'utf8'), data, sections);
+  const bugs = found && renderBugsSection({ ...found, place: output, readHead: read });
+  const sections = renderOutdatedSection(outdated) + (bugs ?? '');
+  const text = await renderReportPage(
+    readFileSync(packageFile('reportPage'), 'utf8'),
+    data,
+    sections,
+  );
   if (target === null) {
     await printData(text);
     return 0;

@@ -16,11 +16,11 @@ import {
   parameterOf,
   type BuiltInColumn,
   type Cell,
-  type When,
+  type ColumnVisibility,
 } from '../../../display/text/result-columns.ts';
 import type { ItemResult, ResultField } from '../../../jobs/reader/results/item-result.ts';
 
-export interface Column<Row = ItemResult> extends Pick<BuiltInColumn, 'reads'> {
+export interface ResultColumn<Row = ItemResult> extends Pick<BuiltInColumn, 'reads'> {
   /** The heading. */
   readonly name: string;
   readonly value: (result: Row) => Cell;
@@ -59,14 +59,16 @@ interface Request {
 }
 
 /** The columns of a job, by their names. A heading may differ from the name. */
-type Available = Readonly<Record<'builtIn' | 'parameters' | 'fields', ReadonlyMap<string, Column>>>;
+type Available = Readonly<
+  Record<'builtIn' | 'parameters' | 'fields', ReadonlyMap<string, ResultColumn>>
+>;
 
-const parameterColumn = (name: string, heading = name): Column => ({
+const parameterColumn = (name: string, heading = name): ResultColumn => ({
   name: heading,
   value: (result) => parameterOf(result, name),
 });
 
-const fieldColumns = (headings: ReadonlyMap<string, string>): Map<string, Column> => {
+const fieldColumns = (headings: ReadonlyMap<string, string>): Map<string, ResultColumn> => {
   // Cache the current row's fields in a map, because cells are read row by row, and a row may have
   // thousands of fields.
   let row: { result: ItemResult; fields: Map<string, ResultField> } | undefined;
@@ -90,7 +92,7 @@ const availableIn = (
   const parameters = new Set(samples.flatMap((row) => row.parameters.map(({ name }) => name)));
   parameters.delete('#');
   const builtIn = new Map(
-    BUILT_IN_COLUMNS.map((column): [string, Column] => {
+    BUILT_IN_COLUMNS.map((column): [string, ResultColumn] => {
       const { name, keepsName = false } = column;
       const yields = !keepsName && (parameters.has(name) || fieldNames.includes(name));
       const value = (row: ItemResult): Cell => column.value(row, recordOf);
@@ -108,9 +110,12 @@ const availableIn = (
   };
 };
 
-const columnNamed = (word: string, available: Available): Column | undefined => {
+const columnNamed = (word: string, available: Available): ResultColumn | undefined => {
   const { builtIn, parameters, fields } = available;
-  const inside = (form: RegExp, columns: ReadonlyMap<string, Column>): Column | undefined => {
+  const inside = (
+    form: RegExp,
+    columns: ReadonlyMap<string, ResultColumn>,
+  ): ResultColumn | undefined => {
     const name = form.exec(word)?.[1];
     return name === undefined ? undefined : columns.get(name);
   };
@@ -135,7 +140,7 @@ const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available)
 
 /** The built-in columns to show for these rows. Iterates over the rows once. */
 const shownFor = (rows: Iterable<ItemResult>, form: 'inTable' | 'inData'): BuiltInColumn[] => {
-  const undecided = new Map<BuiltInColumn, ReturnType<Exclude<When, 'always'>>>();
+  const undecided = new Map<BuiltInColumn, ReturnType<Exclude<ColumnVisibility, 'always'>>>();
   for (const column of BUILT_IN_COLUMNS) {
     const when = column[form];
     if (typeof when === 'function') undecided.set(column, when());
@@ -151,11 +156,11 @@ const defaultColumns = (
   samples: readonly ItemResult[],
   { isForPeople, terminalRows = [], hasAllFields = false }: Request,
   { builtIn, parameters, fields }: Available,
-): Column[] => {
+): ResultColumn[] => {
   const shown = isForPeople ? shownFor(terminalRows, 'inTable') : shownFor(samples, 'inData');
   const placed = shown.map(({ name, follows }) => ({
     place: placeOf(isForPeople ? (follows ?? name) : name),
-    columns: [builtIn.get(name) as Column],
+    columns: [builtIn.get(name) as ResultColumn],
   }));
   if (!isForPeople)
     placed.push({ place: placeOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
@@ -175,8 +180,10 @@ export const duplicateNameNotices = (
 ): string[] => {
   const { parameters, fields } = availableIn(samples, request);
   const words = request.wanted?.split(',') ?? [];
-  const kept = BUILT_IN_COLUMNS.filter(({ name, keepsName }) => keepsName && words.includes(name));
-  return kept.flatMap(({ name }) => {
+  const reserved = BUILT_IN_COLUMNS.filter(
+    ({ name, keepsName }) => keepsName && words.includes(name),
+  );
+  return reserved.flatMap(({ name }) => {
     const others = [
       ...(parameters.has(name) ? [`{${name}}`] : []),
       ...(fields.has(name) && !request.hasAllFields ? [`.${name}`] : []),
@@ -190,7 +197,7 @@ export const duplicateNameNotices = (
  * Selects the columns to print. `samples` may be all rows or a representative subset. Throws
  * E_USAGE for an unknown name.
  */
-export const columnsOf = (samples: readonly ItemResult[], request: Request): Column[] => {
+export const selectColumns = (samples: readonly ItemResult[], request: Request): ResultColumn[] => {
   const available = availableIn(samples, request);
   if (request.wanted === undefined) return defaultColumns(samples, request, available);
   const named = request.wanted.split(',').map(

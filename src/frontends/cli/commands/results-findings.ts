@@ -2,12 +2,12 @@
 import { join, relative } from 'node:path';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
-import { findingsOf, type FoundInput } from '../../../jobs/reader/exploration/campaign.ts';
+import { findingsOf, type FindingInput } from '../../../jobs/reader/exploration/campaign.ts';
 import type { ResultsDirs } from '../../../jobs/reader/locate.ts';
 import { openJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { type Column } from './results-columns.ts';
+import { type ResultColumn } from './results-columns.ts';
 import { momentText } from '../../../display/text/time.ts';
 
 const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
@@ -15,7 +15,7 @@ const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
 /** IDs can be shortened for display, because `logs` accepts a prefix. */
 const ID_CHARACTERS = 12;
 
-const columnsIn = (output: string): Column<FoundInput>[] => [
+const columnsIn = (output: string): ResultColumn<FindingInput>[] => [
   { name: 'kind', value: ({ kind }) => kind },
   { name: 'signal', value: ({ signal }) => signal },
   {
@@ -43,7 +43,10 @@ const columnsIn = (output: string): Column<FoundInput>[] => [
 ];
 
 /** Returns null if the job is queued and no master has started. */
-export const openExploration = async ({ output, dir }: ResultsDirs): Promise<JobReader | null> => {
+export const openExplorationReader = async ({
+  output,
+  dir,
+}: ResultsDirs): Promise<JobReader | null> => {
   if (dir === null)
     throw new FlockstepError(
       'E_DIRECTORY',
@@ -59,7 +62,7 @@ export const openExploration = async ({ output, dir }: ResultsDirs): Promise<Job
 export const findingsTable = async (
   dirs: ResultsDirs,
   { values, given }: Parsed,
-): Promise<{ rows: FoundInput[]; columns: Column<FoundInput>[] }> => {
+): Promise<{ rows: FindingInput[]; columns: ResultColumn<FindingInput>[] }> => {
   const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
   if (other !== undefined) refuseUsage(`--findings and --${other} are mutually exclusive`);
   const all = columnsIn(dirs.output);
@@ -70,6 +73,6 @@ export const findingsTable = async (
       all.find(({ name }) => name === wanted) ??
       refuseUsage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
   );
-  const job = await openExploration(dirs);
+  const job = await openExplorationReader(dirs);
   return { rows: job === null ? [] : await findingsOf(job), columns };
 };

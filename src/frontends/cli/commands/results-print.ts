@@ -6,13 +6,13 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../../base/records/result.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { readOrder } from '../../../host/inputs/stored-order.ts';
-import { whyItemsLack } from '../../../jobs/export/leftovers.ts';
+import { whyItemsAreMissing } from '../../../jobs/export/leftovers.ts';
 import { readLoggedErrors } from '../../../jobs/export/logged-errors.ts';
 import { ExportLosses } from '../../../jobs/export/losses.ts';
 import type { ResultsDirs } from '../../../jobs/reader/locate.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
-import type { Listing } from '../../../jobs/reader/results/listing.ts';
+import type { ResultListing } from '../../../jobs/reader/results/listing.ts';
 import { inPresentOrder } from '../../../jobs/reader/results/present-order.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
@@ -71,9 +71,9 @@ const loggedBytesOf = (row: ItemResult): number =>
 const weightOf = ({ stdoutBytes, stderrBytes }: ItemResult): number =>
   1 + ((stdoutBytes ?? 0) + (stderrBytes ?? 0)) / LONG_OUTPUT_BYTES;
 
-const inMemory = (kept: Buffer, bytes = kept.length): ItemOutput['stdout'] => ({
+const inMemory = (stored: Buffer, bytes = stored.length): ItemOutput['stdout'] => ({
   bytes,
-  base64: kept.toString('base64'),
+  base64: stored.toString('base64'),
   file: null,
 });
 
@@ -175,8 +175,8 @@ export const printOutputs = async (
  * Warns about failed and unfinished items, because printed output has no status column that would
  * reveal them.
  */
-export const warnOfUndone = async (
-  listing: Listing,
+export const warnOfItemsNotDone = async (
+  listing: ResultListing,
   job: JobReader | null,
   { failed = false, done = false, current = false }: FlagValues,
 ): Promise<void> => {
@@ -191,6 +191,6 @@ export const warnOfUndone = async (
   if (counts.open > 0) printWarning(`the output lacks ${plural(counts.open, 'unfinished item')}`);
   if (job === null) return;
   const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
-  const why = isIncomplete ? 'has not listed all its inputs' : await whyItemsLack(job);
+  const why = isIncomplete ? 'has not listed all its inputs' : await whyItemsAreMissing(job);
   if (why !== null) printWarning(`the last run ${why}, so the output may lack items`);
 };

@@ -6,14 +6,14 @@ import { FILES_PER_BATCH } from '../../../jobs/store/read-ahead.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
 import { DATA, printData, terminalColumns } from '../../terminal/output.ts';
 import { streams } from '../../terminal/streams.ts';
-import type { Column } from './results-columns.ts';
+import type { ResultColumn } from './results-columns.ts';
 import {
   csvFormat,
   jsonFormat,
   linesFormat,
   tableFormat,
   type RowFormat,
-  type TableRow,
+  type PrintableRow,
 } from './results-text.ts';
 
 const COLUMNS_UNKNOWN = 80;
@@ -27,8 +27,8 @@ interface Table<Row> {
   readonly prefetch?: (rows: readonly Row[]) => Promise<void>;
 }
 
-const formatFor = <Row extends TableRow>(
-  columns: readonly Column<Row>[],
+const formatFor = <Row extends PrintableRow>(
+  columns: readonly ResultColumn<Row>[],
   { csv = false, jsonl = false, raw = false }: FlagValues,
 ): RowFormat<Row> => {
   const isTerminal = streams.stdout.isTTY;
@@ -39,9 +39,9 @@ const formatFor = <Row extends TableRow>(
   return tableFormat(columns, { width, colour: wantsColour(process.env, isTerminal) });
 };
 
-export const printRows = async <Row extends TableRow>(
+export const printRows = async <Row extends PrintableRow>(
   { rows, samples = rows, prefetch }: Table<Row>,
-  columns: readonly Column<Row>[],
+  columns: readonly ResultColumn<Row>[],
   values: FlagValues,
 ): Promise<void> => {
   async function* prefetched(all: Iterable<Row>): AsyncGenerator<Row[]> {

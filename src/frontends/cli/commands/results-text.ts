@@ -1,13 +1,15 @@
 /** Formats results as a terminal table, as tab-separated lines, as CSV and as JSON Lines. */
-import { fit, narrowed, widthOf } from '../../../base/strings/columns.ts';
-import { inertJson, jsonText, paint } from '../../../display/text/format.ts';
+import { fit, shrinkColumns, displayWidthOf } from '../../../base/strings/columns.ts';
+import { escapeJsonForTerminal, jsonText, paint } from '../../../display/text/format.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { NOT_ASCII } from '../../../jobs/reader/results/samples.ts';
 import type { Cell } from '../../../display/text/result-columns.ts';
-import type { Column } from './results-columns.ts';
+import type { ResultColumn } from './results-columns.ts';
 
-export type TableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & { readonly item: string };
+export type PrintableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & {
+  readonly item: string;
+};
 
 export interface RowFormat<Row> {
   /** A first pass over the rows, which decides the layout. Returns false once it has seen enough. */
@@ -21,27 +23,27 @@ const GAP = '  ';
 const plainOf = (cell: Cell): string | number | null =>
   typeof cell === 'object' && cell !== null ? cell.text : cell;
 
-const shownIn = <Row>({ shown, value }: Column<Row>, result: Row): string =>
+const shownIn = <Row>({ shown, value }: ResultColumn<Row>, result: Row): string =>
   printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
 
-export const tableFormat = <Row extends TableRow>(
-  columns: readonly Column<Row>[],
+export const tableFormat = <Row extends PrintableRow>(
+  columns: readonly ResultColumn<Row>[],
   terminal: { readonly width: number; readonly colour: boolean },
 ): RowFormat<Row> => {
   const cellsOf = (result: Row): string[] => columns.map((column) => shownIn(column, result));
   const heads = columns.map(({ name }) => printable(name));
-  const widths = heads.map((head) => widthOf(head));
+  const widths = heads.map((head) => displayWidthOf(head));
   const room = terminal.width - GAP.length * (columns.length - 1);
   let fitting: readonly number[] | undefined;
   const lineOf = (cells: readonly string[]): string =>
     cells
-      .map((cell, index) => fit(cell, (fitting ??= narrowed(widths, room))[index] ?? 0))
+      .map((cell, index) => fit(cell, (fitting ??= shrinkColumns(widths, room))[index] ?? 0))
       .join(GAP)
       .trimEnd();
   return {
     scan: (result) => {
       for (const [index, cell] of cellsOf(result).entries())
-        widths[index] = Math.max(widths[index] ?? 0, widthOf(cell));
+        widths[index] = Math.max(widths[index] ?? 0, displayWidthOf(cell));
       return true;
     },
     header: () => `${paint(lineOf(heads), 'bold', terminal.colour)}\n`,
@@ -53,8 +55,8 @@ export const tableFormat = <Row extends TableRow>(
 };
 
 /** Yields exactly one line per item, even if its values contain newlines or tabs. */
-export const linesFormat = <Row extends TableRow>(
-  columns: readonly Column<Row>[],
+export const linesFormat = <Row extends PrintableRow>(
+  columns: readonly ResultColumn<Row>[],
 ): RowFormat<Row> => {
   const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';
   return {
@@ -80,8 +82,8 @@ const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
  * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
  * is non-ASCII text, because other programs read the mark as part of the first heading.
  */
-export const csvFormat = <Row extends TableRow>(
-  columns: readonly Column<Row>[],
+export const csvFormat = <Row extends PrintableRow>(
+  columns: readonly ResultColumn<Row>[],
   { isTerminal = false, isRaw = false } = {},
 ): RowFormat<Row> => {
   const textOf = (cell: Cell): string => {
@@ -111,10 +113,10 @@ export const csvFormat = <Row extends TableRow>(
 };
 
 const jsonOf = (cell: Cell): string =>
-  typeof cell === 'object' && cell !== null ? inertJson(cell.json) : jsonText(cell);
+  typeof cell === 'object' && cell !== null ? escapeJsonForTerminal(cell.json) : jsonText(cell);
 
-export const jsonFormat = <Row extends TableRow>(
-  columns: readonly Column<Row>[],
+export const jsonFormat = <Row extends PrintableRow>(
+  columns: readonly ResultColumn<Row>[],
 ): RowFormat<Row> => {
   // Remove duplicates, so that a column that was requested twice produces one key.
   const members = Object.entries(

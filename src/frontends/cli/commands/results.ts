@@ -4,18 +4,18 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { planIn } from '../../../jobs/pipelines/job-plan.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
-import { problemsBefore } from '../../../jobs/pipelines/problems.ts';
+import { readUpstreamProblems } from '../../../jobs/pipelines/problems.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
-import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
+import { statusesOf, type ResultListing } from '../../../jobs/reader/results/listing.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { plural, fewNames } from '../../../base/strings/words.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
 import { readPlannedListing, type PlannedListing } from '../../../library/api/planned-listing.ts';
-import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { openItemsOfExport } from '../../../jobs/export/rivals.ts';
 import { countedResults } from '../../../runner/plan/notices.ts';
 import { exportResults } from '../../run/export.ts';
-import { printOutputs, wantsPrint, warnOfUndone } from './results-print.ts';
+import { printOutputs, wantsPrint, warnOfItemsNotDone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
 import { locateResults } from '../../../jobs/reader/locate.ts';
@@ -23,9 +23,14 @@ import { printNotice, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { hasUnlisted, whyItemsLack } from '../../../jobs/export/leftovers.ts';
+import { hasUnlistedInputs, whyItemsAreMissing } from '../../../jobs/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
-import { builtInNamed, columnsOf, duplicateNameNotices, readingFor } from './results-columns.ts';
+import {
+  builtInNamed,
+  selectColumns,
+  duplicateNameNotices,
+  readingFor,
+} from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import { printRows } from './results-rows.ts';
 import { streams } from '../../terminal/streams.ts';
@@ -45,7 +50,7 @@ interface Chosen {
  * Filters the rows according to the flags. A name that several files share is normally replaced
  * with each file's full origin; `keepsNames` disables this.
  */
-const choose = (listing: Listing, values: FlagValues, keepsNames = false): Chosen => {
+const choose = (listing: ResultListing, values: FlagValues, keepsNames = false): Chosen => {
   const { failed = false, done = false, all = false, current = false } = values;
   const excluded = failed === done ? null : failed ? 'done' : 'failed';
   const statuses = statusesOf({ unfinished: all }).filter((status) => status !== excluded);
@@ -68,7 +73,7 @@ const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean
   return count;
 };
 
-const noteOutside = async (chosen: Chosen): Promise<void> => {
+const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
   const count = countOf(chosen, ({ current }) => !current);
   if (count > 0)
     await printNotice(
@@ -81,7 +86,10 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
  * Reports two kinds of result that the comparison with current files (the plan) does not cover:
  * those awaiting a rerun, and lost results of a job whose ledger is gone.
  */
-const noteUnplanned = async (chosen: Chosen, { listing, plan }: PlannedListing): Promise<void> => {
+const reportUnplanned = async (
+  chosen: Chosen,
+  { listing, plan }: PlannedListing,
+): Promise<void> => {
   const { retained, unrecorded } = listing.parts;
   if ((retained ?? unrecorded?.lost ?? new Map()).size === 0) return;
   const state = retained === undefined ? 'lost' : 'outdated';
@@ -99,14 +107,14 @@ const noteUnplanned = async (chosen: Chosen, { listing, plan }: PlannedListing):
   );
 };
 
-const notePlan = async (chosen: Chosen, planned: PlannedListing): Promise<void> => {
+const reportOutdated = async (chosen: Chosen, planned: PlannedListing): Promise<void> => {
   const { plan } = planned;
-  await noteUnplanned(chosen, planned);
+  await reportUnplanned(chosen, planned);
   if (plan === null) return;
   const { job, hasAllResults, unreadable } = plan;
   const mayLackResults = mayBeStep(job.directory) && !hasAllResults && unreadable.length === 0;
   for (const { text } of mayLackResults
-    ? await problemsBefore(job.directory).catch(onFailure([]))
+    ? await readUpstreamProblems(job.directory).catch(onFailure([]))
     : [])
     printWarning(`these results are outdated or incomplete: ${text}`);
   for (const message of await messagesOfPlan(plan))
@@ -118,7 +126,7 @@ const notePlan = async (chosen: Chosen, planned: PlannedListing): Promise<void> 
  * are known to be missing.
  */
 const warnOfUnrecorded = (
-  { parts: { unrecorded, marks } }: Listing,
+  { parts: { unrecorded, marks } }: ResultListing,
   { typed }: Parsed,
 ): boolean => {
   if (unrecorded === undefined) return false;
@@ -137,7 +145,7 @@ const warnOfUnrecorded = (
  * Prints a notice if the job is unfinished, because waiting and running items are listed only with
  * `--all`.
  */
-const noteUnfinished = async (listing: Listing, job: JobReader | null): Promise<void> => {
+const reportUnfinished = async (listing: ResultListing, job: JobReader | null): Promise<void> => {
   if (job === null) return;
   const isOpen = ({ status }: ItemResult): boolean => status === 'waiting' || status === 'running';
   const mayHaveOpen = listing.parts.lacksOpen === true || listing.samples().some(isOpen);
@@ -153,18 +161,18 @@ const noteUnfinished = async (listing: Listing, job: JobReader | null): Promise<
 };
 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
-  const why = job === null ? null : await whyItemsLack(job);
+  const why = job === null ? null : await whyItemsAreMissing(job);
   if (why !== null) printWarning(`the last run ${why}, so this export removes nothing`);
   return why === null;
 };
 
 /** `shown` is null unless `--all` requested the waiting items. */
-const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
+const reportQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
   const rest =
     listed === null ? '; --all lists them' : listed < pending ? `, ${listed} of them listed` : '';
-  await printNotice(`${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}`);
+  await printNotice(`${NO_MASTER_STARTED}: ${plural(pending, 'item')} waiting${rest}`);
 };
 
 const warnOfUnreadFields = (
@@ -205,12 +213,12 @@ const printStored = async (parsed: Parsed): Promise<number> => {
   const { listing } = planned;
   const hasGap = warnOfUnrecorded(listing, parsed);
   const chosen = choose(listing, { ...values, all: false }, true);
-  const isWhole = await printOutputs(chosen.rows, { output, dir, job }, values);
-  await noteOutside(chosen);
-  await notePlan(chosen, planned);
-  await warnOfUndone(listing, job, values);
-  if (queued !== null) printWarning(NOT_BEGUN);
-  return isWhole && !hasGap ? 0 : 1;
+  const isComplete = await printOutputs(chosen.rows, { output, dir, job }, values);
+  await reportNonCurrent(chosen);
+  await reportOutdated(chosen, planned);
+  await warnOfItemsNotDone(listing, job, values);
+  if (queued !== null) printWarning(NO_MASTER_STARTED);
+  return isComplete && !hasGap ? 0 : 1;
 };
 
 export const results = async (parsed: Parsed): Promise<number> => {
@@ -226,7 +234,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     return 0;
   }
   const { job, queued, list } = await openResults(dirs);
-  const isPartial = job !== null && values.current === true && (await hasUnlisted(job));
+  const isPartial = job !== null && values.current === true && (await hasUnlistedInputs(job));
   if (isPartial)
     printWarning('the last run has not listed all its inputs: --current leaves out the rest');
   const records = new ResultRecords(dirs.output);
@@ -236,9 +244,9 @@ export const results = async (parsed: Parsed): Promise<number> => {
     const { listing } = planned;
     const hasGap = warnOfUnrecorded(listing, parsed);
     const ended = choose(listing, { ...values, all: false });
-    await notePlan(ended, planned);
-    await noteOutside(ended);
-    if (!isPartial) await noteUnfinished(listing, job);
+    await reportOutdated(ended, planned);
+    await reportNonCurrent(ended);
+    if (!isPartial) await reportUnfinished(listing, job);
     const epoch = job?.view.epoch ?? null;
     const source = {
       ...dirs,
@@ -272,16 +280,16 @@ export const results = async (parsed: Parsed): Promise<number> => {
     fieldNames,
     hasAllFields: fields,
   };
-  const columns = columnsOf(found.samples, request);
+  const columns = selectColumns(found.samples, request);
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
   // The samples are not representative for columns that are read from the full records, so use all
   // rows then.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);
-  await noteOutside(found);
-  await notePlan(found, planned);
-  if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
-  else if (values.all !== true && !isPartial) await noteUnfinished(listing, job);
+  await reportNonCurrent(found);
+  await reportOutdated(found, planned);
+  if (queued !== null) await reportQueued(queued, values.all === true ? found : null);
+  else if (values.all !== true && !isPartial) await reportUnfinished(listing, job);
   return 0;
 };

@@ -1,6 +1,6 @@
 /** Implements `status`: prints a snapshot of a job's current state. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { statusText } from '../../../display/text/status-text.ts';
+import { formatStatus } from '../../../display/text/status-text.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { STATUS, type Status } from '../../../base/records/generated/status.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
@@ -20,7 +20,7 @@ const FOLLOW_INTERVAL_MS = 1_000;
 const print = (record: Status, json: boolean): Promise<number> => {
   assertValid(record, STATUS);
   const columns = terminalColumns('stdout') ?? COLUMNS_DEFAULT;
-  return printRecord(record, { json }, () => statusText(record, columns));
+  return printRecord(record, { json }, () => formatStatus(record, columns));
 };
 
 export const printStatus = async (dirs: JobDirs, isJson: boolean): Promise<number> =>

@@ -55,7 +55,7 @@ const linesIn = (text: string): string[] =>
  * Runs a flockstep command and passes its output to `done`. Returns a function that cancels the
  * command.
  */
-export const readCommand = (
+export const captureSubcommand = (
   words: readonly string[],
   done: (lines: readonly string[]) => void,
 ): (() => void) => {

@@ -4,9 +4,9 @@ import {
   helpLines,
   jobLines,
   outputLines,
-  type Entry,
+  type SelectableRow,
   type JobScreen,
-  type Line,
+  type ScreenLine,
 } from '../../../display/text/job-screen.ts';
 import { SORTS } from '../../../display/text/job-tables.ts';
 import { wantsColour } from '../../../display/text/format.ts';
@@ -15,14 +15,14 @@ import type { Status } from '../../../base/records/generated/status.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { jobDirsOf } from '../job-dirs.ts';
-import { followJob, readCommand } from './top-children.ts';
+import { followJob, captureSubcommand } from './top-children.ts';
 import { LiveScreen } from './live-screen.ts';
 import { printMessage, printNotice } from '../../terminal/output.ts';
 import { printStatus } from './status.ts';
 import { deferred } from '../../../base/async/queues.ts';
 
 interface Output {
-  readonly entry: Entry;
+  readonly entry: SelectableRow;
   readonly lines: readonly string[];
   readonly below: number;
 }
@@ -100,7 +100,7 @@ class Top {
     this.screen.draw(this.lines());
   }
 
-  private lines(): readonly Line[] {
+  private lines(): readonly ScreenLine[] {
     const { size } = this.screen;
     const { status, output, sort, chosen } = this;
     if (this.isHelp) return helpLines(size);
@@ -128,13 +128,13 @@ class Top {
       if (key === 'y') this.steer('cancel', toCancel);
     } else if (this.isHelp) this.isHelp = false;
     else if (key === '?' || key === 'h') this.isHelp = true;
-    else if (this.output !== null) this.keyOfOutput(key, this.output);
+    else if (this.output !== null) this.handleOutputKey(key, this.output);
     else if (key === 'q') return this.end(0, '');
-    else this.keyOfJob(key);
+    else this.handleJobKey(key);
     this.draw();
   }
 
-  private keyOfJob(key: string): void {
+  private handleJobKey(key: string): void {
     const { status, sort, chosen } = this;
     if (status === null) return;
     const entries = entriesOf({ status, sort });
@@ -148,7 +148,7 @@ class Top {
     else if (key === 'c') this.askToCancel(entries[at]);
   }
 
-  private showChosen(entry: Entry | undefined): void {
+  private showChosen(entry: SelectableRow | undefined): void {
     if (entry === undefined)
       this.notice = 'nothing to show: no host is active, and no item has failed';
     else {
@@ -158,7 +158,7 @@ class Top {
   }
 
   /** Remember the item now, because the host's slowest item may change before the user confirms. */
-  private askToCancel(entry: Entry | undefined): void {
+  private askToCancel(entry: SelectableRow | undefined): void {
     this.toCancel = entry?.isRunning === true ? entry.item : null;
     this.notice =
       this.toCancel === null
@@ -170,13 +170,13 @@ class Top {
     const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
     this.notice = `${command}: asking the masters …`;
     // This command is never cancelled, so the request completes even if `top` exits.
-    readCommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
+    captureSubcommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
       if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
       this.draw();
     });
   }
 
-  private show(entry: Entry): void {
+  private show(entry: SelectableRow): void {
     const { item } = entry;
     this.output = { entry, lines: [item === null ? 'nothing runs there' : 'reading …'], below: 0 };
     this.cancelFetch?.();
@@ -184,13 +184,13 @@ class Top {
     const { epoch } = this.status;
     if (epoch === null) return;
     const words = ['logs', '--dir', this.dirs.dir, '--epoch', epoch, item];
-    this.cancelFetch = readCommand(words, (lines) => {
+    this.cancelFetch = captureSubcommand(words, (lines) => {
       if (this.output?.entry === entry) this.output = { entry, lines, below: 0 };
       this.draw();
     });
   }
 
-  private keyOfOutput(key: string, { entry, lines, below }: Output): void {
+  private handleOutputKey(key: string, { entry, lines, below }: Output): void {
     const page = this.screen.size.rows - 3;
     const steps: Readonly<Record<string, number>> = {
       up: 1,

@@ -11,7 +11,7 @@ import {
 } from '../../../jobs/reader/exploration/corpus-files.ts';
 import { findJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
-import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED, openSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { jobDirsOf } from '../job-dirs.ts';
 import { printNotice, printRecord } from '../../terminal/output.ts';
@@ -20,10 +20,10 @@ import { auditInputs } from '../../../jobs/reader/states/input-audit.ts';
 import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
 import { ContentIndex } from '../../../jobs/store/content-index.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { replacedItems } from '../../../jobs/gc/replaced.ts';
-import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
+import { remakeAdvice } from '../../../jobs/reader/states/suggested-commands.ts';
 
 const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
@@ -64,10 +64,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
     lastProofError === undefined
       ? 'all checks passed'
       : 'the records are intact, but a proof failed';
-  const verdict =
+  const conclusion =
     record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'problem')} found`;
   return [
-    `flockstep: ${verdict}: job ${record.epoch.slice(0, 12)}, ${checked}`,
+    `flockstep: ${conclusion}: job ${record.epoch.slice(0, 12)}, ${checked}`,
     ...(lastProofError === undefined
       ? []
       : [`  the last proof of the lock failed: ${printable(lastProofError)}`]),
@@ -77,7 +77,7 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   ].join('\n');
 };
 
-const below = (root: 'dir' | 'output', findings: readonly Finding[]): Audit['findings'] =>
+const below = (root: 'dir' | 'output', findings: readonly InspectionFinding[]): Audit['findings'] =>
   findings.map((finding) => ({ root, ...finding }));
 
 /**
@@ -102,7 +102,7 @@ const withContents = async (
   };
 };
 
-interface Judged {
+interface LossEvaluation {
   readonly findings: Audit['findings'];
   readonly advice: readonly string[];
 }
@@ -113,11 +113,11 @@ interface Judged {
  * items that it selects. A result that a newer one has replaced is never recreated, so its missing
  * record is not reported, whether `gc` or a site's purge removed it.
  */
-const judgeLosses = async (
+const evaluateLosses = async (
   audit: Audit,
   job: JobReader | null,
   output: RealDirectory | null,
-): Promise<Judged> => {
+): Promise<LossEvaluation> => {
   if (output === null) return { findings: audit.findings, advice: [] };
   const isEarlier = (item: string): boolean => audit.isSelected?.(item) === false;
   const isLedgerIntact = audit.findings.every(({ root }) => root === 'output');
@@ -149,7 +149,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const directory = openCoordinationForReading(dirs.dir);
   const job = await findJob(directory);
   if (job === null && (await openSubmission(directory)) !== null)
-    throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so there is nothing to verify`);
+    throw new FlockstepError('E_UNANSWERED', `${NO_MASTER_STARTED}, so there is nothing to verify`);
   // Check the output directory only if the user named it. A coordination directory that was named
   // directly may be a copy that no longer matches the output.
   const output = dirs.output === null || dirs.isDirNamed ? null : openForReading(dirs.output);
@@ -170,7 +170,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const ofKept = isRead
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
     : [];
-  const { findings, advice } = await judgeLosses(checked, job, output);
+  const { findings, advice } = await evaluateLosses(checked, job, output);
   const states = await auditIterations(directory, audit.epoch, contents);
   const ofInputs = job?.hasLedger() === true ? await auditInputs(job) : [];
   const inDir = below('dir', [...ofInputs, ...states.findings]);

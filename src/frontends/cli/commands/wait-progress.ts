@@ -5,10 +5,10 @@
 import type { Status } from '../../../base/records/generated/status.ts';
 import { allocationsText, refusalWarnings, stuckText } from '../../../display/text/allocations.ts';
 import { campaignBrief, newBugsText } from '../../../display/text/campaign.ts';
-import { bar, CLEAR_LINE, type ProgressMode } from '../../../display/text/progress.ts';
+import { progressBar, CLEAR_LINE, type ProgressMode } from '../../../display/text/progress.ts';
 import { withinSelection } from '../../../display/text/selection-text.ts';
 import { rateText } from '../../../display/text/status-text.ts';
-import { openText } from '../../../base/strings/words.ts';
+import { formatRemainingCount } from '../../../base/strings/words.ts';
 import { modeOf } from '../../run/terminal.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
 import { terminalColumns } from '../../terminal/output.ts';
@@ -22,7 +22,7 @@ const COLUMNS_UNKNOWN = 80;
 
 export const countsText = (status: Status): string => {
   const { done, committing, failed, pending, leased } = withinSelection(status.items);
-  return `${done + committing} done, ${failed} failed, ${openText(pending + leased, status.incomplete)}`;
+  return `${done + committing} done, ${failed} failed, ${formatRemainingCount(pending + leased, status.incomplete)}`;
 };
 
 const lineOf = (status: Status): { readonly facts: string; readonly text: string } => {
@@ -32,7 +32,9 @@ const lineOf = (status: Status): { readonly facts: string; readonly text: string
   // Before the new masters have listed their inputs, a finished job still has its old counts.
   const isOpening = status.incomplete === true && items === pending + leased;
   const hasCounts = epoch !== null && (state === 'running' ? !isOpening : pending + leased > 0);
-  const counts = hasCounts ? [`${bar(items - pending - leased, items)} ${countsText(status)}`] : [];
+  const counts = hasCounts
+    ? [`${progressBar(items - pending - leased, items)} ${countsText(status)}`]
+    : [];
   const found = hasCounts && status.campaign !== undefined ? [campaignBrief(status.campaign)] : [];
   const parts = [...counts, ...found, rateText(status), awaitedText(status), ...nodes].filter(
     (part) => part !== '',

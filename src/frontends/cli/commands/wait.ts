@@ -2,7 +2,7 @@
 import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
 import { QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
-import { awaitEnd } from '../../../library/api/status/wait.ts';
+import { waitForJob } from '../../../library/api/status/wait.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { hasFailedCommand } from '../../../jobs/reader/failed-logs.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
@@ -21,7 +21,7 @@ import {
 import { countsText, WaitProgress } from './wait-progress.ts';
 
 /** Warns about outdated and lost results, which the counts include under "done". */
-const warnOfPlan = async ({ dir, output }: JobDirs): Promise<void> => {
+const warnOfOutdatedResults = async ({ dir, output }: JobDirs): Promise<void> => {
   try {
     const job = await findJob(dir);
     if (job?.hasLedger() !== true) return;
@@ -46,10 +46,10 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   const dirs = jobDirsOf(parsed);
   const { dir } = dirs;
   const progress = new WaitProgress(mode, quiet);
-  const { exitCode, error, status, refusal } = await awaitEnd(dir, {
+  const { exitCode, error, status, refusal } = await waitForJob(dir, {
     onStatus: (each) => progress.show(each),
   }).finally(() => progress.finish());
-  await warnOfPlan(dirs);
+  await warnOfOutdatedResults(dirs);
   if (refusal !== undefined) printWarning(printable(`the job ${refusal}`));
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {

@@ -13,7 +13,7 @@ import {
   messageOf,
 } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { hangingRecord, whyRecord, whyText } from '../../../display/text/why-record.ts';
+import { hangingRecord, buildWhyRecord, formatWhy } from '../../../display/text/why-record.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { WHY, type Why } from '../../../base/records/generated/why.ts';
 import { processState } from '../../../host/process/process-table.ts';
@@ -59,7 +59,7 @@ const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<
   // and a rerun may be in progress.
   const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
   const directory = openCoordinationForReading(dirs.dir);
-  let record = whyWithRanks(whyRecord(seen, typedDirs(parsed)), readRanks(directory));
+  let record = whyWithRanks(buildWhyRecord(seen, typedDirs(parsed)), readRanks(directory));
   if (job !== undefined && !isRunning) record = await whyWithPlan(record, job, dirs.output);
   doing('reading the submissions');
   const allocations = await readAllocations(directory);
@@ -148,15 +148,15 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   }
   // Drop deadlock reports. Masters that use version 1 of the flockstep.mpi protocol appear idle
   // while their ranks compute, and masters of every version abort a real deadlock themselves.
-  const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
-  const exitCode = faults.length === 0 ? 0 : why.exitCode;
+  const problems = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
+  const exitCode = problems.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;
-  return { ...why, exitCode, causes: [...faults, { ...common, cause: 'working-group', text }] };
+  return { ...why, exitCode, causes: [...problems, { ...common, cause: 'working-group', text }] };
 };
 
 export const why = async (parsed: Parsed): Promise<number> => {
   if (parsed.values.parent !== undefined) return gatherForParent(parsed);
   const record = await gatherInChild(parsed);
   assertValid(record, WHY);
-  return printRecord(record, parsed.values, whyText);
+  return printRecord(record, parsed.values, formatWhy);
 };

@@ -4,7 +4,7 @@
  * everything.
  */
 import {
-  groupsOf,
+  groupFlags,
   FLAGS,
   environmentName,
   type FlagGroup,
@@ -19,7 +19,7 @@ import { isReadFromEnvironment } from '../../../library/options/parse.ts';
 
 const COLUMNS = 79;
 /** The overview shows these commands with their summary, and the others only by name. */
-const DAILY = [
+const COMMON_COMMANDS = [
   'run',
   'submit',
   'explore',
@@ -44,7 +44,7 @@ export const flagUsage = (name: FlagName): string => {
 export const visibleFlags = (command: CommandSpec): FlagName[] =>
   command.flags.filter((name) => FLAGS[name].hidden !== true && command.hides !== name);
 
-export const usageOf = (command: CommandSpec): string =>
+export const usageLineOf = (command: CommandSpec): string =>
   ['flockstep', command.name, visibleFlags(command).length > 0 ? '[options]' : '', command.operands]
     .filter((part) => part !== '')
     .join(' ');
@@ -107,7 +107,7 @@ const groupLines = (command: CommandSpec, { title, flags }: FlagGroup, width: nu
  */
 const subjectsOf = (command: CommandSpec): string[] => {
   if (!command.flags.includes('workers')) return [];
-  const parts = [...groupsOf(visibleFlags(command)), ...(command.topics ?? [])];
+  const parts = [...groupFlags(visibleFlags(command)), ...(command.topics ?? [])];
   return [...new Set(parts.flatMap(({ subject }) => subject ?? []))];
 };
 
@@ -123,7 +123,7 @@ const subjectHelp = (command: CommandSpec, wanted: string, width: number): strin
       .filter(({ subject }) => subject === (TOPIC_OF_GROUP[wanted] ?? wanted))
       .flatMap(({ paragraphs }) => paragraphs)
       .flatMap((paragraph) => [...wrap(paragraph, width), '']),
-    ...groupsOf(visibleFlags(command))
+    ...groupFlags(visibleFlags(command))
       .filter(({ subject }) => subject === wanted)
       .flatMap((group) => groupLines(command, group, width)),
   ].join('\n');
@@ -157,7 +157,7 @@ export const commandHelp = (command: CommandSpec, width = COLUMNS): string => {
   const options = rows(basicRows(command), width);
   return [
     ...wrap(`flockstep ${command.name}: ${command.summary}`, width),
-    `Usage: ${usageOf(command)}`,
+    `Usage: ${usageLineOf(command)}`,
     ...(command.legend === undefined ? [] : wrap(command.legend, width)),
     '',
     ...(options.length === 0 ? [] : [...options, '']),
@@ -170,12 +170,12 @@ export const commandHelp = (command: CommandSpec, width = COLUMNS): string => {
 
 /** Full help: the description, all options and all examples. */
 export const fullHelp = (command: CommandSpec, width = COLUMNS): string => {
-  const groups = groupsOf(visibleFlags(command));
+  const groups = groupFlags(visibleFlags(command));
   const topics = command.topics?.flatMap(({ paragraphs }) => paragraphs) ?? [];
   return [
     ...wrap(`flockstep ${command.name}: ${command.summary}`, width),
     '',
-    `Usage: ${usageOf(command)}`,
+    `Usage: ${usageLineOf(command)}`,
     '',
     ...[...command.description, ...topics].flatMap((paragraph) => [...wrap(paragraph, width), '']),
     ...groups.flatMap((group) => groupLines(command, group, width)),
@@ -190,8 +190,12 @@ const commandRows = (commands: readonly CommandSpec[]): (readonly [string, strin
   commands.map(({ name, summary }) => [name, summary]);
 
 export const overview = (width = COLUMNS): string => {
-  const daily = DAILY.flatMap((name) => COMMANDS.filter((command) => command.name === name));
-  const others = COMMANDS.filter(({ name }) => !DAILY.includes(name)).map(({ name }) => name);
+  const daily = COMMON_COMMANDS.flatMap((name) =>
+    COMMANDS.filter((command) => command.name === name),
+  );
+  const others = COMMANDS.filter(({ name }) => !COMMON_COMMANDS.includes(name)).map(
+    ({ name }) => name,
+  );
   return [
     'flockstep coordinates programs on hosts that share only a directory, and runs a',
     'command on every input. An interrupted job resumes where it stopped.',

@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import {
   openSteerable,
-  type Answer,
+  type SteeringAnswer,
   type Steerable,
 } from '../../../library/api/steering/request.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
@@ -37,18 +37,18 @@ const withinAnswerTimeout = async <T>(
   wait: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> => {
   const timeoutMs = values['answer-timeout'] ?? 0;
-  const ending = new AbortController();
-  const interrupt = (): void => ending.abort('before this command was interrupted');
+  const controller = new AbortController();
+  const interrupt = (): void => controller.abort('before this command was interrupted');
   const timers = [
     setTimeout(
-      () => ending.abort(`within ${duration(timeoutMs / 1000)} (--answer-timeout)`),
+      () => controller.abort(`within ${duration(timeoutMs / 1000)} (--answer-timeout)`),
       timeoutMs,
     ),
     setTimeout(() => void printNotice('waiting for the masters to answer'), NOTICE_MS),
   ];
   for (const signal of SIGNALS) process.once(signal, interrupt);
   try {
-    return await wait(ending.signal);
+    return await wait(controller.signal);
   } finally {
     for (const timer of timers) clearTimeout(timer);
     for (const signal of SIGNALS) process.off(signal, interrupt);
@@ -59,7 +59,7 @@ const withinAnswerTimeout = async <T>(
 export const steer = async (
   parsed: Parsed,
   dirs: JobDirs,
-  request: (steerable: Steerable) => Promise<Answer>,
+  request: (steerable: Steerable) => Promise<SteeringAnswer>,
 ): Promise<number> => {
   const keyFile = parsed.values['cluster-key'];
   const key = keyFile === undefined ? null : readClusterKey(resolve(keyFile));

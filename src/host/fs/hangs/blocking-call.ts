@@ -17,7 +17,7 @@ export const FS_CALL_NAMES = [
 const CALL_NAMES = [...FS_CALL_NAMES, 'watch', 'flock', 'fcntl'] as const;
 export type CallName = (typeof CALL_NAMES)[number];
 
-export interface Target {
+export interface FileCallTarget {
   readonly path: string;
   /** True if the path is in one of the job's directories. */
   readonly isWatched: boolean;
@@ -37,7 +37,7 @@ export class BlockingCall {
   readonly memory: SharedArrayBuffer;
   private readonly header: Int32Array;
   private readonly path: Buffer;
-  private target: Target | null = null;
+  private target: FileCallTarget | null = null;
 
   /**
    * The main thread omits `memory`. The watchdog thread passes the `memory` of the main thread's
@@ -50,7 +50,7 @@ export class BlockingCall {
     if (memory === undefined) this.header[NAME] = NO_CALL;
   }
 
-  begin(name: CallName, target: Target): void {
+  begin(name: CallName, target: FileCallTarget): void {
     if (target !== this.target) {
       this.target = target;
       this.header[PATH_LENGTH] = this.path.write(target.path);
@@ -91,7 +91,7 @@ export class BlockingCall {
     return Atomics.load(this.header, BEGUN);
   }
 
-  get current(): { readonly name: CallName; readonly target: Target } | null {
+  get current(): { readonly name: CallName; readonly target: FileCallTarget } | null {
     const name = CALL_NAMES[Atomics.load(this.header, NAME)];
     if (name === undefined) return null;
     const path = this.path.toString('utf8', 0, this.header[PATH_LENGTH]);

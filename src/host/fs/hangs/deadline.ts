@@ -12,7 +12,7 @@ const MARGIN_MS = 2_000;
  * Hang detection measures time by counting ticks of this length, so that time in which the process
  * is suspended is not counted.
  */
-export const TICK_MS = 500;
+export const HANG_TICK_MS = 500;
 
 /**
  * The deadline if no outage timeout is set. It exceeds the member TTL, so by then the other masters

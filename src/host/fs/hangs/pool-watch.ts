@@ -18,7 +18,7 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
 import { textOrEmpty } from '../../process/small-file.ts';
 import { poolThreads } from '../../process/thread-pool.ts';
 import type { CallName } from './blocking-call.ts';
-import { hangText, TICK_MS } from './deadline.ts';
+import { hangText, HANG_TICK_MS } from './deadline.ts';
 import { pooledCallsInProgress, type PooledCall } from './watched-calls.ts';
 import type { SlowCall } from './outages.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
@@ -44,7 +44,7 @@ export interface HostLoad {
   readonly waitsForIo: boolean;
 }
 
-const hostLoad = (): HostLoad => {
+const readHostLoad = (): HostLoad => {
   const amounts = textOrEmpty('/proc/meminfo').matchAll(/^(?:Dirty|Writeback): +(\d+) kB/gm);
   const threads = unlessFailing(() => readdirSync('/proc/self/task')) ?? [];
   return {
@@ -78,7 +78,7 @@ const bytesOf = async ({ name, target, given: [file, data] }: PooledCall): Promi
 };
 
 /** Tracks how long one call has been running, and the I/O load that extends its deadline. */
-export class Wait {
+export class CallTimer {
   waitedMs = 0;
   /** The number of bytes that the call transfers. Null until the measurement starts. */
   bytes: number | null = null;
@@ -114,31 +114,31 @@ interface PoolListener {
 /** Watches the calls in the job's directories. */
 export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolListener): void => {
   let hasReported = false;
-  const reportOldest = (calls: ReadonlyMap<PooledCall, Wait>): void => {
+  const reportOldest = (calls: ReadonlyMap<PooledCall, CallTimer>): void => {
     const [call, wait] = [...calls].find(([, each]) => each.exceeds(OUTAGE_MS_MIN)) ?? [];
     if (call !== undefined && wait !== undefined)
       onSlow({ call: call.name, path: call.target.path, waitedMs: wait.waitedMs });
     else if (hasReported) onSlow(null);
     hasReported = call !== undefined;
   };
-  const waits = new WeakMap<PooledCall, Wait>();
+  const waits = new WeakMap<PooledCall, CallTimer>();
   let tickedAtMs = performance.now();
   const tick = (): void => {
-    const elapsedMs = Math.min(performance.now() - tickedAtMs, 2 * TICK_MS);
+    const elapsedMs = Math.min(performance.now() - tickedAtMs, 2 * HANG_TICK_MS);
     tickedAtMs = performance.now();
     // The pool runs calls in order, so any beyond the number of threads are still queued.
     const running = [...pooledCallsInProgress].slice(0, poolThreads);
     const examinedFromMs = SLOW_SHARE * Math.min(deadlineMs(), OUTAGE_MS_MIN);
-    const slow = new Map<PooledCall, Wait>();
+    const slow = new Map<PooledCall, CallTimer>();
     for (const call of running.filter(({ target }) => target.isWatched)) {
       const wait = waits.get(call);
-      if (wait === undefined) waits.set(call, new Wait());
+      if (wait === undefined) waits.set(call, new CallTimer());
       else if ((wait.waitedMs += elapsedMs) >= examinedFromMs) slow.set(call, wait);
     }
     reportOldest(slow);
     if (slow.size === 0) return;
     const runningBytes = [...slow.values()].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
-    const host = hostLoad();
+    const host = readHostLoad();
     for (const [call, wait] of slow) {
       wait.noteLoad(elapsedMs, runningBytes, host);
       if (wait.exceeds(deadlineMs()))
@@ -148,5 +148,5 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
       bytesOf(call).then((bytes) => (wait.bytes = bytes), ignoreFailure);
     }
   };
-  setInterval(tick, TICK_MS).unref();
+  setInterval(tick, HANG_TICK_MS).unref();
 };

@@ -10,13 +10,18 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
-import { BlockingCall, FS_CALL_NAMES, type CallName, type Target } from './blocking-call.ts';
+import {
+  BlockingCall,
+  FS_CALL_NAMES,
+  type CallName,
+  type FileCallTarget,
+} from './blocking-call.ts';
 import { outages } from './outages.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
 export interface PooledCall {
   readonly name: CallName;
-  readonly target: Target;
+  readonly target: FileCallTarget;
   /** The arguments. For a method of a handle, the first one is the descriptor. */
   readonly given: readonly unknown[];
 }
@@ -26,11 +31,11 @@ export const pooledCallsInProgress = new Set<PooledCall>();
 export const blockingCall = new BlockingCall();
 
 const jobDirectories = new Set<string>();
-const openFiles = new Map<number, Target>([
+const openFiles = new Map<number, FileCallTarget>([
   [1, { path: 'standard output', isWatched: false }],
   [2, { path: 'standard error', isWatched: false }],
 ]);
-const UNKNOWN: Target = { path: 'a descriptor', isWatched: false };
+const UNKNOWN: FileCallTarget = { path: 'a descriptor', isWatched: false };
 const THROUGH_DESCRIPTOR = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
 let isInstalled = false;
 
@@ -50,7 +55,7 @@ const isWatched = (path: string, name?: CallName): boolean => {
   return false;
 };
 
-const targetOf = (file: unknown, name?: CallName): Target => {
+const targetOf = (file: unknown, name?: CallName): FileCallTarget => {
   if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN;
   const text = String(file);
   const [, descriptor, rest] = THROUGH_DESCRIPTOR.exec(text) ?? [];
@@ -66,7 +71,7 @@ const targetOf = (file: unknown, name?: CallName): Target => {
  * Chooses the path to which a call is attributed. For a copy this is the source, which may be a
  * slow input. For a link it is the new name.
  */
-const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): Target => {
+const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): FileCallTarget => {
   const target = targetOf(name === 'symlink' || name === 'link' ? second : first, name);
   if (name === 'close') openFiles.delete(first as number);
   return name === 'rename' && !target.isWatched ? targetOf(second) : target;
@@ -96,7 +101,7 @@ const timed = <T>(name: CallName, path: string, call: () => T): T => {
   }
 };
 
-const blocking = (name: CallName, target: Target, call: () => unknown): unknown => {
+const blocking = (name: CallName, target: FileCallTarget, call: () => unknown): unknown => {
   blockingCall.begin(name, target);
   try {
     // A CLI command that only reads a job has no watchdog thread, so time the call here.
@@ -120,7 +125,7 @@ const pooled = async (record: PooledCall, call: () => unknown): Promise<unknown>
 const HANDLE_METHODS: readonly CallName[] = ['read', 'write', 'stat', 'close'];
 
 /** Wraps the methods of a `FileHandle` or a `Dir`, which bypass the functions of `node:fs`. */
-const wrapHandle = (handle: { readonly fd?: number }, target: Target): void => {
+const wrapHandle = (handle: { readonly fd?: number }, target: FileCallTarget): void => {
   const methods = handle as Record<string, Call | undefined>;
   for (const name of HANDLE_METHODS) {
     const [call, callSync] = [methods[name]?.bind(handle), methods[`${name}Sync`]?.bind(handle)];
@@ -132,7 +137,7 @@ const wrapHandle = (handle: { readonly fd?: number }, target: Target): void => {
 };
 
 /** If the call opened a file or directory, tracks its descriptor or handle. Returns `result`. */
-const noteOpened = (name: CallName, target: Target, result: unknown): unknown => {
+const noteOpened = (name: CallName, target: FileCallTarget, result: unknown): unknown => {
   if (name !== 'open' && name !== 'opendir') return result;
   if (typeof result === 'number') openFiles.set(result, target);
   else if (typeof result === 'object' && result !== null) wrapHandle(result, target);

@@ -85,7 +85,7 @@ const withoutStacks = <T>(call: () => T): T => {
 };
 
 /** On Linux, ENOTSUP and EOPNOTSUPP are the same number. */
-const sameErrno = (errno: string): string => (errno === 'ENOTSUP' ? 'EOPNOTSUPP' : errno);
+const normalizeErrno = (errno: string): string => (errno === 'ENOTSUP' ? 'EOPNOTSUPP' : errno);
 
 /** The outcome of a call that threw, or null if it was interrupted and should be retried. */
 const outcomeOf = (
@@ -94,7 +94,7 @@ const outcomeOf = (
   retries: number,
 ): LockOutcome | null => {
   ignoreFailure(error);
-  const errno = sameErrno(errnoOf(error) ?? 'unknown');
+  const errno = normalizeErrno(errnoOf(error) ?? 'unknown');
   if (CONTENDED.has(errno)) return { kind: 'contended' };
   if (errno === 'EINTR' && retries < INTERRUPTED_RETRIES_MAX) return null;
   const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
@@ -173,7 +173,7 @@ type FcntlSync = (descriptor: number, command: number, argument: number) => numb
  * even during a hung call. Nothing may ever be written to the pipe. Outside Linux this does
  * nothing, and the process exits when it next reads its input.
  */
-export const endWithPeer = (descriptor: number): void => {
+export const exitWhenPipeCloses = (descriptor: number): void => {
   if (process.platform !== 'linux') return;
   const fcntl = loadAddon().fcntlSync as unknown as FcntlSync;
   fcntl(descriptor, F_SETOWN, process.pid);

@@ -20,10 +20,10 @@ import { helperEnvironment } from '../../../base/records/helper-environment.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 import { Child } from '../../process/child.ts';
 import {
-  errorOf,
-  lineOf,
+  fromWireError,
+  encodeLockMessage,
   type LockAnswer,
-  type LockRequest,
+  type LockProcessRequest,
   type LockValues,
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
@@ -56,7 +56,7 @@ const failure = (errno: OwnErrno, text: string): FlockstepError =>
  * Returns the errno and message of a HUNG or GONE failure, or null for an error from the call
  * itself.
  */
-export const ownFailure = (
+export const lockProcessFailureOf = (
   error: unknown,
 ): { readonly errno: OwnErrno; readonly text: string } | null => {
   if (!isFlockstepError(error)) return null;
@@ -66,8 +66,8 @@ export const ownFailure = (
 
 export const goneFailure = (text: string): FlockstepError => failure(GONE, text);
 
-export interface Call {
-  readonly request: LockRequest;
+export interface LockProcessCall {
+  readonly request: LockProcessRequest;
   /** The operation and its file, for messages. */
   readonly what: string;
   /**
@@ -76,7 +76,7 @@ export interface Call {
    */
   readonly target: { readonly call: string; readonly path: string };
   /** `helper` is the process that answered. A handle is valid only in that process. */
-  readonly resolve: (value: LockValues[LockRequest['call']], helper: LockHelper) => void;
+  readonly resolve: (value: LockValues[LockProcessRequest['call']], helper: LockHelper) => void;
   readonly reject: (error: unknown) => void;
   /**
    * The number of times that the call was reassigned because its process exited before the call was
@@ -96,7 +96,7 @@ export interface LockProcessOptions {
 
 interface HelperOptions extends LockProcessOptions {
   /** Reassigns unsent calls that need no descriptor of this process. */
-  readonly onDisplaced: (calls: readonly Call[]) => void;
+  readonly onDisplaced: (calls: readonly LockProcessCall[]) => void;
   /**
    * Called when all calls are answered, so that this process can take calls from one that is still
    * starting.
@@ -106,7 +106,7 @@ interface HelperOptions extends LockProcessOptions {
   readonly onExit: () => void;
 }
 
-const dependsOnHandle = ({ request }: Call): boolean => 'handle' in request;
+const dependsOnHandle = ({ request }: LockProcessCall): boolean => 'handle' in request;
 
 /**
  * Processes that are not ready yet, which are killed when the master exits. If Node cannot create
@@ -118,11 +118,11 @@ const abandonStarting = (): void => starting.forEach((child) => child.abandon())
 export class LockHelper {
   readonly #options: HelperOptions;
   readonly #child: Child;
-  #queue: Call[] = [];
+  #queue: LockProcessCall[] = [];
   /**
    * The calls that were sent and not yet answered, in the order in which the process performs them.
    */
-  #inFlight: Call[] = [];
+  #inFlight: LockProcessCall[] = [];
   /**
    * When the process started the oldest call in flight. Until the process is ready, the time at
    * which it was spawned.
@@ -180,7 +180,7 @@ export class LockHelper {
     return this.#queue.length + this.#inFlight.length;
   }
 
-  submit(call: Call): void {
+  submit(call: LockProcessCall): void {
     if (this.#endReason !== null) {
       call.reject(this.#lost(call));
       return;
@@ -191,7 +191,7 @@ export class LockHelper {
   }
 
   /** Removes and returns the unsent calls that need no descriptor of this process. */
-  takeWaiting(): readonly Call[] {
+  takeWaiting(): readonly LockProcessCall[] {
     const free = this.#queue.filter((call) => !dependsOnHandle(call));
     this.#queue = this.#queue.filter(dependsOnHandle);
     if (free.length > 0 && this.load === 0) this.#child.keepAlive(false);
@@ -220,7 +220,7 @@ export class LockHelper {
     else for (const call of free) call.reject(this.#lost(call));
   }
 
-  #lost({ what, request }: Call): FlockstepError {
+  #lost({ what, request }: LockProcessCall): FlockstepError {
     const lost = 'handle' in request ? ', and every lock that it held is lost' : '';
     return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${lost}`);
   }
@@ -235,7 +235,7 @@ export class LockHelper {
       this.#queue.shift();
       if (this.#inFlight.length === 0) this.#sinceMs = performance.now();
       this.#inFlight.push(call);
-      lines += lineOf(call.request);
+      lines += encodeLockMessage(call.request);
     }
     if (lines !== '') this.#child.process.stdin?.write(lines);
     if (this.load === 0) this.#child.keepAlive(false);
@@ -253,7 +253,7 @@ export class LockHelper {
       if (answer.kind === 'value') call?.resolve(answer.value, this);
       // An error without a call is the reason why the process could not start.
       else if (call === undefined) this.giveUp(`could not be started: ${answer.error.message}`);
-      else call.reject(errorOf(answer.error));
+      else call.reject(fromWireError(answer.error));
     }
     this.#sendNext();
     if (this.load === 0) this.#options.onIdle();
@@ -300,7 +300,7 @@ export class LockHelper {
    * Reports a slow call as an outage, unless its answer had already arrived and was merely waiting
    * to be read.
    */
-  private reportOutage(late: Call, waitedMs: number): void {
+  private reportOutage(late: LockProcessCall, waitedMs: number): void {
     if (this.#inFlight[0] !== late) return;
     const { call, path } = late.target;
     outages.report(this, { call, path: `${this.#options.root}/${path}`, waitedMs });

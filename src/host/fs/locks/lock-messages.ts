@@ -21,7 +21,7 @@ import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
  */
 export type Handle = number;
 
-export type LockRequest =
+export type LockProcessRequest =
   | {
       readonly call: 'open';
       readonly path: string;
@@ -41,15 +41,15 @@ export type LockRequest =
   | { readonly call: 'read'; readonly handle: Handle }
   | { readonly call: 'close'; readonly handle: Handle };
 
-export interface Opened extends FileIdentity {
+export interface OpenedHandle extends FileIdentity {
   readonly handle: Handle;
 }
 
 /** The result type of each call. */
 export interface LockValues {
-  readonly open: Opened;
-  readonly anchor: Opened;
-  readonly openLock: Opened;
+  readonly open: OpenedHandle;
+  readonly anchor: OpenedHandle;
+  readonly openLock: OpenedHandle;
   readonly prepareLock: 'wrote' | 'same' | 'different';
   readonly flock: LockOutcome;
   /** Base64. */
@@ -65,14 +65,15 @@ export interface WireError {
 
 export type LockAnswer =
   | { readonly kind: 'ready' }
-  | { readonly kind: 'value'; readonly value: LockValues[LockRequest['call']] }
+  | { readonly kind: 'value'; readonly value: LockValues[LockProcessRequest['call']] }
   | { readonly kind: 'error'; readonly error: WireError };
 
-export const lineOf = (message: LockRequest | LockAnswer): string => `${JSON.stringify(message)}\n`;
+export const encodeLockMessage = (message: LockProcessRequest | LockAnswer): string =>
+  `${JSON.stringify(message)}\n`;
 
 const PLAIN: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);
 
-export const wireError = (error: unknown): WireError => {
+export const toWireError = (error: unknown): WireError => {
   if (!isFlockstepError(error)) {
     const code = isProgrammingError(error) ? 'E_INVARIANT' : 'E_LOCK';
     return { code, message: messageOf(error), details: {} };
@@ -81,5 +82,5 @@ export const wireError = (error: unknown): WireError => {
   return { code: error.code, message: error.message, details: Object.fromEntries(details) };
 };
 
-export const errorOf = (error: WireError): FlockstepError =>
+export const fromWireError = (error: WireError): FlockstepError =>
   new FlockstepError(error.code, error.message, { details: error.details });

@@ -11,13 +11,13 @@ import { invariant } from '../../../base/errors/assert.ts';
 import type { DirectoryAnchor, LockDescriptor } from '../../../base/ports/locks.ts';
 import { loadFlock } from './flock.ts';
 import {
-  lineOf,
-  wireError,
+  encodeLockMessage,
+  toWireError,
   type Handle,
   type LockAnswer,
-  type LockRequest,
+  type LockProcessRequest,
   type LockValues,
-  type Opened,
+  type OpenedHandle,
 } from './lock-messages.ts';
 import { FileLocks } from './locks.ts';
 import { answerLine, exitWithMaster, requestLines } from '../serving.ts';
@@ -29,7 +29,7 @@ mapUncaughtErrors();
 const open = new Map<Handle, LockDescriptor | DirectoryAnchor>();
 let handles = 0;
 
-const keep = (opened: LockDescriptor | DirectoryAnchor): Opened => {
+const registerHandle = (opened: LockDescriptor | DirectoryAnchor): OpenedHandle => {
   const handle = ++handles;
   open.set(handle, opened);
   return { handle, ...opened.identity };
@@ -49,15 +49,15 @@ const lockOf = ({ handle }: { readonly handle: Handle }): LockDescriptor => {
 
 const perform = async (
   locks: FileLocks,
-  request: LockRequest,
-): Promise<LockValues[LockRequest['call']]> => {
+  request: LockProcessRequest,
+): Promise<LockValues[LockProcessRequest['call']]> => {
   switch (request.call) {
     case 'open':
-      return keep(await locks.open(request.path, request));
+      return registerHandle(await locks.open(request.path, request));
     case 'anchor':
-      return keep(await locks.anchor(request.path, request.kind));
+      return registerHandle(await locks.anchor(request.path, request.kind));
     case 'openLock':
-      return keep(await anchorOf(request).openLock(request.name));
+      return registerHandle(await anchorOf(request).openLock(request.name));
     case 'prepareLock':
       return anchorOf(request).prepareLock(request.name, Buffer.from(request.record, 'base64'));
     case 'flock':
@@ -73,7 +73,7 @@ const perform = async (
   }
 };
 
-const answer = (message: LockAnswer): void => answerLine(lineOf(message));
+const answer = (message: LockAnswer): void => answerLine(encodeLockMessage(message));
 
 const serve = async (root: string): Promise<void> => {
   exitWithMaster();
@@ -82,10 +82,10 @@ const serve = async (root: string): Promise<void> => {
   const locks = new FileLocks(root);
   for (const line of requestLines()) {
     try {
-      const value = await perform(locks, JSON.parse(line) as LockRequest);
+      const value = await perform(locks, JSON.parse(line) as LockProcessRequest);
       answer({ kind: 'value', value });
     } catch (error) {
-      answer({ kind: 'error', error: wireError(error) });
+      answer({ kind: 'error', error: toWireError(error) });
     }
   }
 };
@@ -95,6 +95,6 @@ invariant(root !== undefined, 'usage: lock-process-child ROOT');
 void serve(root)
   // If the master has exited, the error cannot be reported.
   .catch((error: unknown) =>
-    unlessFailing(() => answer({ kind: 'error', error: wireError(error) })),
+    unlessFailing(() => answer({ kind: 'error', error: toWireError(error) })),
   )
   .then(() => process.exit());

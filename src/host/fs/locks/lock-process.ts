@@ -26,11 +26,11 @@ import type {
 import {
   LockHelper,
   goneFailure,
-  ownFailure,
-  type Call,
+  lockProcessFailureOf,
+  type LockProcessCall,
   type LockProcessOptions,
 } from './lock-helper.ts';
-import type { LockRequest, LockValues, Opened } from './lock-messages.ts';
+import type { LockProcessRequest, LockValues, OpenedHandle } from './lock-messages.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
 
 /**
@@ -50,23 +50,24 @@ interface Answered<V> {
   readonly helper: LockHelper;
 }
 
-const ask = <R extends LockRequest>(
-  submit: (call: Call) => void,
+const ask = <R extends LockProcessRequest>(
+  submit: (call: LockProcessCall) => void,
   request: R,
-  target: Call['target'],
+  target: LockProcessCall['target'],
   what: string,
 ): Promise<Answered<LockValues[R['call']]>> =>
   new Promise((resolve, reject) => {
-    const answered = (value: LockValues[LockRequest['call']], helper: LockHelper): void =>
+    const answered = (value: LockValues[LockProcessRequest['call']], helper: LockHelper): void =>
       resolve({ value: value as LockValues[R['call']], helper });
     submit({ request, target, what, resolve: answered, reject, moves: 0 });
   });
 
 const askToOpen = (
-  submit: (call: Call) => void,
-  request: Extract<LockRequest, { call: 'open' | 'anchor' | 'openLock' }>,
+  submit: (call: LockProcessCall) => void,
+  request: Extract<LockProcessRequest, { call: 'open' | 'anchor' | 'openLock' }>,
   path: string,
-): Promise<Answered<Opened>> => ask(submit, request, { call: 'open', path }, `opening ${path}`);
+): Promise<Answered<OpenedHandle>> =>
+  ask(submit, request, { call: 'open', path }, `opening ${path}`);
 
 class Remote {
   readonly identity: FileIdentity;
@@ -76,7 +77,7 @@ class Remote {
   readonly #handle: number;
   #isOpen = true;
 
-  constructor({ helper, value: opened }: Answered<Opened>, name: string, kind: LockKind) {
+  constructor({ helper, value: opened }: Answered<OpenedHandle>, name: string, kind: LockKind) {
     this.kind = kind;
     this.#helper = helper;
     this.#handle = opened.handle;
@@ -89,7 +90,7 @@ class Remote {
     return this.#handle;
   }
 
-  protected readonly submit = (call: Call): void => this.#helper.submit(call);
+  protected readonly submit = (call: LockProcessCall): void => this.#helper.submit(call);
 
   /**
    * Fails if the lock process has ended, because it is then unknown whether the lock was released.
@@ -109,7 +110,7 @@ class RemoteLock extends Remote implements LockDescriptor {
       return (await ask(this.submit, request, { call: this.kind, path: this.name }, this.kind))
         .value;
     } catch (error) {
-      const own = ownFailure(error);
+      const own = lockProcessFailureOf(error);
       if (own === null) throw error;
       return { kind: 'failed', ...own };
     }
@@ -193,7 +194,7 @@ export class LockProcess implements LockPort {
   }
 
   /** Assigns an `open` or `anchor` call to a process that is not known to be stalled. */
-  readonly #dispatch = (call: Call): void => {
+  readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
     if (this.#isClosed) return fail('the lock port is closed');
     if (call.moves > MOVES_MAX)

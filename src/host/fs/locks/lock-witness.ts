@@ -36,7 +36,7 @@ const tryOnce = async (lock: LockDescriptor): Promise<WitnessAnswer> => {
  * Creates a witness that uses the helper process `locks`. If an attempt hangs, the helper is
  * killed, because it might keep other processes from locking the file.
  */
-export const witnessBy = (
+export const createLockWitness = (
   locks: LockProcess,
   path: SharedPath,
   kind: LockKind = 'flock',
@@ -77,7 +77,7 @@ export const askUntilFree = async (
  * Runs `act` while a new helper process holds the lock on `hostPath`. The witness's process cannot
  * be used for this, because fcntl locks within one process never conflict.
  */
-export const whileHeldElsewhere = async <T>(
+export const withLockInHelper = async <T>(
   hostPath: string,
   { kind, timeoutMs }: { readonly kind: LockKind; readonly timeoutMs: number },
   act: () => Promise<T>,

@@ -22,7 +22,7 @@ import type {
   OpenLockOptions,
 } from '../../../base/ports/locks.ts';
 import { FILE_MODE, fsyncDescriptor, writeAllAt } from '../durable.ts';
-import { identityOf } from '../file-stamp.ts';
+import { fileIdentityOf } from '../file-stamp.ts';
 import { releaseFlock, tryFlock } from './flock.ts';
 import { checkLeaf, hostPathOf } from '../paths.ts';
 import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
@@ -52,7 +52,7 @@ class LockFile {
     this.name = name;
     const status = fstatSync(descriptor, { bigint: true });
     if (!status.isFile()) throw notRegular(name);
-    this.identity = identityOf(status);
+    this.identity = fileIdentityOf(status);
   }
 
   /** `name` is for messages, because `path` may lead through /proc/self/fd. */
@@ -127,7 +127,7 @@ class OpenAnchor implements DirectoryAnchor {
     this.#kind = kind;
     try {
       this.#descriptor = openFresh(path, ANCHOR_FLAGS);
-      this.identity = identityOf(fstatSync(this.#descriptor, { bigint: true }));
+      this.identity = fileIdentityOf(fstatSync(this.#descriptor, { bigint: true }));
     } catch (error) {
       throw storeError('open directory', path, error);
     }

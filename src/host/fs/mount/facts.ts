@@ -29,7 +29,7 @@ export const spaceOf = (path: string): SpaceFacts => {
  * Creates a second hard link to the file, and returns the link count that is then reported: 2 if
  * counts are reliable. Returns null if the link cannot be created.
  */
-export const linkCountOf = (path: string): number | null => {
+export const measureLinkCount = (path: string): number | null => {
   const second = `${path}.second`;
   if (unlessFailing(() => linkSync(path, second)) === null) return null;
   try {
@@ -50,7 +50,7 @@ const STEPS_NS: readonly number[] = [2e9, 1e9, 1e6];
 const FINEST_STEP_NS = 1000;
 
 /** The resolution of modification times in nanoseconds. Null if times cannot be set. */
-export const mtimeStepOf = (path: string): number | null =>
+export const measureMtimeResolution = (path: string): number | null =>
   unlessFailing(() =>
     withFileSync(path, constants.O_RDWR | constants.O_NOFOLLOW, (descriptor) => {
       futimesSync(descriptor, FINE_TIME_S, FINE_TIME_S);

@@ -11,7 +11,7 @@ const FREE_INODES_MIN = 64;
 const FREE_FRACTION_MIN = 1 / 4;
 
 /** Returns a message if the file system is nearly full or lacks `wantedBytes`, and '' otherwise. */
-export const whyNoRoom = (path: string, wantedBytes = 0): string => {
+export const findSpaceShortage = (path: string, wantedBytes = 0): string => {
   const found = unlessFailing(() => statfsSync(path));
   if (found === null) return ''; // The next use of the directory reports the error.
   const { bavail, blocks, bsize, ffree, files } = found;

@@ -13,7 +13,7 @@ import { withStoreError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
-import { identityOf } from '../file-stamp.ts';
+import { fileIdentityOf } from '../file-stamp.ts';
 import { withOpenedSync } from '../read.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
@@ -68,7 +68,7 @@ export class RealIdentity implements IdentityPort {
 /** The (st_dev, st_ino) of the directory now at `path`. Comparable only on this client. */
 export const directoryIdentity = async (path: string): Promise<FileIdentity> =>
   withStoreError('open directory', path, () =>
-    identityOf(
+    fileIdentityOf(
       withOpenedSync(path, ROOT_FLAGS, (descriptor) => fstatSync(descriptor, { bigint: true })),
     ),
   );

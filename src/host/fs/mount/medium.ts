@@ -17,7 +17,7 @@ import type { Reach } from '../../../base/ports/reach.ts';
 export type SyncMode = 'none' | 'behind' | 'before';
 
 /** How to poll on this file system. */
-export interface Pace {
+export interface PollingHints {
   /** True if change notifications on this host cover the writes of all peers. */
   readonly watcherSeesAll: boolean;
   /** The shortest polling interval, which keeps polling from saturating the server. */
@@ -95,7 +95,7 @@ export class Medium {
     return isQuick ? 'none' : 'behind';
   }
 
-  pace(): Pace {
+  pace(): PollingHints {
     const { isQuick, rereadMs } = this;
     const isAlone = this.#reach === null ? isQuick : this.#reach.elsewhere === 0;
     return {

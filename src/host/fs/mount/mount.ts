@@ -6,7 +6,7 @@
  */
 import { constants, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { unescaped } from '../../../base/mounts/escapes.ts';
+import { decodeMountEscapes } from '../../../base/mounts/escapes.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../descriptors.ts';
 
@@ -40,9 +40,9 @@ const parseLine = (line: string): MountEntry | null => {
   if (!id || !mountPoint || !type) return null;
   return {
     id,
-    mountPoint: unescaped(mountPoint),
+    mountPoint: decodeMountEscapes(mountPoint),
     type,
-    source: unescaped(source ?? ''),
+    source: decodeMountEscapes(source ?? ''),
     options: joinOptions(mountOptions ?? '', superOptions ?? ''),
   };
 };
@@ -94,23 +94,23 @@ const LOCAL_TYPES: ReadonlySet<string> = new Set(
 );
 
 /** Whether the file system is local, so that this host's clock sets its file times. */
-export const keepsOwnTime = (directory: string): boolean =>
+export const isLocalFileSystem = (directory: string): boolean =>
   LOCAL_TYPES.has(mountOf(directory).type);
 
-const MOUNTS_KEPT_MS = 10_000;
-let kept = { entries: [] as MountEntry[], atMs: -Infinity };
+const MOUNT_CACHE_MS = 10_000;
+let cachedMounts = { entries: [] as MountEntry[], atMs: -Infinity };
 
 /**
  * Like `isLocalFileSystem`, for a path that contains no symbolic links. It consults only the mount
  * table, because a system call on the path itself could block.
  */
 export const isOnLocalMount = (realPath: string): boolean => {
-  if (performance.now() - kept.atMs > MOUNTS_KEPT_MS) {
+  if (performance.now() - cachedMounts.atMs > MOUNT_CACHE_MS) {
     const text = unlessFailing(() => readFileSync('/proc/self/mountinfo', 'utf8'));
     if (text === null) return false;
-    kept = { entries: parseMountInfo(text), atMs: performance.now() };
+    cachedMounts = { entries: parseMountInfo(text), atMs: performance.now() };
   }
-  return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
+  return LOCAL_TYPES.has(deepestMount(cachedMounts.entries, realPath)?.type ?? '');
 };
 
 /** The maximum number of symbolic links to follow, as in Linux. */

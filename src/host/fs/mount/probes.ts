@@ -32,8 +32,8 @@ import type { LockProcess } from '../locks/lock-process.ts';
 import {
   answerText,
   askUntilFree,
-  whileHeldElsewhere,
-  witnessBy,
+  withLockInHelper,
+  createLockWitness,
   type LockWitness,
 } from '../locks/lock-witness.ts';
 import { removeGradually } from '../remove-gradually.ts';
@@ -42,7 +42,7 @@ import { operationsFor, type LocalOperation } from '../../../base/ports/identity
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
-import { decodeFailure, type FailureKind } from '../../../base/records/proof-failure.ts';
+import { decodeProofFailure, type FailureKind } from '../../../base/records/proof-failure.ts';
 
 export interface ProbeOptions {
   /** The job's state directory, inside the coordination directory. Created if missing. */
@@ -95,18 +95,18 @@ export interface ProbeContext {
   readonly kind?: LockKind;
 }
 
-type Stage = LocalOperation | 'setup';
+type ProbeStage = LocalOperation | 'setup';
 
-const remedyOf = (stage: Stage, kind: FailureKind): string | null => {
+const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
   if (kind === 'lock-process-lost') return null;
   if (kind === 'lock-call-hung')
     return "check the server's lock service; to wait longer for it, raise --outage-timeout";
   return (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
 };
 
-const failure = (stage: Stage, error: unknown): FlockstepError => {
+const failure = (stage: ProbeStage, error: unknown): FlockstepError => {
   ignoreFailure(error);
-  const { kind } = decodeFailure(messageOf(error));
+  const { kind } = decodeProofFailure(messageOf(error));
   if (kind === 'task-limit') {
     const reason = messageOf(error).replace(/^.*(?=the lock process )/, '');
     return new FlockstepError('E_LIMIT', reason, { cause: error });
@@ -181,7 +181,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   if (firstAnswer !== 'acquired')
     throw new Error(`another process cannot take a free lock: ${answerText(firstAnswer)}`);
   if (kind !== 'flock')
-    return whileHeldElsewhere(lockFile, { kind, timeoutMs }, () => expectContended(context));
+    return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
     const own = tryFlock(descriptor);
@@ -203,7 +203,9 @@ const checkRelease = async (context: ProbeContext): Promise<void> => {
 };
 
 /** Each step uses the files that the earlier steps left. */
-export const STEPS: Readonly<Record<LocalOperation, (context: ProbeContext) => Promise<void>>> = {
+export const PROBE_STEPS: Readonly<
+  Record<LocalOperation, (context: ProbeContext) => Promise<void>>
+> = {
   file_fsync: async ({ left }) => {
     await writeSynced(`${left}/current`, 'first');
     expectContent(`${left}/current`, 'first');
@@ -225,13 +227,13 @@ const clamp = (timeoutMs: number): number =>
   Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS_MIN, timeoutMs));
 
 /** Runs one stage, and reports its error as the failure of that stage. */
-const during = (stage: Stage, run: () => Promise<void>): Promise<void> =>
+const runStage = (stage: ProbeStage, run: () => Promise<void>): Promise<void> =>
   run().catch((error: unknown) => Promise.reject(failure(stage, error)));
 
 /** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
   const { stateRoot, publicationRoot, locks, kind = 'flock' } = options;
-  await during('setup', async () => {
+  await runStage('setup', async () => {
     // Do this even if the directory exists, because the process that created it may not have synced
     // it.
     for (const path of [stateRoot, publicationRoot]) await makeDirectoriesDurable(path);
@@ -244,7 +246,7 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
     right: `${state}/right`,
     publication: `${publicationRoot}/${name}-p`,
     lockFile: `${state}/${LOCK_FILE}`,
-    witness: witnessBy(locks, `${name}/${LOCK_FILE}`, kind),
+    witness: createLockWitness(locks, `${name}/${LOCK_FILE}`, kind),
     timeoutMs: options.timeoutMs === undefined ? (options.outageTimeoutMs ?? timeoutMs) : timeoutMs,
     releaseTimeoutMs: timeoutMs,
     kind,
@@ -253,8 +255,9 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
   loadFlock();
   try {
     for (const path of [state, left, right, publication])
-      await during('setup', () => makeDirectoryOnce(path));
-    for (const probe of operationsFor(kind)) await during(probe, () => STEPS[probe](context));
+      await runStage('setup', () => makeDirectoryOnce(path));
+    for (const probe of operationsFor(kind))
+      await runStage(probe, () => PROBE_STEPS[probe](context));
   } finally {
     // A failed removal does not fail the probes: it leaves only a small hidden directory.
     for (const path of [publication, state]) await removeGradually(path).catch(ignoreFailure);
@@ -266,7 +269,7 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
  * the peers. A full file system throws instead, because it does not make the mount unsuitable and
  * has its own exit status.
  */
-export const probeFailure = async (options: ProbeOptions): Promise<string> => {
+export const runLocalProbes = async (options: ProbeOptions): Promise<string> => {
   try {
     await probeCapabilities(options);
     return '';

@@ -7,7 +7,7 @@
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Wakeup } from '../../../base/ports/wakeup.ts';
-import type { Pace } from '../mount/medium.ts';
+import type { PollingHints } from '../mount/medium.ts';
 import { RegisterWatcher } from './watcher.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
 
@@ -18,7 +18,7 @@ export interface DirectoryWakeupOptions {
   /** Returns true for this process's own files, whose changes should not end a wait. */
   readonly ignore?: (name: string) => boolean;
   /** The current polling parameters. By default, the watcher is assumed to see all writers. */
-  readonly pace?: () => Pace;
+  readonly pace?: () => PollingHints;
 }
 
 /** The poll interval doubles after this many polls. */
@@ -44,7 +44,7 @@ interface Waiter {
 
 export class DirectoryWakeup implements Wakeup {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #pace: () => Pace;
+  readonly #pace: () => PollingHints;
   readonly #waiters = new Set<Waiter>();
   readonly #watcher: RegisterWatcher;
   /**

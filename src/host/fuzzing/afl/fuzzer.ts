@@ -6,7 +6,7 @@ import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { timeText } from '../../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { boundedText, FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { bareDriverArgv, harnessOf, impliedVariables, type Harness } from '../coverage/harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
@@ -155,7 +155,7 @@ export class Fuzzer {
       // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
-        warn(`${name} exited (${end.why}), and resumes in ${timeText(pauseMs)}`);
+        warn(`${name} exited (${end.why}), and resumes in ${formatCompactDuration(pauseMs)}`);
       await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
     }
   }

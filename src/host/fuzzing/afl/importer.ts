@@ -23,7 +23,7 @@ import { explorerName, isEntry, namesIn } from './names.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A resumed instance renames `crashes` to `crashes.DATE`, and `hangs` likewise. */
-const FOLDER = /^(?:queue$|crashes|hangs)/;
+const SUBDIRECTORY_PATTERN = /^(?:queue$|crashes|hangs)/;
 /**
  * The batch size for each kind of file, most urgent first. Batches of hangs are small, because each
  * hang runs to the time limit twice.
@@ -69,7 +69,7 @@ export type ImporterContext = Pick<HybridContext, 'epoch' | 'offer' | 'warn'> & 
  * Returns an entry's original name. On resuming, `afl-fuzz` renames each entry to
  * `id:NEW,…,orig:ORIGINAL`.
  */
-const firstName = (name: string): string => name.replace(/^.*?,orig:/, '');
+const originalName = (name: string): string => name.replace(/^.*?,orig:/, '');
 
 /**
  * Parses the signal from a crash's file name. For a crash detected through AFL_CRASH_EXITCODE, the
@@ -139,7 +139,7 @@ export class Importer {
     this.#warnAtMs ??= clock.now() + FIRST_INSTANCE_MS;
     if (clock.now() < this.#warnAtMs) return;
     this.#warnAtMs = Infinity;
-    if (![...this.#folders.values()].some((folders) => folders.includes('queue')))
+    if (![...this.#folders.values()].some((subdirectories) => subdirectories.includes('queue')))
       warn(`--afl-sync: no instance of afl-fuzz has appeared in ${this.#sync} so far`);
   }
 
@@ -154,22 +154,28 @@ export class Importer {
     const instances = new Set((await namesIn(this.#sync)).filter((name) => !name.startsWith('.')));
     for (const instance of instances) {
       if (instance === this.#own) continue;
-      const folders = (await this.#ifChanged(instance))?.filter((name) => FOLDER.test(name));
-      if (folders !== undefined) this.#folders.set(instance, folders);
-      for (const folder of this.#folders.get(instance) ?? [])
-        await this.#scanFolder(instance, folder, instances);
+      const subdirectories = (await this.#ifChanged(instance))?.filter((name) =>
+        SUBDIRECTORY_PATTERN.test(name),
+      );
+      if (subdirectories !== undefined) this.#folders.set(instance, subdirectories);
+      for (const subdirectory of this.#folders.get(instance) ?? [])
+        await this.#scanFolder(instance, subdirectory, instances);
     }
   }
 
-  async #scanFolder(instance: string, folder: string, all: ReadonlySet<string>): Promise<void> {
-    const kind = FOLDER.exec(folder)?.[0] as Kind;
-    for (const leaf of (await this.#ifChanged(`${instance}/${folder}`))?.toSorted() ?? []) {
+  async #scanFolder(
+    instance: string,
+    subdirectory: string,
+    all: ReadonlySet<string>,
+  ): Promise<void> {
+    const kind = SUBDIRECTORY_PATTERN.exec(subdirectory)?.[0] as Kind;
+    for (const leaf of (await this.#ifChanged(`${instance}/${subdirectory}`))?.toSorted() ?? []) {
       // Skip queue entries that were synced from another instance, since the original is imported.
       // Crashes and hangs are always offered.
       const isCopy = leaf.includes(this.#own) || all.has(/,sync:([^,]+)/.exec(leaf)?.[1] ?? '');
       if (!isEntry(leaf) || (kind === 'queue' && isCopy)) continue;
-      const key = hash('sha256', `${instance}/${kind}/${firstName(leaf)}`).slice(0, 16);
-      const name = `${instance}/${folder}/${leaf}`;
+      const key = hash('sha256', `${instance}/${kind}/${originalName(leaf)}`).slice(0, 16);
+      const name = `${instance}/${subdirectory}/${leaf}`;
       if (this.#offered?.has(key) !== true && this.#waiting.get(key)?.name !== name)
         this.#waiting.set(key, { kind, name, stamp: '' });
     }

@@ -18,24 +18,24 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
  */
 const STATS = /^start_time\s*:\s*\d+\s+last_update\s*:\s*\d+/;
 
-const entriesIn = async (folder: string): Promise<string[]> =>
-  (await namesIn(folder)).filter(isEntry).map((name) => `${folder}/${name}`);
+const entriesIn = async (directory: string): Promise<string[]> =>
+  (await namesIn(directory)).filter(isEntry).map((name) => `${directory}/${name}`);
 
 /**
  * Returns the digests of the entries in a directory, except for empty files, which `afl-fuzz`
  * skips.
  */
-const contentsIn = async (folder: string): Promise<Set<string>> => {
+const contentsIn = async (directory: string): Promise<Set<string>> => {
   const digests = new Set<string>();
-  for (const path of await entriesIn(folder)) {
+  for (const path of await entriesIn(directory)) {
     const bytes = await readFile(path);
     if (bytes.length > 0) digests.add(hash('sha256', bytes));
   }
   return digests;
 };
 
-const hasContent = async (folder: string): Promise<boolean> => {
-  for (const path of await entriesIn(folder)) if ((await stat(path)).size > 0) return true;
+const hasContent = async (directory: string): Promise<boolean> => {
+  for (const path of await entriesIn(directory)) if ((await stat(path)).size > 0) return true;
   return false;
 };
 

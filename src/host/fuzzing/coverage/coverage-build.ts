@@ -54,7 +54,7 @@ const namesFile = (word: string): boolean =>
   unlessFailing(() => /[./]/.test(word) && (statSync(word).isFile() || word.includes('/'))) ??
   false;
 
-export const anchoredWords = (words: readonly string[]): string[] =>
+export const withAbsoluteFileArguments = (words: readonly string[]): string[] =>
   words.map((word) => (namesFile(word) ? absolute(word) : word));
 
 /** Reduces absolute paths to their last component, because mount points differ between hosts. */
@@ -102,7 +102,7 @@ export const openCoverageBuild = async (
   // The digest includes the exit statuses that count as crashes. If they change, a corpus input may
   // now be a crash, and the new digest makes the job measure its corpus again.
   const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
-  const own = anchoredWords(words);
+  const own = withAbsoluteFileArguments(words);
   const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];
   const place = hasRawBytes(workingDirectory()) ? {} : { directory: workingDirectory() };
   const variables = crashVariables({ ...process.env, ...impliedVariables(harness) });

@@ -28,7 +28,7 @@ const inheritsNoSymbolicInput = (): boolean =>
   !/^(?:|0|off|no)$/i.test(process.env['SYMCC_NO_SYMBOLIC_INPUT'] ?? '');
 
 /** Warns about environment variables that would make SymCC generate fewer children, or none. */
-export const warnOfVariables = (
+export const warnAboutSymccVariables = (
   { engine, prunes }: ExploreOptions,
   warn: (text: string) => void,
 ): void => {

@@ -7,17 +7,17 @@ import { printable } from '../../../base/strings/words.ts';
 import { INTERPRETER } from '../../../base/template/shell/script-commands.ts';
 import { basename } from 'node:path';
 import { targetFileOf } from './coverage-build.ts';
-import { magicOf } from '../../workers/command/programs.ts';
+import { readMagicBytes } from '../../workers/command/programs.ts';
 
 /** Returns one warning for each option that names a script or an interpreter. */
-export const warningsOfHiddenBuilds = async (build?: CoverageBuild | null): Promise<string[]> => {
+export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promise<string[]> => {
   const options = { '--coverage': build?.argv, '--sanitizer-build': build?.sanitizerArgv };
   const warnings: string[] = [];
   for (const [option, [program, ...words] = []] of Object.entries(options)) {
     if (program === undefined) continue;
     const file = targetFileOf(program, words);
     const name = basename(file);
-    if (INTERPRETER.test(name) || (await magicOf(file)).startsWith('#!'))
+    if (INTERPRETER.test(name) || (await readMagicBytes(file)).startsWith('#!'))
       warnings.push(
         `${option}: the build that ${printable(name)} starts is not compared, so a rebuild goes unnoticed; ` +
           `name the build itself, as in ${option} 'env NAME=VALUE ./build {}'`,

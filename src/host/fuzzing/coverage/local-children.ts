@@ -29,8 +29,8 @@ import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { killMarked } from '../../process/process-group.ts';
-import { makePrivateDirectory } from '../../workers/host-resources.ts';
-import { configureEngine, warnOfVariables } from './engines.ts';
+import { createPrivateDirectory } from '../../workers/host-resources.ts';
+import { configureEngine, warnAboutSymccVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source, type WorkspaceOptions } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
@@ -112,7 +112,7 @@ export class LocalChildren implements ChildrenPort {
     const mark = randomBytes(16).toString('hex');
     this.#workspaceOptions = { coverage, bytesMax: options.bytesMax, mark, checks };
     this.#builds = new BuildWatch(coverage, options.warn);
-    warnOfVariables(options.explore, options.warn);
+    warnAboutSymccVariables(options.explore, options.warn);
   }
 
   outOf(batch: string): string {
@@ -127,7 +127,7 @@ export class LocalChildren implements ChildrenPort {
     const { extension } = this.#options.explore;
     const directory = `${this.outOf(batch)}.input`;
     const copy = `${directory}/${extension === undefined ? basename(path) : `input.${extension}`}`;
-    makePrivateDirectory(directory);
+    createPrivateDirectory(directory);
     const target = bytesOfText(copy);
     try {
       rmSync(target, { force: true });
@@ -148,7 +148,7 @@ export class LocalChildren implements ChildrenPort {
 
   equip(batch: string, worker: number, assignment: Assignment): Assignment {
     const out = this.outOf(batch);
-    makePrivateDirectory(out);
+    createPrivateDirectory(out);
     const pruningMap = `${this.#scratch.path}/pruning-${worker}`;
     return configureEngine(assignment, { ...this.#options, out, pruningMap });
   }

@@ -3,7 +3,7 @@
  * after a `kill -9` the next master on this host removes it.
  */
 import { removeGradually } from '../../fs/remove-gradually.ts';
-import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
+import { createPrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { newScratch, Neighbours } from '../../workers/neighbours.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
@@ -31,7 +31,7 @@ export class Scratch {
 export const withScratch = async <T>(task: (directory: string) => Promise<T>): Promise<T> => {
   const scratch = new Scratch();
   try {
-    makePrivateDirectory(scratch.path);
+    createPrivateDirectory(scratch.path);
     return await task(scratch.path);
   } finally {
     await scratch.remove();

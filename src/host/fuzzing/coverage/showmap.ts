@@ -79,7 +79,7 @@ rm -f "$0"; cat "$file" >"$0" || exit; "$@" </dev/null >/dev/null 2>&1; echo $?;
 
 export const fitsBatch = (bytes: number): boolean => bytes > 0 && bytes <= BATCH_BYTES_MAX;
 
-const FATE = /^Processing .*\/(\d+)$|^\+\+\+ Program (?:killed by signal (\d+)|timed)/gm;
+const OUTCOME_LINE = /^Processing .*\/(\d+)$|^\+\+\+ Program (?:killed by signal (\d+)|timed)/gm;
 const ERROR = /(?:PROGRAM ABORT|SYSTEM ERROR) : .*|aborted by user/;
 const UNNAMED = -1;
 
@@ -87,10 +87,10 @@ const UNNAMED = -1;
  * Parses crashes and hangs from the tool's messages, keyed by input number. A run on a single input
  * prints no number, and uses the key `UNNAMED`.
  */
-const findingsIn = (messages: string): Map<number, Finding | null> => {
+const parseFindings = (messages: string): Map<number, Finding | null> => {
   const findings = new Map<number, Finding | null>();
   let number = UNNAMED;
-  for (const match of messages.matchAll(FATE)) {
+  for (const match of messages.matchAll(OUTCOME_LINE)) {
     if (match[1] !== undefined) {
       number = Number(match[1]);
       findings.set(number, null);
@@ -108,7 +108,7 @@ const takeMap = (path: string, finding: Finding | null): Measurement => {
 };
 
 /** Returns the reason why `afl-showmap` failed, or '' if it succeeded. */
-const faultOf = ({ status, signal, startError }: ChildEnd, messages: string): string => {
+const showmapErrorOf = ({ status, signal, startError }: ChildEnd, messages: string): string => {
   if (startError !== null) return messageOf(startError);
   const [error] = ERROR.exec(messages) ?? [];
   if (error !== undefined) return error.replace(/^.* : /, '').trim();
@@ -140,7 +140,10 @@ const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   return markedEnvironment({ ...inherited, ...added }, mark);
 };
 
-const behindShell = ({ AFL_PRELOAD = '', ...others }: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
+const shellEnvironment = ({
+  AFL_PRELOAD = '',
+  ...others
+}: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
   ...others,
   TARGET_PRELOAD: AFL_PRELOAD,
 });
@@ -205,19 +208,21 @@ export class Showmap {
    * `fitsBatch` accepts. Each input runs in its own process, so that it sees no state from other
    * inputs and LSan checks it for leaks.
    */
-  async measure(folder: string, count: number, extension?: string): Promise<Measured> {
+  async measure(subdirectory: string, count: number, extension?: string): Promise<Measured> {
     const harness = await harnessOf(this.#build);
     const { argv } = this.#build;
     const direct = { argv, environment: this.#environment, current: this.#current(extension) };
     const [driver] = bareDriverArgv(this.#build, harness) ?? [];
     if (driver !== undefined)
-      return this.#batch(folder, count, { ...direct, argv: [driver, '-1'] });
-    if (!harness.isPersistent) return this.#batch(folder, count, direct);
+      return this.#batch(subdirectory, count, { ...direct, argv: [driver, '-1'] });
+    if (!harness.isPersistent) return this.#batch(subdirectory, count, direct);
     const starter = harness.isDeferred ? FORKED_LATE : FORKED;
-    const environment = behindShell(this.#environment);
+    const environment = shellEnvironment(this.#environment);
     const forked = { ...direct, argv: [...starter, ...argv], environment };
     this.#canFork ??= await this.#endsByItself(forked);
-    return this.#canFork ? this.#batch(folder, count, forked) : this.#oneByOne(folder, direct);
+    return this.#canFork
+      ? this.#batch(subdirectory, count, forked)
+      : this.#oneByOne(subdirectory, direct);
   }
 
   #current(extension = this.#build.extension): string {
@@ -239,11 +244,11 @@ export class Showmap {
    * Measures each input separately, without the fork server. Startup then counts towards the time
    * limit, so hangs are confirmed in a second run with the fork server.
    */
-  async #oneByOne(folder: string, persistent: Launch): Promise<Measured> {
+  async #oneByOne(subdirectory: string, persistent: Launch): Promise<Measured> {
     const measurements = new Map<number, Measurement>();
     const hangs: number[] = [];
-    for (const name of readdirSync(`${this.#directory}/${folder}`)) {
-      const path = `${this.#directory}/${folder}/${name}`;
+    for (const name of readdirSync(`${this.#directory}/${subdirectory}`)) {
+      const path = `${this.#directory}/${subdirectory}/${name}`;
       if (!fitsBatch(statSync(path).size)) continue;
       const measured = await this.measureAlone(path, { current: persistent.current });
       if ('failed' in measured) return measured;
@@ -251,18 +256,18 @@ export class Showmap {
       if (measured.finding?.kind === 'hang') hangs.push(Number(name));
     }
     if (hangs.length === 0) return measurements;
-    const served = await this.#batch(folder, measurements.size, persistent);
+    const served = await this.#batch(subdirectory, measurements.size, persistent);
     if ('failed' in served) return served;
     for (const number of hangs) measurements.set(number, served.get(number) ?? { features: null });
     return measurements;
   }
 
-  async #batch(folder: string, count: number, launch: Launch): Promise<Measured> {
+  async #batch(subdirectory: string, count: number, launch: Launch): Promise<Measured> {
     const maps = `${this.#directory}/maps`;
-    const options = ['-i', `${this.#directory}/${folder}`, '-o', maps];
+    const options = ['-i', `${this.#directory}/${subdirectory}`, '-o', maps];
     try {
       const measurements = new Map<number, Measurement>();
-      for (const [number, finding] of findingsIn(await this.#run(options, launch, count))) {
+      for (const [number, finding] of parseFindings(await this.#run(options, launch, count))) {
         await yieldIfDue();
         measurements.set(number, takeMap(`${maps}/${number}`, finding));
       }
@@ -279,14 +284,14 @@ export class Showmap {
   ): Promise<Measurement | Unmeasured> {
     const map = `${this.#directory}/map`;
     const argv = [...REDIRECTED, current, ...this.#build.argv];
-    const launch = { argv, environment: behindShell(this.#environment), current, mayGrow };
+    const launch = { argv, environment: shellEnvironment(this.#environment), current, mayGrow };
     try {
       // Pass a copy, because the target may modify its input.
       await copyFile(path, current);
       await chmod(current, 0o600);
       const messages = await this.#run(['-o', map], launch, 1);
       await rm(current, { force: true });
-      return takeMap(map, findingsIn(messages).get(UNNAMED) ?? null);
+      return takeMap(map, parseFindings(messages).get(UNNAMED) ?? null);
     } catch (error) {
       return failure(error);
     }
@@ -316,7 +321,7 @@ export class Showmap {
       signalsGroup: true,
       stdio: ['pipe', 'pipe', 'ignore'],
       cwd: targetDirectory(this.#directory),
-      env: behindShell(this.#environment),
+      env: shellEnvironment(this.#environment),
     });
     this.#child = child;
     const found: number[] = [];
@@ -385,7 +390,7 @@ export class Showmap {
     this.#child = null;
     if (pipe.finish() === 'held') this.#closePipe();
     const messages = stripVTControlCharacters(Buffer.concat(chunks).toString());
-    const fault = faultOf(end, messages);
+    const fault = showmapErrorOf(end, messages);
     if (fault !== '') throw new Error(fault);
     return messages;
   }

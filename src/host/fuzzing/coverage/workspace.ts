@@ -28,7 +28,7 @@ import { parseFeatures, type Measurement } from '../../../base/records/explorati
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/errors/errors.ts';
 import { BatchExaminer } from '../crashes/batch.ts';
-import { makePrivateDirectory } from '../../workers/host-resources.ts';
+import { createPrivateDirectory } from '../../workers/host-resources.ts';
 import { harnessOf } from './harness.ts';
 import { fitsBatch, Showmap } from './showmap.ts';
 import type { MeasureAgain, TargetChecks } from './target-checks.ts';
@@ -113,7 +113,7 @@ export class Workspace {
     this.#isTidy = false;
     // Recreate the directory for each batch, because a cleaner of old temporary files may have
     // removed it.
-    makePrivateDirectory(`${this.#directory}/inputs`);
+    createPrivateDirectory(`${this.#directory}/inputs`);
     const skipped = await this.#bring(sources, isKnown);
     const failure = this.#showmap && (await this.#run(this.#showmap));
     if (failure !== null) return failure;
@@ -205,12 +205,12 @@ export class Workspace {
     numbers: readonly number[],
     extension?: string,
   ): ReturnType<Showmap['measure']> {
-    const folder = `${this.#directory}/again`;
-    makePrivateDirectory(folder);
+    const rerunDirectory = `${this.#directory}/again`;
+    createPrivateDirectory(rerunDirectory);
     for (const number of numbers)
-      copyFileSync(`${this.#directory}/inputs/${number}`, `${folder}/${number}`);
+      copyFileSync(`${this.#directory}/inputs/${number}`, `${rerunDirectory}/${number}`);
     const measured = await showmap.measure('again', numbers.length, extension);
-    await removeGradually(folder);
+    await removeGradually(rerunDirectory);
     return measured;
   }
 

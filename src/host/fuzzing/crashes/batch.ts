@@ -16,7 +16,7 @@ import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { LEAK } from './cause.ts';
-import { Examiner } from './examine.ts';
+import { CrashExaminer } from './examine.ts';
 import { Processes } from './processes.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -66,7 +66,7 @@ const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>):
  */
 export const examineBatch = async (
   files: readonly MeasuredFile[],
-  examiner: Pick<Examiner, 'examine'>,
+  examiner: Pick<CrashExaminer, 'examine'>,
   now: () => number = () => performance.now(),
 ): Promise<void> => {
   const floodFrom = now() + FLOOD.afterMs;
@@ -110,7 +110,7 @@ export const examineBatch = async (
 export class BatchExaminer {
   readonly #directory: string;
   readonly #processes: Processes;
-  readonly #newExaminer: () => Examiner;
+  readonly #newExaminer: () => CrashExaminer;
   #running: Promise<unknown> | null = null;
 
   /** `onRefusal` is called with the reason if the sanitizer build cannot be started. */
@@ -122,7 +122,7 @@ export class BatchExaminer {
   ) {
     this.#directory = directory;
     this.#processes = new Processes(mark);
-    this.#newExaminer = () => new Examiner(build, directory, this.#processes, onRefusal);
+    this.#newExaminer = () => new CrashExaminer(build, directory, this.#processes, onRefusal);
   }
 
   /** Call `clear` before the next batch. */
@@ -148,7 +148,10 @@ export class BatchExaminer {
     }));
   }
 
-  async #run<T>(failure: string, use: (examiner: Examiner) => Promise<T>): Promise<T | Unmeasured> {
+  async #run<T>(
+    failure: string,
+    use: (examiner: CrashExaminer) => Promise<T>,
+  ): Promise<T | Unmeasured> {
     const examiner = this.#newExaminer();
     try {
       return await use(examiner);

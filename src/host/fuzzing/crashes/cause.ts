@@ -7,20 +7,20 @@ import {
   familyOf,
   OVERFLOW,
   UNCAUGHT,
-  type Cause,
-  type Frame,
+  type CrashCause,
+  type CrashFrame,
 } from '../../../base/records/exploration/bugs.ts';
-import { assertionIn, exceptionIn, failedCheckIn, panicIn } from './messages.ts';
+import { parseAssertion, parseExceptionType, parseFailedCheck, parsePanic } from './messages.ts';
 import {
   checkFrames,
   cycleFrames,
-  stacksIn,
+  parseStacks,
   topFrames,
   type SourceLocation,
   type Stack,
 } from './stacks.ts';
 
-export interface Evidence {
+export interface CrashEvidence {
   /**
    * The symbolized report of a sanitizer or the debugger. It is separate from the program's own
    * output.
@@ -67,33 +67,33 @@ const ABORTS: readonly (readonly [RegExp, type: string, isCheck: boolean])[] = [
   [/has overflowed its stack\nfatal runtime error: .*\n*$/, OVERFLOW, false],
 ];
 
-const causeWith = (type: string, frames: Frame[], isCheck: boolean): Cause =>
+const causeWith = (type: string, frames: CrashFrame[], isCheck: boolean): CrashCause =>
   isCheck && frames.length > 0 ? { type, frames, isCheck } : { type, frames };
 
-const causeAt = (type: string, stack: Stack, isCheck: boolean): Cause => {
+const causeAt = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
   const frames = type === OVERFLOW ? cycleFrames(stack) : topFrames(stack);
   // The callers of a function with a smashed stack may be overwritten.
   return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
 };
 
-const checkAt = (type: string, stack: Stack, location?: SourceLocation): Cause =>
+const checkAt = (type: string, stack: Stack, location?: SourceLocation): CrashCause =>
   causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, location), true);
 
 /**
  * Classifies a crash by its signal or exit status. A location in the program's own message takes
  * precedence over the stack, because optimization cannot change it.
  */
-const causeOfEnding = (ending: string, stack: Stack, messages: string): Cause => {
+const classifyTermination = (ending: string, stack: Stack, messages: string): CrashCause => {
   const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
   const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
-  const panic = isOwnEnd ? panicIn(messages) : null;
+  const panic = isOwnEnd ? parsePanic(messages) : null;
   if (panic !== null) return checkAt('panic', panic.stack, panic.location);
   const [, type, isCheck] = known ?? [null, ending, CHECKS.has(ending)];
-  const exception = type === UNCAUGHT ? exceptionIn(messages) : undefined;
+  const exception = type === UNCAUGHT ? parseExceptionType(messages) : undefined;
   if (exception !== undefined) return checkAt(`${type} ${exception}`, stack);
-  const assertion = type === 'assertion-failure' ? assertionIn(messages) : undefined;
+  const assertion = type === 'assertion-failure' ? parseAssertion(messages) : undefined;
   if (assertion !== undefined) return checkAt(type, stack, assertion);
-  const location = isOwnEnd ? failedCheckIn(messages, stack) : undefined;
+  const location = isOwnEnd ? parseFailedCheck(messages, stack) : undefined;
   if (location !== undefined) return checkAt(FAILED_CHECK, stack, location);
   if (stack.length === 0) return { type: ending, frames: [] };
   return isCheck ? checkAt(type, stack) : causeAt(type, stack, false);
@@ -110,19 +110,19 @@ const typeOf = (words: string): string =>
  * Picks the cause that sorts first by name. Reports order leaks by size and racing accesses by
  * time, and a bug's identity must not depend on either.
  */
-const firstByName = (type: string, stacks: readonly { stack: Stack }[]): Cause => {
+const firstByName = (type: string, stacks: readonly { stack: Stack }[]): CrashCause => {
   const causes = stacks.map(({ stack }) => causeAt(type, stack, false));
   const placed = causes.filter(({ frames }) => frames.length > 0);
   return placed.toSorted((a, b) => (familyOf(a) < familyOf(b) ? -1 : 1))[0] ?? { type, frames: [] };
 };
 
-export const causeOf = ({ report, messages, ending }: Evidence): Cause => {
+export const classifyCrash = ({ report, messages, ending }: CrashEvidence): CrashCause => {
   const heading = HEADING.exec(report);
   const text = report.slice(heading?.index);
-  const stacks = stacksIn(text);
+  const stacks = parseStacks(text);
   // Ignore any later stacks, which show where the memory was allocated or freed.
   const stack = (stacks.find(({ title }) => title === THROWN) ?? stacks[0])?.stack ?? [];
-  if (heading === null) return causeOfEnding(ending, stack, messages);
+  if (heading === null) return classifyTermination(ending, stack, messages);
   const [, words = '', location] = heading;
   const summary = SUMMARY.exec(text)?.[1];
   if (location !== undefined) {
@@ -136,6 +136,6 @@ export const causeOf = ({ report, messages, ending }: Evidence): Cause => {
   }
   const type = typeOf(summary ?? words);
   if (type === 'data-race') return firstByName(type, stacks.slice(0, 2));
-  if (SIGNAL.test(type)) return causeOfEnding(`SIG${type}`, stack, messages);
+  if (SIGNAL.test(type)) return classifyTermination(`SIG${type}`, stack, messages);
   return causeAt(type, stack, CHECKS.has(type));
 };

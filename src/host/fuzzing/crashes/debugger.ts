@@ -8,7 +8,7 @@ import { treeOf } from '../../process/process-tree.ts';
 import { OVERFLOW } from '../../../base/records/exploration/bugs.ts';
 import { THROWN } from './cause.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
-import { moduleAt } from './symbolizer.ts';
+import { loadModule } from './symbolizer.ts';
 
 /** The same frame limit as the sanitizers use. */
 const STACK_FRAMES_MAX = 256;
@@ -85,7 +85,7 @@ const PRINT_EACH_THROW = [
  * Where to capture the stack: at the fatal signal, or at the throw of the C++ exception that caused
  * it.
  */
-export type Moment = 'signal' | 'throw';
+export type CapturePoint = 'signal' | 'throw';
 
 const MAPPING = /^ *(0x[\da-f]+) +(0x[\da-f]+) +0x[\da-f]+ +(0x[\da-f]+) +(?:[-rwxps]{4} +)?(.*)/gm;
 const FRAME = /(?<=@frame )0x[\da-f]+ .*/g;
@@ -97,7 +97,7 @@ export interface Backtrace {
   readonly ending: string;
 }
 
-const backtraceIn = async (output: string, signal: string): Promise<Backtrace | null> => {
+const parseBacktrace = async (output: string, signal: string): Promise<Backtrace | null> => {
   if (!output.includes(`received signal ${signal},`)) return null;
   const mappings = Array.from(output.matchAll(MAPPING), ([, start, end, offset, path = '']) => ({
     start: Number(start),
@@ -114,7 +114,7 @@ const backtraceIn = async (output: string, signal: string): Promise<Backtrace | 
     const { path = '' } =
       mappings.find(({ start, end }) => start <= address && address < end) ?? {};
     const start = mappings.find((each) => each.path === path && each.offset === 0)?.start ?? 0;
-    const module = path.startsWith('/') ? await moduleAt(path) : null;
+    const module = path.startsWith('/') ? await loadModule(path) : null;
     const offset = module === null ? 0 : address - start + (module.symbols?.base ?? 0);
     const location = module === null && path !== '[vdso]' ? '' : `${path}+0x${offset.toString(16)}`;
     frames.push(`    #${frames.length} ${text} (${location || '<unknown module>'})\n`);
@@ -181,7 +181,7 @@ export class Debugger {
   async backtrace(
     signal: string,
     limitMs: number,
-    moment: Moment,
+    moment: CapturePoint,
   ): Promise<Backtrace | 'exited' | null> {
     const commands = [
       'handle all nostop noprint pass',
@@ -202,7 +202,7 @@ export class Debugger {
     this.#child.process.stdin?.write(`${commands.join('\n')}\n`);
     await Promise.race([done, this.#child.exited, this.#child.ended]);
     clearTimeout(timer);
-    return this.#output.includes('[Inferior ') ? 'exited' : backtraceIn(this.#output, signal);
+    return this.#output.includes('[Inferior ') ? 'exited' : parseBacktrace(this.#output, signal);
   }
 
   /** Lets gdb exit normally, so that it reaps the program first. */

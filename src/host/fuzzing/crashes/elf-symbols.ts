@@ -73,7 +73,7 @@ export const readElfSymbols = async (path: string): Promise<ElfSymbols | null> =
  * A minimal demangler for hosts without a symbolizer. It extracts only the qualified name from a
  * C++ or Rust symbol.
  */
-export const demangled = (symbol: string): string => {
+export const demangle = (symbol: string): string => {
   if (/^_Z(?:N[rVK]*)?S[tabsiod]/.test(symbol)) return `std::${symbol}`;
   if (/^_Z(?:n[wa]|d[la])/.test(symbol)) return `operator ${symbol[2] === 'n' ? 'new' : 'delete'}`;
   const parts: string[] = [];

@@ -3,18 +3,18 @@ import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Diagnosis } from '../../../base/records/exploration/bugs.ts';
+import type { CrashDiagnosis } from '../../../base/records/exploration/bugs.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { locateHere } from '../../process/locate-program.ts';
-import { causeOf, isRethrown, LEAK, THROWN, type Evidence } from './cause.ts';
+import { classifyCrash, isRethrown, LEAK, THROWN, type CrashEvidence } from './cause.ts';
 import { withFormerVariables } from './former-variables.ts';
 import { memoryReport } from './out-of-memory.ts';
 import type { Processes } from './processes.ts';
 import { Symbolizer } from './symbolizer.ts';
-import { Target, type Run } from './target.ts';
+import { TargetRunner, type TargetRun } from './target.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
@@ -25,21 +25,21 @@ const TRIES = 5;
 const MESSAGES_CHARACTERS_MAX = 8 * 1024;
 const REPORT_CHARACTERS = { head: 48 * 1024, tail: 8 * 1024 };
 
-interface Crash extends Evidence {
+interface Crash extends CrashEvidence {
   /** The fatal signal. Absent if the program exited with a status. */
   readonly signal?: string;
 }
 
-export interface Examined {
-  readonly diagnosis: Diagnosis;
+export interface DiagnosedCrash {
+  readonly diagnosis: CrashDiagnosis;
   /** The report and output on which the diagnosis is based. */
-  readonly evidence?: Evidence;
+  readonly evidence?: CrashEvidence;
   readonly signal?: string;
 }
 
-export interface Examination {
+export interface CrashExamination {
   /** Null if no build has crashed. */
-  readonly examined: Examined | null;
+  readonly examined: DiagnosedCrash | null;
   /**
    * True if the result is uncertain, because a build that could have changed it failed to start or
    * to finish.
@@ -54,7 +54,7 @@ type Attempt = Crash | 'no-crash' | 'inconclusive';
  * Formats the end of the program's stderr, followed by the report, as text that is safe to print on
  * a terminal.
  */
-export const reportText = ({ messages, report }: Omit<Evidence, 'ending'>): string => {
+export const reportText = ({ messages, report }: Omit<CrashEvidence, 'ending'>): string => {
   const { head, tail } = REPORT_CHARACTERS;
   const parts = [
     messages.length > MESSAGES_CHARACTERS_MAX ? '[…]' : '',
@@ -71,7 +71,7 @@ export const reportText = ({ messages, report }: Omit<Evidence, 'ending'>): stri
 };
 
 /** Calls on one instance must not overlap. */
-export class Examiner {
+export class CrashExaminer {
   readonly #build: CoverageBuild;
   readonly #directory: string;
   readonly #processes: Processes;
@@ -79,8 +79,8 @@ export class Examiner {
   readonly #hasDebugger = locateHere('gdb').file !== null;
   /** The environment variables for the current examination. */
   #variables: CoverageBuild['variables'];
-  /** Caches one `Target` for each combination of build and environment variables. */
-  readonly #targets = new Map<string, Target>();
+  /** Caches one `TargetRunner` for each combination of build and environment variables. */
+  readonly #targets = new Map<string, TargetRunner>();
   readonly #onRefusal: ((why: string) => void) | undefined;
   #reports = 0;
 
@@ -102,17 +102,18 @@ export class Examiner {
     this.#symbolizer = new Symbolizer(processes);
   }
 
-  #target(kind: BuildKind): Target {
+  #target(kind: BuildKind): TargetRunner {
     const key = JSON.stringify([kind, this.#variables]);
     const build = { ...this.#build, ...(this.#variables && { variables: this.#variables }) };
     const directory = `${this.#directory}/target-${this.#targets.size}`;
     const target =
-      this.#targets.get(key) ?? new Target(build, kind === 'sanitizer', directory, this.#processes);
+      this.#targets.get(key) ??
+      new TargetRunner(build, kind === 'sanitizer', directory, this.#processes);
     this.#targets.set(key, target);
     return target;
   }
 
-  async #crashOf(target: Target, path: string, first?: Run): Promise<Attempt> {
+  async #crashOf(target: TargetRunner, path: string, first?: TargetRun): Promise<Attempt> {
     let run = first ?? (await target.run(path));
     // Retry if the stack is empty, which happens if the signal arrives while ASan is recording the
     // stack of an allocation.
@@ -161,21 +162,21 @@ export class Examiner {
   }
 
   async #evidenceOf(crash: Crash, kind: BuildKind, path: string): Promise<Crash> {
-    const report = await this.#symbolizer.symbolized(crash.report);
+    const report = await this.#symbolizer.symbolize(crash.report);
     const evidence = { ...crash, report };
-    if (!this.#hasDebugger || !isRethrown(causeOf(evidence).type, report)) return evidence;
+    if (!this.#hasDebugger || !isRethrown(classifyCrash(evidence).type, report)) return evidence;
     const thrown = await this.#target(kind).backtrace(path, 'SIGABRT', 'throw');
     if (thrown === 'exited' || thrown?.report.startsWith(THROWN) !== true) return evidence;
-    return { ...crash, report: `${report}\n${await this.#symbolizer.symbolized(thrown.report)}` };
+    return { ...crash, report: `${report}\n${await this.#symbolizer.symbolize(thrown.report)}` };
   }
 
-  #diagnose(evidence: Crash, kind: BuildKind): Examined {
+  #diagnose(evidence: Crash, kind: BuildKind): DiagnosedCrash {
     const text = Buffer.from(reportText(evidence));
     const path = `${this.#directory}/report-${this.#reports++}`;
     if (text.length > 0) writeFileSync(path, text);
     const report = { path, content: hash('sha256', text), bytes: text.length };
-    const diagnosis: Diagnosis = {
-      ...causeOf(evidence),
+    const diagnosis: CrashDiagnosis = {
+      ...classifyCrash(evidence),
       ...(text.length > 0 ? { report } : {}),
       ...(kind === 'sanitizer' ? { isOfSanitizerBuild: true } : {}),
       ...(this.#variables && { variables: this.#variables }),
@@ -189,7 +190,7 @@ export class Examiner {
    * If no build crashes, tries again with the current variables. Throws if a build cannot be
    * started, or after a stop.
    */
-  async examine(path: string, former?: readonly string[]): Promise<Examination> {
+  async examine(path: string, former?: readonly string[]): Promise<CrashExamination> {
     const { variables } = withFormerVariables(this.#build, former);
     const first = await this.#examineUnder(variables, path);
     const isFinal = first.examined !== null || first.isInDoubt;
@@ -201,7 +202,7 @@ export class Examiner {
    * Runs the sanitizer build on an input that did not crash the coverage build. Returns null if it
    * does not crash either. Throws if the sanitizer build cannot run on this host, or after a stop.
    */
-  async sanitize(path: string): Promise<Examined | null> {
+  async sanitize(path: string): Promise<DiagnosedCrash | null> {
     this.#variables = this.#build.variables;
     const target = this.#target('sanitizer');
     const run = await target.run(path);
@@ -214,7 +215,10 @@ export class Examiner {
     return this.#diagnose(await this.#evidenceOf(crash, 'sanitizer', path), 'sanitizer');
   }
 
-  async #examineUnder(variables: CoverageBuild['variables'], path: string): Promise<Examination> {
+  async #examineUnder(
+    variables: CoverageBuild['variables'],
+    path: string,
+  ): Promise<CrashExamination> {
     this.#variables = variables;
     const all: BuildKind[] =
       this.#build.sanitizerArgv === undefined ? ['coverage'] : ['sanitizer', 'coverage'];
@@ -232,9 +236,9 @@ export class Examiner {
    * Tries each of `builds` until one yields a diagnosis. Removes those whose run is inconclusive
    * from the set.
    */
-  async #examineWith(builds: Set<BuildKind>, path: string): Promise<Examined | null> {
-    let weak: Examined | null = null;
-    let sanitizerAboveLimit: Examined | null = null;
+  async #examineWith(builds: Set<BuildKind>, path: string): Promise<DiagnosedCrash | null> {
+    let weak: DiagnosedCrash | null = null;
+    let sanitizerAboveLimit: DiagnosedCrash | null = null;
     for (let tries = 0; tries < TRIES && weak === null; tries++)
       for (const kind of builds) {
         const crash = await this.#try(kind, path);

@@ -2,7 +2,7 @@
  * Hints for builds whose crash reports cannot distinguish different bugs, with the compiler options
  * that fix this.
  */
-import { FAILED_CHECK, type Cause } from '../../../base/records/exploration/bugs.ts';
+import { FAILED_CHECK, type CrashCause } from '../../../base/records/exploration/bugs.ts';
 import { isRethrown } from './cause.ts';
 import type { Trait } from './invocation.ts';
 
@@ -40,7 +40,7 @@ const NAMES_LOCATION = /: runtime error: |^(?!.*\/include\/c\+\+\/).*Assertion .
  * build that produced it.
  */
 export const hintOf = (
-  { type, frames, isCheck }: Cause,
+  { type, frames, isCheck }: CrashCause,
   report: string,
   traits: ReadonlySet<Trait>,
 ): string | undefined => {

@@ -12,11 +12,11 @@ import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/har
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../fs/descriptors.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
-import { limitingWords } from './out-of-memory.ts';
+import { memoryLimitPrefix } from './out-of-memory.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
 
 /** Strings whose presence in an executable shows which runtimes it was linked with. */
-const SIGNS = {
+const SIGNATURES = {
   driver: ['AFL_DRIVER_DONT_DEFER', 'ERROR: libFuzzer'],
   persistent: ['##SIG_AFL_PERSISTENT##'],
   counters: ['__afl_area_ptr'],
@@ -27,7 +27,7 @@ const SIGNS = {
   TSAN: ['__tsan_init'],
   UBSAN: ['__ubsan_handle_'],
 };
-export type Trait = keyof typeof SIGNS | 'mergesCalls';
+export type Trait = keyof typeof SIGNATURES | 'mergesCalls';
 export const SANITIZERS = ['ASAN', 'MSAN', 'TSAN', 'LSAN', 'UBSAN'] as const;
 type Sanitizer = (typeof SANITIZERS)[number];
 /**
@@ -36,7 +36,7 @@ type Sanitizer = (typeof SANITIZERS)[number];
  * afterwards. Any other option may affect whether the program fails: even the stack unwinding
  * method changes the content of uninitialized memory.
  */
-const LEFT_OUT = [
+const OMITTED_OPTIONS = [
   'symbolize',
   'log_path',
   'color',
@@ -52,8 +52,8 @@ const LEFT_OUT = [
   'handle_sigbus',
   'handle_sigfpe',
 ];
-const LEFT_OUT_OPTION = new RegExp(
-  String.raw`(?<=^|[\s,:])(?:${LEFT_OUT.join('|')})=(?:"[^"]*"|'[^']*'|[^\s,:]*)[\s,:]*`,
+const OMITTED_OPTION_PATTERN = new RegExp(
+  String.raw`(?<=^|[\s,:])(?:${OMITTED_OPTIONS.join('|')})=(?:"[^"]*"|'[^']*'|[^\s,:]*)[\s,:]*`,
   'g',
 );
 
@@ -79,7 +79,7 @@ const scan = (path: Buffer): Set<Trait> => {
   return withFileSync(path, 'r', (descriptor) => {
     for (let at = 0, count; (count = readSync(descriptor, buffer, { position: at })) > 0;) {
       const chunk = buffer.subarray(0, count);
-      for (const [trait, signs] of Object.entries(SIGNS))
+      for (const [trait, signs] of Object.entries(SIGNATURES))
         if (signs.some((sign) => chunk.includes(sign))) traits.add(trait as Trait);
       if (mergesCalls(chunk)) traits.add('mergesCalls');
       at += CHUNK_BYTES;
@@ -187,7 +187,7 @@ const shownVariables = ({ program, variables, sanitizers }: Invocation): Record<
   for (const sanitizer of SANITIZERS) {
     const name = `${sanitizer}_OPTIONS`;
     if (linked.includes(sanitizer) || name in variables)
-      shown[name] = (used[name] ?? '').replaceAll(LEFT_OUT_OPTION, '').replace(/:$/, '');
+      shown[name] = (used[name] ?? '').replaceAll(OMITTED_OPTION_PATTERN, '').replace(/:$/, '');
   }
   return Object.fromEntries(Object.entries(shown).filter(([, value]) => value !== ''));
 };
@@ -207,7 +207,7 @@ export const reproducingCommand = (
   const stored = shellWord(resolve(inputPath));
   const command = commandLine(invocation, '"$f"');
   const isLimited = bugType === OUT_OF_MEMORY.type && build.memoryBytes !== undefined;
-  const limit = isLimited ? [limitingWords(build, invocation.sanitizers.length > 0)] : [];
+  const limit = isLimited ? [memoryLimitPrefix(build, invocation.sanitizers.length > 0)] : [];
   const steps = [
     // The program may open other files by relative paths.
     ...(build.directory === undefined ? [] : [`cd ${shellWord(build.directory)}`]),

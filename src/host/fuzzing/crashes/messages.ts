@@ -5,8 +5,8 @@
 import { printable } from '../../../base/strings/words.ts';
 import {
   anyOf,
-  isSameFile,
-  rustStackIn,
+  isSameSourceFile,
+  parseRustStack,
   topFrames,
   type SourceLocation,
   type Stack,
@@ -40,7 +40,7 @@ const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked
  * others usually fail as a result. Its last primary panic is used, because it may have caught the
  * earlier ones.
  */
-export const panicIn = (
+export const parsePanic = (
   messages: string,
 ): { location: SourceLocation | undefined; stack: Stack } | null => {
   const all = messages.split(PANIC_START).filter((text) => PANIC.test(text));
@@ -51,7 +51,7 @@ export const panicIn = (
     panics.findLast(([text = '']) => !CONSEQUENCE.test(text)) ?? panics[0] ?? [];
   return message === undefined
     ? null
-    : { location: locationOf(PANIC.exec(message)), stack: rustStackIn(backtrace) };
+    : { location: locationOf(PANIC.exec(message)), stack: parseRustStack(backtrace) };
 };
 
 /** The assertion messages of glibc and libstdc++, and of musl. */
@@ -62,7 +62,7 @@ const ASSERTIONS = [
 
 const NEVER_HOLDS = /Assertion (?:[`']|failed: )(?:(?:0|false)(?:'| &&| \()|!")/;
 
-export const assertionIn = (messages: string): SourceLocation | undefined => {
+export const parseAssertion = (messages: string): SourceLocation | undefined => {
   const last = lastLineOf(messages);
   const location = firstLocation(ASSERTIONS, last);
   return location && { ...location, hasCondition: !NEVER_HOLDS.test(last) };
@@ -91,13 +91,13 @@ const INPUT_FILE = /(?:^|\/)input\/input\.\w+$/;
  * Returns the source location of a failed check, from a logging library's fatal message or the last
  * line of stderr.
  */
-export const failedCheckIn = (messages: string, stack: Stack): SourceLocation | undefined => {
+export const parseFailedCheck = (messages: string, stack: Stack): SourceLocation | undefined => {
   const logged = firstLocation(FATAL_LOGS, messages);
   if (logged !== undefined) return logged;
   const last = lastLineOf(messages);
   const location = locationOf(SOURCE_LOCATION.exec(last));
   if (location === undefined || INPUT_FILE.test(location.file)) return undefined;
-  const inFile = stack.filter(({ file }) => isSameFile(file, location.file));
+  const inFile = stack.filter(({ file }) => isSameSourceFile(file, location.file));
   if (inFile.some(({ line }) => line === location.line)) return location;
   const isContradicted = inFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
   const words = last.replace(location.file, '').toLowerCase();
@@ -108,7 +108,7 @@ export const failedCheckIn = (messages: string, stack: Stack): SourceLocation | 
 const EXCEPTION =
   /terminate called after throwing an instance of '(.+)'$|uncaught exception of type (.+?)(?:: |$)/m;
 
-export const exceptionIn = (messages: string): string | undefined => {
+export const parseExceptionType = (messages: string): string | undefined => {
   const [, ofGnu, name = ofGnu] = EXCEPTION.exec(messages) ?? [];
   return name && printable(name);
 };

@@ -6,11 +6,11 @@
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { titleOf, type Cause } from '../../../base/records/exploration/bugs.ts';
+import { bugTitleOf, type CrashCause } from '../../../base/records/exploration/bugs.ts';
 import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { isSameBug } from '../../../runner/explore/rules/bug-table.ts';
-import { Examiner } from './examine.ts';
+import { CrashExaminer } from './examine.ts';
 import { Processes } from './processes.ts';
 import { runTmin } from './tmin.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -89,17 +89,21 @@ class Minimizer {
   /** The smallest input that has reproduced the bug. */
   best: Uint8Array | null = null;
   /** The crash that the last candidate caused, or null if it did not crash. */
-  #seen: Cause | null = null;
-  #bug: Cause;
+  #seen: CrashCause | null = null;
+  #bug: CrashCause;
   readonly #options: MinimizeOptions;
   readonly #processes = new Processes();
-  readonly #examiner: Examiner;
+  readonly #examiner: CrashExaminer;
   readonly #stop: AbortSignal;
 
-  constructor(bug: Cause, options: MinimizeOptions, stop: AbortSignal) {
+  constructor(bug: CrashCause, options: MinimizeOptions, stop: AbortSignal) {
     this.#bug = bug;
     this.#options = options;
-    this.#examiner = new Examiner(options.build, `${options.directory}/examined`, this.#processes);
+    this.#examiner = new CrashExaminer(
+      options.build,
+      `${options.directory}/examined`,
+      this.#processes,
+    );
     this.#stop = stop;
   }
 
@@ -124,8 +128,8 @@ class Minimizer {
    * Retries a starting input until it reproduces the bug or runs without crashing, at most
    * `START_TRIES` times. Returns the outcomes that did not match the bug.
    */
-  async begin(input: Uint8Array): Promise<(Cause | null)[]> {
-    const others: (Cause | null)[] = [];
+  async begin(input: Uint8Array): Promise<(CrashCause | null)[]> {
+    const others: (CrashCause | null)[] = [];
     while (others.length < START_TRIES && !others.includes(null) && !(await this.offer(input)))
       others.push(this.#seen);
     return others;
@@ -152,7 +156,7 @@ class Minimizer {
     const end = (): void => this.#processes.stop();
     stop.addEventListener('abort', end);
     try {
-      let runs: (Cause | null)[] = [];
+      let runs: (CrashCause | null)[] = [];
       for (const start of starts) if (this.best === null) runs = await this.begin(start);
       if (this.best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
       const isMinimal = this.#options.hasTmin && (await this.#tryTmin(this.best));
@@ -173,8 +177,8 @@ class Minimizer {
  * causes, because a rebuild cannot be distinguished from a crash that depends on the host or on
  * chance.
  */
-const reasonOf = (runs: readonly (Cause | null)[]): string => {
-  const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : titleOf(run))))];
+const reasonOf = (runs: readonly (CrashCause | null)[]): string => {
+  const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : bugTitleOf(run))))];
   if (titles.length > 1)
     return `its crash varies between runs, which showed ${titles.join(', ')}; try again`;
   const now = runs[0] === null ? 'no longer crashes' : `now shows ${titles[0]}`;
@@ -187,7 +191,7 @@ const reasonOf = (runs: readonly (Cause | null)[]): string => {
  * cannot be started.
  */
 export const minimize = (
-  bug: Cause,
+  bug: CrashCause,
   starts: readonly Uint8Array[],
   options: MinimizeOptions,
 ): Promise<Minimized> =>

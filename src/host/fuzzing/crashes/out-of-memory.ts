@@ -64,7 +64,7 @@ export const memoryReport = (build: CoverageBuild, report: string): string =>
  * unsuitable: a sanitizer would fail to start, and any other program would merely see an allocation
  * fail.
  */
-export const limitingWords = (build: CoverageBuild, hasSanitizer: boolean): string => {
+export const memoryLimitPrefix = (build: CoverageBuild, hasSanitizer: boolean): string => {
   const kibibytes = Math.floor((build.memoryBytes ?? 0) / 1024);
   const steps = [
     't() { echo $1; for p in $(cat /proc/$1/task/*/children); do t $p; done; };',

@@ -7,11 +7,15 @@ import { writeFile } from 'node:fs/promises';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { anchoredWords, portableWords, locateBuild } from '../coverage/coverage-build.ts';
+import {
+  withAbsoluteFileArguments,
+  portableWords,
+  locateBuild,
+} from '../coverage/coverage-build.ts';
 import { withScratch } from '../coverage/scratch.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
 import { Processes } from './processes.ts';
-import { Target } from './target.ts';
+import { TargetRunner } from './target.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const refuse = (why: string): never => {
@@ -24,10 +28,10 @@ const refuse = (why: string): never => {
  */
 const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
   const processes = new Processes();
-  let target: Target | undefined;
+  let target: TargetRunner | undefined;
   try {
     await writeFile(`${directory}/newline`, '\n');
-    target = new Target(build, true, directory, processes);
+    target = new TargetRunner(build, true, directory, processes);
     const { ending, fault } = await target.run(`${directory}/newline`);
     return ending === null ? 'it does not exit on an input of one byte' : fault;
   } catch (error) {
@@ -51,7 +55,9 @@ export const withSanitizerBuild = async (
 ): Promise<CoverageBuild> => {
   const found = await locateBuild(program, words);
   if ('refusal' in found) return refuse(found.refusal);
-  const own = anchoredWords(words.length > 0 ? words : withoutWrappers(coverageLine).slice(1));
+  const own = withAbsoluteFileArguments(
+    words.length > 0 ? words : withoutWrappers(coverageLine).slice(1),
+  );
   // The string 'kept inputs' versions the digest. Jobs from releases that did not run corpus inputs
   // through the sanitizer build have a different digest, so their corpus is measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];

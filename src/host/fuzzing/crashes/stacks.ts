@@ -2,7 +2,7 @@
  * Parses the stack traces in a crash report, and selects the frames that belong to the user's code.
  */
 import { basename } from 'node:path';
-import { FRAMES_MAX, type Frame } from '../../../base/records/exploration/bugs.ts';
+import { FRAMES_MAX, type CrashFrame } from '../../../base/records/exploration/bugs.ts';
 import { isFatalHelper, isLogging } from '../../../base/records/exploration/reporting-frames.ts';
 import { printable } from '../../../base/strings/words.ts';
 
@@ -46,7 +46,7 @@ const frameOf = (text: string): StackFrame => {
 /**
  * Parses all sanitizer-style stacks in `text`. Each stack's `title` is the line that precedes it.
  */
-export const stacksIn = (text: string): { title: string; stack: Stack }[] => {
+export const parseStacks = (text: string): { title: string; stack: Stack }[] => {
   const stacks: { title: string; stack: StackFrame[] }[] = [];
   let title = '';
   for (const line of text.split('\n')) {
@@ -59,7 +59,7 @@ export const stacksIn = (text: string): { title: string; stack: Stack }[] => {
 };
 
 /** The stack that Rust prints with RUST_BACKTRACE=1. */
-export const rustStackIn = (text: string): Stack =>
+export const parseRustStack = (text: string): Stack =>
   Array.from(text.matchAll(RUST_FRAME), ([, name = '', file, line]) =>
     file === undefined ? { name } : { name, file, line: Number(line) },
   );
@@ -178,13 +178,19 @@ const usersFrames = (whole: Stack): Stack => {
   );
 };
 
-const storedFrame = ({ name, file, line = 0, module = '', offset = '' }: StackFrame): Frame => ({
+const storedFrame = ({
+  name,
+  file,
+  line = 0,
+  module = '',
+  offset = '',
+}: StackFrame): CrashFrame => ({
   function: printable(name || `${basename(module)}+${offset}`).slice(0, 512),
   ...(file === undefined ? {} : { file: printable(file).slice(-1024) }),
   ...(line === 0 ? {} : { line }),
 });
 
-const framesOf = (stack: Stack): Frame[] =>
+const framesOf = (stack: Stack): CrashFrame[] =>
   usersFrames(stack)
     .map(storedFrame)
     .filter((frame) => !isLogging(frame));
@@ -193,45 +199,48 @@ const framesOf = (stack: Stack): Frame[] =>
  * Returns the innermost frames. Each function appears once, so that a different recursion depth
  * does not count as a different bug.
  */
-const innermost = (all: readonly Frame[]): Frame[] => {
-  const frames = new Map<string, Frame>();
+const innermost = (all: readonly CrashFrame[]): CrashFrame[] => {
+  const frames = new Map<string, CrashFrame>();
   for (const frame of all) if (!frames.has(frame.function)) frames.set(frame.function, frame);
   return [...frames.values()].slice(0, FRAMES_MAX);
 };
 
-export const topFrames = (stack: Stack): Frame[] => innermost(framesOf(stack));
+export const topFrames = (stack: Stack): CrashFrame[] => innermost(framesOf(stack));
 
 /**
  * Compares only base names, because a message may contain either the path given to the compiler or
  * just the file name.
  */
-export const isSameFile = (ofFrame: string | undefined, ofMessage: string): boolean =>
+export const isSameSourceFile = (ofFrame: string | undefined, ofMessage: string): boolean =>
   ofFrame !== undefined && basename(ofFrame) === basename(ofMessage);
 
 /**
  * Returns the frames from a failed check's location outwards, since those above it only report the
  * error. If inlining has removed the location's frame, one is synthesized.
  */
-const fromLocation = (frames: readonly Frame[], { file, line, name }: SourceLocation): Frame[] => {
+const fromLocation = (
+  frames: readonly CrashFrame[],
+  { file, line, name }: SourceLocation,
+): CrashFrame[] => {
   // The file stands in for a missing function name. Two path components distinguish `a/mod.rs` from
   // `b/mod.rs` while depending little on the build directory.
   const ofFile = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
   const own = storedFrame({ name: (name && plainName(name)) || ofFile, file, line });
   const match =
-    frames.find((frame) => isSameFile(frame.file, file) && frame.line === line) ??
+    frames.find((frame) => isSameSourceFile(frame.file, file) && frame.line === line) ??
     frames.find((frame) => frame.function === own.function);
   if (match !== undefined)
     return [{ ...own, ...match, line }, ...frames.slice(frames.indexOf(match) + 1)];
   return [own, ...withoutHelpers(frames)];
 };
 
-const withoutHelpers = (frames: readonly Frame[]): Frame[] => {
+const withoutHelpers = (frames: readonly CrashFrame[]): CrashFrame[] => {
   const first = frames.findIndex((frame) => !isFatalHelper(frame));
   return frames.slice(Math.max(0, first));
 };
 
 /** Returns the frames that identify a failed check, such as an assertion or a panic. */
-export const checkFrames = (stack: Stack, location: SourceLocation | undefined): Frame[] => {
+export const checkFrames = (stack: Stack, location: SourceLocation | undefined): CrashFrame[] => {
   const frames = framesOf(stack);
   // A location in a runtime library is normally ignored in favour of its caller. In a Rust release
   // build, however, it is the only line information.
@@ -253,15 +262,15 @@ const CYCLE_TURNS_MIN = 4;
  * by name, because the stack may run out in any of them. If there are too many, those in every
  * iteration come first. Without recursion, returns the function whose frame is too large.
  */
-export const cycleFrames = (stack: Stack): Frame[] => {
-  const calls = new Map<string, Frame[]>();
+export const cycleFrames = (stack: Stack): CrashFrame[] => {
+  const calls = new Map<string, CrashFrame[]>();
   for (const frame of framesOf(stack))
     calls.set(frame.function, [...(calls.get(frame.function) ?? []), frame]);
   const cycle = [...calls.keys()]
     .toSorted()
     .flatMap((name) => calls.get(name)?.[CYCLE_TURNS_MIN - 1] ?? []);
   if (cycle.length === 0) return topFrames(stack).slice(0, 1);
-  const turnsOf = (frame: Frame): number => calls.get(frame.function)?.length ?? 0;
+  const turnsOf = (frame: CrashFrame): number => calls.get(frame.function)?.length ?? 0;
   // Subtract one, because the stack may end partway through an iteration.
   const turns = Math.max(...cycle.map(turnsOf)) - 1;
   const central = cycle.filter((frame) => turnsOf(frame) >= turns);

@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import { delimiter, normalize } from 'node:path';
 import { cachedStatus, versionKey } from '../../fs/file-stamp.ts';
 import { locateHere } from '../../process/locate-program.ts';
-import { demangled, readElfSymbols, type ElfSymbols } from './elf-symbols.ts';
+import { demangle, readElfSymbols, type ElfSymbols } from './elf-symbols.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { isRuntimeModule } from './stacks.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -38,7 +38,7 @@ interface Module {
 /** A process-wide cache of executables and libraries, by path. */
 const modules = new Map<string, Module>();
 
-export const moduleAt = async (path: string): Promise<Module | null> => {
+export const loadModule = async (path: string): Promise<Module | null> => {
   const found = cachedStatus(path);
   if (found?.isFile() !== true) return null;
   const version = versionKey(found);
@@ -81,7 +81,7 @@ const locationsIn = (answer: string, path: string, offset: string, symbol: strin
   }
   if (locations.length > 0 || symbol === '') return locations;
   const isDemangled = /^_[ZR]/.test(symbol) && (lines[0] ?? '??') !== '??';
-  return [`${isDemangled ? lines[0] : demangled(symbol)} (${path}+${offset})`];
+  return [`${isDemangled ? lines[0] : demangle(symbol)} (${path}+${offset})`];
 };
 
 export class Symbolizer {
@@ -115,7 +115,7 @@ export class Symbolizer {
   }
 
   async #lookUp(path: string, all: ReadonlySet<string>): Promise<Module['locations'] | undefined> {
-    const module = await moduleAt(path);
+    const module = await loadModule(path);
     if (module === null) return undefined;
     const offsets = [...all].filter((offset) => !module.locations.has(offset));
     // Skip runtime libraries: only some hosts have their debug information, and it is slow to read.
@@ -131,7 +131,7 @@ export class Symbolizer {
     return locations;
   }
 
-  async symbolized(report: string): Promise<string> {
+  async symbolize(report: string): Promise<string> {
     const lines = report.split('\n').map((line) => ({ line, raw: RAW_FRAME.exec(line) }));
     const wanted = new Map<string, Set<string>>();
     for (const [, , , path = '', offset = ''] of lines.flatMap(({ raw }) => (raw ? [raw] : [])))

@@ -12,7 +12,10 @@ import { availableParallelism } from 'node:os';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { isStartStatus, LOADER_ERROR } from '../../../base/records/exploration/start-failure.ts';
+import {
+  isStartFailureStatus,
+  LOADER_ERROR,
+} from '../../../base/records/exploration/start-failure.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import {
   clearTargetDirectory,
@@ -21,9 +24,9 @@ import {
 } from '../../workers/target-directory.ts';
 import { createCapturePipes, type CapturePipe } from '../../workers/command/capture-pipe.ts';
 import { treeOf } from '../../process/process-tree.ts';
-import { makePrivateDirectory } from '../../workers/host-resources.ts';
+import { createPrivateDirectory } from '../../workers/host-resources.ts';
 import { HEADING } from './cause.ts';
-import { Debugger, type Backtrace, type Moment } from './debugger.ts';
+import { Debugger, type Backtrace, type CapturePoint } from './debugger.ts';
 import { assignments, commandLine, invocationOf, shellWord } from './invocation.ts';
 import type { Invocation } from './invocation.ts';
 import { limitMemory, STACK_SIGNAL } from './out-of-memory.ts';
@@ -63,7 +66,7 @@ const SANITIZER_FAILED = [
 /** Matches the start of a relative library path in a stack frame. */
 const RELATIVE_MODULE = /(?<=^ +#\d+ 0x[\da-f]+ \()(?![/<(]|linux-)/gm;
 
-export interface Run {
+export interface TargetRun {
   /** How the program ended: a signal name, or a string such as `exit-101`. Null if it timed out. */
   readonly ending: string | null;
   /** A sanitizer's report, without symbols. Empty if there is none. */
@@ -89,17 +92,17 @@ const shortLines = (bytes: Buffer): string =>
  * Extracts the report from stderr if the log has none. libFuzzer ignores log_path, as does gcc's
  * UBSan when combined with another sanitizer.
  */
-const takeReport = (log: string, messages: string): Pick<Run, 'report' | 'messages'> => {
+const takeReport = (log: string, messages: string): Pick<TargetRun, 'report' | 'messages'> => {
   const start = [...messages.matchAll(new RegExp(HEADING, 'gm'))].at(-1)?.index;
   return start === undefined || HEADING.test(log)
     ? { report: log, messages }
     : { report: messages.slice(start) + log, messages: messages.slice(0, start) };
 };
 
-const faultIn = (text: string): string | undefined =>
+const findSanitizerFailure = (text: string): string | undefined =>
   SANITIZER_FAILED.map((pattern) => pattern.exec(text)?.[0]).find(Boolean);
 
-export class Target {
+export class TargetRunner {
   readonly invocation: Invocation;
   readonly #build: CoverageBuild;
   readonly #directory: string;
@@ -131,7 +134,7 @@ export class Target {
     const needsNames = options.some(([, text]) => /(?:^|[\s,:])suppressions=/.test(text));
     const limitMs = START_MS + SLOWDOWN * build.hangMs + (needsNames ? SYMBOLS_MS : 0);
     this.#limitMs = Math.min(TIMER_MS_MAX, limitMs);
-    makePrivateDirectory(directory);
+    createPrivateDirectory(directory);
     // Sanitizer options allow single or double quotes but no escapes, so a path that contains both
     // cannot be quoted.
     if (directory.includes('"') && directory.includes("'"))
@@ -168,9 +171,9 @@ export class Target {
    * next to it.
    */
   async #prepare(inputPath: string): Promise<void> {
-    for (const folder of [`${this.#directory}/input`, `${this.#directory}/logs`]) {
-      await removeGradually(folder);
-      makePrivateDirectory(folder);
+    for (const subdirectory of [`${this.#directory}/input`, `${this.#directory}/logs`]) {
+      await removeGradually(subdirectory);
+      createPrivateDirectory(subdirectory);
     }
     await clearTargetDirectory(this.#directory, this.#source);
     const copy = `${this.#directory}/input/${this.invocation.inputName}`;
@@ -179,7 +182,7 @@ export class Target {
   }
 
   /** Throws if the program cannot be started. */
-  async run(inputPath: string): Promise<Run> {
+  async run(inputPath: string): Promise<TargetRun> {
     await this.#prepare(inputPath);
     const pipe = (this.#pipe ??= createCapturePipes(1)[0] as CapturePipe);
     let tail = Buffer.alloc(0);
@@ -205,8 +208,8 @@ export class Target {
     if (startError !== null) throw startError;
     const messages = shortLines(tail).replaceAll(SIGNAL_NOTICE, '');
     const [refusal] =
-      (isStartStatus(status) && SHELL_ERROR.exec(messages)) ||
-      ((isStartStatus(status) || status === 1) && LOADER_ERROR.exec(messages)) ||
+      (isStartFailureStatus(status) && SHELL_ERROR.exec(messages)) ||
+      ((isStartFailureStatus(status) || status === 1) && LOADER_ERROR.exec(messages)) ||
       [];
     if (refusal !== undefined) throw new Error(refusal.trim());
     const logs = `${this.#directory}/logs`;
@@ -223,7 +226,7 @@ export class Target {
       ending: timedOut ? null : (signal ?? `exit-${status}`),
       report: hasReport ? found.report.replaceAll(RELATIVE_MODULE, () => `${this.#source}/`) : '',
       messages: isTrusted ? found.messages : messages,
-      fault: (isTrusted && !hasReport && faultIn(log + messages)) || '',
+      fault: (isTrusted && !hasReport && findSanitizerFailure(log + messages)) || '',
       exceededMemory,
     };
   }
@@ -236,7 +239,7 @@ export class Target {
   async backtrace(
     inputPath: string,
     signal?: string,
-    moment: Moment = 'signal',
+    moment: CapturePoint = 'signal',
   ): Promise<Backtrace | 'exited' | null> {
     await this.#prepare(inputPath);
     if (this.#debugger?.isRunning !== true) {

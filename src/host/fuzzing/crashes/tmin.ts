@@ -9,7 +9,7 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
 import { bareDriverArgv, harnessOf, type Harness } from '../coverage/harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { TargetMemory } from '../coverage/target-memory.ts';
-import { makePrivateDirectory } from '../../workers/host-resources.ts';
+import { createPrivateDirectory } from '../../workers/host-resources.ts';
 import { invocationOf } from './invocation.ts';
 import { KILL_WAIT_MS, Processes } from './processes.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
@@ -71,7 +71,7 @@ export const runTmin = async (
   const harness = await harnessOf(options.build);
   if (stop.aborted) return null;
   rmSync(directory, { recursive: true, force: true });
-  makePrivateDirectory(`${directory}/current`);
+  createPrivateDirectory(`${directory}/current`);
   writeFileSync(`${directory}/before`, input);
   const cwd = targetDirectory(directory, options.build.directory);
   const processes = new Processes();

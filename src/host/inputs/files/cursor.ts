@@ -18,13 +18,13 @@ import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { rankOfName, type Share } from '../../../base/records/items/input-share.ts';
 import { pathBelow } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-directories.ts';
-import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
+import { listEntries, yieldToEventLoop, type ListedEntry } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
 import { lstatAsync } from '../../fs/input-calls.ts';
 import { cachedStatusAsync, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
-import { overlapping } from './overlapping-reads.ts';
+import { readConcurrently } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
-import { childOf, kindOf, walkEntry, type Folder, type WalkEntry } from '../../fs/walk.ts';
+import { childOf, kindOf, walkEntry, type WalkDirectory, type WalkEntry } from '../../fs/walk.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** After a directory changes, it is listed in this many polls. */
@@ -65,7 +65,7 @@ interface DirectoryState {
   polls: number;
   unchangedPolls: number;
   changedAtMs: number;
-  folders: readonly Folder[];
+  folders: readonly WalkDirectory[];
   readonly seen: Set<string>;
   /** Files that were reported and then removed. */
   readonly removed: Set<string>;
@@ -153,12 +153,13 @@ export class InputCursor {
     );
     const found: SettledEntry[] = [];
     const visited = new Set<string>();
-    const folders: Folder[] = [{ name: '', path: this.root }];
+    const folders: WalkDirectory[] = [{ name: '', path: this.root }];
     for (let at = folders.pop(); at !== undefined; at = folders.pop()) {
       const known = await this.tryVisit(at, share, found);
       if (known === null) continue;
       visited.add(at.name);
-      for (const folder of known.folders) if (this.admit(folder.name)) folders.push(folder);
+      for (const subdirectory of known.folders)
+        if (this.admit(subdirectory.name)) folders.push(subdirectory);
       if (visited.size % DIRECTORIES_PER_TURN === 0) await yieldToEventLoop();
     }
     for (const name of this.known.keys()) if (!visited.has(name)) this.known.delete(name);
@@ -192,7 +193,7 @@ export class InputCursor {
 
   /** Reports an unreadable directory once, and again only after it has been readable in between. */
   private async tryVisit(
-    at: Folder,
+    at: WalkDirectory,
     share: Share,
     found: SettledEntry[],
   ): Promise<DirectoryState | null> {
@@ -213,7 +214,7 @@ export class InputCursor {
   }
 
   private async visit(
-    at: Folder,
+    at: WalkDirectory,
     share: Share,
     found: SettledEntry[],
   ): Promise<DirectoryState | null> {
@@ -244,7 +245,7 @@ export class InputCursor {
     return known;
   }
 
-  private async list(at: Folder, known: DirectoryState, share: Share): Promise<void> {
+  private async list(at: WalkDirectory, known: DirectoryState, share: Share): Promise<void> {
     this.listings += 1;
     const entries = await entriesOf(at);
     known.names = entries.length;
@@ -256,7 +257,7 @@ export class InputCursor {
     }
     const names = new Set(entries.map(({ leaf }) => leaf));
     const isFuzzer = names.has('queue') && AFL_MARKS.some((mark) => names.has(mark));
-    const folders: Folder[] = [];
+    const folders: WalkDirectory[] = [];
     for (const { name, leaf, path, entry } of entries) {
       if (UNFINISHED.test(leaf)) {
         if (!isFuzzer && !leaf.startsWith('.')) this.unfinished ??= name;
@@ -284,7 +285,7 @@ export class InputCursor {
     found: SettledEntry[],
   ): Promise<void> {
     const nowMs = performance.now();
-    const examined = overlapping([...known.waiting], {
+    const examined = readConcurrently([...known.waiting], {
       read: async ([leaf, file]) => {
         const now = await fingerprintOf(file.entry.path ?? pathBelow(path, leaf));
         return { ...file, leaf, now };
@@ -342,7 +343,9 @@ const compact = (known: DirectoryState): void => {
   }
 };
 
-const entriesOf = async (at: Folder): Promise<(Listed & ReturnType<typeof childOf>)[]> => {
+const entriesOf = async (
+  at: WalkDirectory,
+): Promise<(ListedEntry & ReturnType<typeof childOf>)[]> => {
   const listed = await listEntries(at.path).catch((error: unknown) => {
     if (!isAbsent(error)) throw error;
     return [];

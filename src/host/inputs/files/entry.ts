@@ -1,7 +1,7 @@
 /** Builds the `ScanEntry` values that a scan yields for accepted and rejected inputs. */
 import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
 import { isQueueEntry } from './cursor.ts';
-import { placed, type Numbering } from './order.ts';
+import { numberingFields, type Numbering } from './order.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 
@@ -9,12 +9,12 @@ const NAME_CHARACTERS_MAX = 4096;
 /** Longer names are abbreviated in messages. */
 const SHOWN_CHARACTERS = 320;
 
-export const shortened = (text: string): string =>
+export const abbreviateName = (text: string): string =>
   text.length <= SHOWN_CHARACTERS
     ? text
     : `${text.slice(0, SHOWN_CHARACTERS / 2)}…${text.slice(-SHOWN_CHARACTERS / 2)}`;
 
-export const whyNotName = (name: string): string => {
+export const validateInputName = (name: string): string => {
   if (name.includes('\0')) return 'has a NUL character in its name';
   return name.length > NAME_CHARACTERS_MAX ? 'has too long a name' : '';
 };
@@ -46,7 +46,7 @@ export const foundInput = (
   ...(isFinished === undefined ? {} : { isFinished }),
   ...(origin === undefined ? {} : { origin }),
   ...(stored ? { stored } : {}),
-  ...(numbering === undefined ? {} : placed(numbering)),
+  ...(numbering === undefined ? {} : numberingFields(numbering)),
   ...(isOncePerContent(name) ? { oncePerContent: true } : {}),
 });
 

@@ -37,17 +37,17 @@ import {
   type DirectoryListing,
   type ListingOptions,
 } from './directories.ts';
-import { foundInput, refusedInput, shortened, whyNotName } from './entry.ts';
+import { foundInput, refusedInput, abbreviateName, validateInputName } from './entry.ts';
 import type { ListSource } from '../lists/list.ts';
 import { ListedInputs, type ListScan } from '../lists/list-inputs.ts';
-import { overlapping } from './overlapping-reads.ts';
-import { withFlushes } from './pacing.ts';
+import { readConcurrently } from './overlapping-reads.ts';
+import { withFlushes } from './periodic-flush.ts';
 import { OpenedFiles } from './opened-files.ts';
 import { InputOrder, type Numbering } from './order.ts';
-import { InputReader, isDirectoryAt, isDirectoryItem, type ReaderOptions } from './reader.ts';
+import { InputReader, isDirectoryAsync, isDirectoryItem, type ReaderOptions } from './reader.ts';
 import { InputRoots } from './roots.ts';
 import { InputSelection, type Patterns } from './filters.ts';
-import { sourcesOf, type InputSource } from './source.ts';
+import { fingerprintSources, type InputSource } from './source.ts';
 import type { InputStore } from './store.ts';
 import { WatchedDirectories } from './watch.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
@@ -135,7 +135,7 @@ export class Inputs {
       if (entry.kind === 'refused') {
         if (!isFullScan && !this.shouldReport(entry)) continue;
         this.refused.add(entry.name);
-        yield { ...entry, name: shortened(entry.name) };
+        yield { ...entry, name: abbreviateName(entry.name) };
       } else yield entry;
     }
   }
@@ -149,7 +149,7 @@ export class Inputs {
     const base = this.lists.isEmpty ? '' : resolve();
     const prefixes = named.map((source) => ('prefix' in source ? source.prefix : ''));
     const copies = sources.flatMap((source) => ('copy' in source ? [source.copy?.sha256] : []));
-    return sourcesOf(
+    return fingerprintSources(
       named.map(({ path }) => path),
       { patterns, isNull, base, prefixes, ...(copies.length > 0 && { copies }) },
     );
@@ -183,7 +183,7 @@ export class Inputs {
     origin: string,
   ): Promise<OpenedContent> {
     const located = await this.roots.locate(origin);
-    if (located === 'unknown') return { unseen: `the directory of ${shortened(name)}` };
+    if (located === 'unknown') return { unseen: `the directory of ${abbreviateName(name)}` };
     // Give the command the path as the user spelled it, if that leads to the same file.
     const spelled = this.pathsOf(name).filter((path) => this.roots.originOf(path) === origin);
     const paths = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
@@ -216,11 +216,11 @@ export class Inputs {
     let changed: FoundInput | null = null;
     let why = 'does not exist';
     for (const path of new Set([...paths, ...elsewhere])) {
-      if (isDirectory && (await isDirectoryAt(path))) return { path };
+      if (isDirectory && (await isDirectoryAsync(path))) return { path };
       if (isDirectory) continue;
       let status: BigIntStats | undefined;
       const onStatus = (seen: BigIntStats): void => void (status = seen);
-      const found = await this.reader.outlastOutage(() =>
+      const found = await this.reader.retryDuringOutage(() =>
         identifier.verify({ name, origin, path, onStatus }, item, !this.isEmpty),
       );
       if (found.kind === 'content' && found.sha256 === id)
@@ -230,14 +230,15 @@ export class Inputs {
         });
       // The master is stopping and may have aborted the read, so do not blame the input.
       if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
-        return { unseen: `input ${shortened(name)}` };
+        return { unseen: `input ${abbreviateName(name)}` };
       if (!paths.includes(path)) continue;
       if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false, origin });
       else if (found.kind !== 'absent') why = found.text;
     }
     if (changed !== null) return { changed };
-    const where = paths.length > 1 ? ` (looked for ${paths.map(shortened).join(' and ')})` : '';
-    return { missing: `input ${shortened(name)} ${why}${where}` };
+    const where =
+      paths.length > 1 ? ` (looked for ${paths.map(abbreviateName).join(' and ')})` : '';
+    return { missing: `input ${abbreviateName(name)} ${why}${where}` };
   }
 
   /**
@@ -276,14 +277,14 @@ export class Inputs {
     const listings: DirectoryListing[] = [];
     for (const source of this.directories) {
       const list = () => this.reader.persist(() => listInputs(source, options));
-      listings.push(await this.reader.outlastOutage(list, ({ entries }) => entries));
+      listings.push(await this.reader.retryDuringOutage(list, ({ entries }) => entries));
     }
     const entries = listings.flatMap((each) => each.entries);
     return {
       entries,
       hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
       jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
-      inputs: (await this.madeFiles()?.leaveOut(entries)) ?? entries,
+      inputs: (await this.madeFiles()?.excludeOutputs(entries)) ?? entries,
       selection: options.selection,
     };
   }
@@ -306,8 +307,8 @@ export class Inputs {
       if (hidden > 0) remarks.push(`hidden files and directories left out: ${hidden}`);
       if (isUnexpected && made > 0) remarks.push(`files that match --makes left out: ${made}`);
       if (isNewJob && firstYours !== undefined)
-        remarks.push(`names that end in .yours left out, such as ${shortened(firstYours)}`);
-      this.remarkOnce([...remarks, ...remarksOnJobs(jobDirectories)]);
+        remarks.push(`names that end in .yours left out, such as ${abbreviateName(firstYours)}`);
+      this.reportOnce([...remarks, ...skippedJobNotices(jobDirectories)]);
     }
     yield* this.readFiles(inputs, scan);
   }
@@ -334,7 +335,7 @@ export class Inputs {
     const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
       share.overlaps === true && this.reader.isLongRead(input.path);
     const { bytesRead } = this.reader.identifier;
-    yield* overlapping(this.ownAmong(inputs, scan), { read, isLong, bytesRead });
+    yield* readConcurrently(this.ownAmong(inputs, scan), { read, isLong, bytesRead });
     if (share.signal?.aborted === true) return;
     for (const { input } of absent) share.listed?.(listedAs(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
@@ -384,8 +385,8 @@ export class Inputs {
           yield* this.lists.scan({ share, seen: new Set(), order: new InputOrder(share) });
         }
         const found = await this.reader.persist(() => watched.poll(share));
-        if (share.rank === 0) this.remarkOnWatched(watched);
-        yield* overlapping(found, {
+        if (share.rank === 0) this.reportSkippedWhileWatching(watched);
+        yield* readConcurrently(found, {
           bytesRead: this.reader.identifier.bytesRead,
           read: async (input) => {
             if (made?.has(input) === true || !isWanted(input, share)) return null;
@@ -420,26 +421,26 @@ export class Inputs {
     return [...new Set(paths)];
   }
 
-  private remarkOnWatched({ jobDirectories, unfinished }: WatchedDirectories): void {
-    this.remarkOnce(remarksOnJobs(jobDirectories));
+  private reportSkippedWhileWatching({ jobDirectories, unfinished }: WatchedDirectories): void {
+    this.reportOnce(skippedJobNotices(jobDirectories));
     if (unfinished === null || this.hasRemarkedUnfinished) return;
     this.hasRemarkedUnfinished = true;
     this.options.remark(
-      `--watch skips names like those of temporary files, such as ${shortened(unfinished)}`,
+      `--watch skips names like those of temporary files, such as ${abbreviateName(unfinished)}`,
     );
   }
 
-  private remarkOnce(remarks: readonly string[]): void {
+  private reportOnce(remarks: readonly string[]): void {
     if (this.hasRemarked) return;
     this.hasRemarked = remarks.length > 0;
     for (const text of remarks) this.options.remark(text);
   }
 }
 
-const remarksOnJobs = (directories: readonly string[]): string[] => {
+const skippedJobNotices = (directories: readonly string[]): string[] => {
   if (directories.length === 0) return [];
   const more = directories.length > DIRECTORIES_SHOWN ? ', …' : '';
-  const names = directories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');
+  const names = directories.slice(0, DIRECTORIES_SHOWN).map(abbreviateName).join(', ');
   return [`directories of other jobs left out: ${directories.length} (${names}${more})`];
 };
 
@@ -454,5 +455,5 @@ const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boo
   only === undefined ||
   kind === 'closed' ||
   kind === 'other' ||
-  whyNotName(name) !== '' ||
+  validateInputName(name) !== '' ||
   only(name, origin);

@@ -17,11 +17,11 @@ import type { EnteredJob, KnownVersion, OpenedItem } from '../../../base/ports/i
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
 import { SerialQueue } from '../../../base/async/queues.ts';
 import { isUnhashedContent, unhashedContent } from '../../../base/records/items/item-key.ts';
-import { cutToSeconds } from '../../../base/records/items/stamp.ts';
+import { truncateToSeconds } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { isOncePerContent, type IdentifiedContent } from './entry.ts';
 import { FileClocks } from './file-clocks.ts';
-import { stalls } from './overlapping-reads.ts';
+import { detectStall } from './overlapping-reads.ts';
 import { ReadingProgress } from './reading-progress.ts';
 
 export interface IdentifierOptions {
@@ -127,7 +127,7 @@ export class ContentIdentifier {
       void this.slowReads.run(() => {
         const found = identify();
         resolve(found);
-        return stalls(found, this.bytesRead);
+        return detectStall(found, this.bytesRead);
       });
     });
   }
@@ -227,7 +227,7 @@ export class ContentIdentifier {
    * has such a timestamp, returns the known unhashed version with the same size and second.
    */
   private originalOf(file: InputFile, { bytes, modifiedNs }: FileStatus): KnownVersion | null {
-    if (cutToSeconds(modifiedNs) !== modifiedNs) return null;
+    if (truncateToSeconds(modifiedNs) !== modifiedNs) return null;
     const now = { bytes, modifiedNs: String(modifiedNs) };
     return unchangedAmong(this.entered.job.files?.versionsOf(this.identityOf(file), now) ?? []);
   }
@@ -242,7 +242,7 @@ export class ContentIdentifier {
     await this.reliableTime(status);
     // The exact time is part of the item's key. The recorded `modifiedNs` is truncated to seconds,
     // so that `originalOf` can match a copy.
-    const modifiedNs = String(cutToSeconds(status.modifiedNs));
+    const modifiedNs = String(truncateToSeconds(status.modifiedNs));
     const sha256 = unhashedContent(this.identityOf(file), status);
     return { kind: 'content', sha256, bytes: status.bytes, unhashed: true, modifiedNs };
   }

@@ -9,7 +9,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { STAGE_DIRECTORY, outputLayout } from '../../../base/records/output-layout.ts';
 import { pathBelow } from '../../fs/file-names.ts';
 import { JOB_LINKS } from '../../fs/job-links.ts';
-import type { Listed } from '../../fs/listing.ts';
+import type { ListedEntry } from '../../fs/listing.ts';
 import { READ_FLAGS } from '../../fs/read.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -27,7 +27,7 @@ const MARKS: ReadonlySet<string> = new Set([
 const MARK_BYTES_MAX = Math.max(...[...MARKS].map((mark) => mark.length));
 /** A record begins with its schema, so reading this much is enough to recognise it. */
 const HEAD_BYTES = 4096;
-const FAN = /^[0-9a-f]{2}$/;
+const FANOUT_NAME = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;
 
 const headOf = (path: string | Buffer): string =>
@@ -42,10 +42,11 @@ const isCoordination = (path: string | Buffer): boolean =>
 const hasResults = (path: string | Buffer): boolean => {
   const results = pathBelow(path, outputLayout.results);
   for (const fan of namesIn(results)) {
-    if (!FAN.test(fan)) continue;
-    const folder = pathBelow(results, fan);
-    const name = namesIn(folder).find((each) => RESULT.test(each) && each.startsWith(fan));
-    if (name !== undefined) return headOf(pathBelow(folder, name)).includes('"flockstep-result-');
+    if (!FANOUT_NAME.test(fan)) continue;
+    const subdirectory = pathBelow(results, fan);
+    const name = namesIn(subdirectory).find((each) => RESULT.test(each) && each.startsWith(fan));
+    if (name !== undefined)
+      return headOf(pathBelow(subdirectory, name)).includes('"flockstep-result-');
   }
   return false;
 };
@@ -53,7 +54,7 @@ const hasResults = (path: string | Buffer): boolean => {
 /**
  * Whether a directory with the entries `listed` is the coordination or output directory of a job.
  */
-export const isJobDirectory = (path: string | Buffer, listed: readonly Listed[]): boolean => {
+export const isJobDirectory = (path: string | Buffer, listed: readonly ListedEntry[]): boolean => {
   const marks = new Set<string>();
   for (const { bytes } of listed)
     if (bytes.length <= MARK_BYTES_MAX && MARKS.has(bytes.toString('latin1')))

@@ -24,14 +24,14 @@ import type { InputRoots } from './roots.ts';
  * A declaration is expanded once for an imaginary input whose parts are these control characters.
  * `patternOf` then replaces each by a wildcard, so that `{.}.bam` matches the .bam file of any input.
  */
-const [FOLDER, STEM, EXTENSION, ID, NUMBER] = ['\u0001', '\u0002', '\u0003', '\u0004', '\u0005'];
-const ANY_NAME = `${FOLDER}/${STEM}.${EXTENSION}`;
+const [DIRECTORY, STEM, EXTENSION, ID, NUMBER] = ['\u0001', '\u0002', '\u0003', '\u0004', '\u0005'];
+const ANY_NAME = `${DIRECTORY}/${STEM}.${EXTENSION}`;
 
 const patternOf = (origin: string): string =>
   origin
     .replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
-    .replaceAll(`${FOLDER}/`, '(?:.+/)?')
-    .replaceAll(`/${FOLDER}`, '(?:/.+)?')
+    .replaceAll(`${DIRECTORY}/`, '(?:.+/)?')
+    .replaceAll(`/${DIRECTORY}`, '(?:/.+)?')
     .replaceAll(STEM, '[^/]+')
     .replaceAll(String.raw`\.${EXTENSION}`, String.raw`(?:\.[^/.]*)?`)
     .replaceAll(ID, '[0-9a-f]{64}')
@@ -85,7 +85,7 @@ export class MadeFiles {
   }
 
   /** Returns `listed`, the files of all input directories, without the declared outputs. */
-  async leaveOut(listed: readonly ListedInput[]): Promise<ListedInput[]> {
+  async excludeOutputs(listed: readonly ListedInput[]): Promise<ListedInput[]> {
     const others = listed.filter((input) => !this.has(input));
     if (this.fittingAll.size === 0) return others;
     const isMade = await this.madeFor(others, (template) => this.fittingAll.has(template));

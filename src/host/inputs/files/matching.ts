@@ -14,14 +14,14 @@ import type { BigIntStats } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
 import { freshStatus, keyAcrossMounts } from '../../fs/file-stamp.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
-import { isWithin, Origins } from './origins.ts';
+import { isWithinDirectory, Origins } from './origins.ts';
 
 export type Root = Sources['roots'][number];
 
 /** `path` is absolute and has no symbolic links. */
 export type NamedDirectory = Pick<Root, 'kind' | 'path'>;
 
-export interface Match {
+export interface RootMatch {
   /** The updated roots. This is the very array that was passed in if nothing changed. */
   readonly roots: Root[];
   readonly origins: Origins;
@@ -82,7 +82,7 @@ class Matching {
     this.unmatched = inOrder(named);
   }
 
-  run(): Match {
+  run(): RootMatch {
     this.take((root, { path }) => this.besideOutput(root) === path);
     this.take((root, { path }) => root.path === path);
     const statuses = new Map<string, BigIntStats | null>();
@@ -92,8 +92,10 @@ class Matching {
     };
     this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
     for (const root of this.known.filter((each) => !this.named.has(each))) {
-      const folders = [this.besideOutput(root), root.path].filter((each) => status(each) !== null);
-      const path = this.likeliest(root, folders);
+      const candidates = [this.besideOutput(root), root.path].filter(
+        (each) => status(each) !== null,
+      );
+      const path = this.likeliest(root, candidates);
       if (path === undefined) continue;
       this.paths.set(root, path);
       this.origins.place({ origin: root.origin, path, isOwn: false });
@@ -116,13 +118,17 @@ class Matching {
    * relative candidate alone proves little: for a root above the output directory it always exists,
    * even if only the output was moved.
    */
-  private likeliest(root: Root, folders: readonly string[]): string | undefined {
+  private likeliest(root: Root, candidates: readonly string[]): string | undefined {
     const named = [...this.named.values(), ...this.unmatched];
-    const innerFirst = folders.toSorted((a, b) => b.length - a.length);
+    const innerFirst = candidates.toSorted((a, b) => b.length - a.length);
     return (
-      innerFirst.find((folder) => named.some(({ path }) => isWithin(path, folder))) ??
-      folders.find((folder) => folder === root.path && isWithin(this.context.output, folder)) ??
-      folders[0]
+      innerFirst.find((candidate) =>
+        named.some(({ path }) => isWithinDirectory(path, candidate)),
+      ) ??
+      candidates.find(
+        (candidate) => candidate === root.path && isWithinDirectory(this.context.output, candidate),
+      ) ??
+      candidates[0]
     );
   }
 
@@ -154,9 +160,10 @@ class Matching {
     // Files in a known input directory already have origins, so an overlapping directory is not a
     // move.
     const isKnown = [...this.paths].some(
-      ([root, folder]) =>
+      ([root, candidate]) =>
         root.kind === 'directory' &&
-        (isWithin(path, folder) || (kind === 'directory' && isWithin(folder, path))),
+        (isWithinDirectory(path, candidate) ||
+          (kind === 'directory' && isWithinDirectory(candidate, path))),
     );
     if (isKnown || path === '/') return undefined;
     const gone = this.known.filter((root) => root.kind === kind && !this.paths.has(root));
@@ -189,7 +196,7 @@ class Matching {
     return { path, relative: relative(output, path) || '.', selection };
   }
 
-  private result(): Match {
+  private result(): RootMatch {
     const { selection } = this.context;
     const moves: { from: string; to: string }[] = [];
     const updated = this.known.map((root): Root => {
@@ -229,4 +236,4 @@ export const matchRoots = (
   known: Root[],
   named: readonly NamedDirectory[],
   context: MatchContext,
-): Match => new Matching(known, named, context).run();
+): RootMatch => new Matching(known, named, context).run();

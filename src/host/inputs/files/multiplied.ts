@@ -20,17 +20,17 @@ import type { SourceCatalog } from '../../../base/ports/sources.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
 import { FILE, inputFileOf, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
-import { shortened } from '../../../base/strings/error-text.ts';
+import { truncateToJsonBytes } from '../../../base/strings/error-text.ts';
 import type { Values } from '../values/value-inputs.ts';
 import type { Inputs } from './file-inputs.ts';
 import { unchangedAmong } from './identifier.ts';
-import { InputOrder, placed } from './order.ts';
+import { InputOrder, numberingFields } from './order.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 
 type Identity = Required<Pick<FoundInput, 'origin' | 'parameters'>> & { readonly name: string };
 
 const joined = (text: string, row: FoundInput): string =>
-  shortened(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
+  truncateToJsonBytes(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
 
 /**
  * The digest makes the origin unambiguous. It distinguishes file "a b" with value "c" from file "a"
@@ -147,7 +147,7 @@ export class MultipliedFiles {
       if (wanted?.[at] === false) continue;
       const item = this.identityOf(name, origin, row);
       const numbering = Number.isFinite(before)
-        ? placed(order.next(item.name, item.origin, before + at + 1), item.parameters)
+        ? numberingFields(order.next(item.name, item.origin, before + at + 1), item.parameters)
         : {};
       const id = keys?.[at];
       const key = id === undefined ? { key: keyOf(file, item, this.inputs.roots.job) } : { id };

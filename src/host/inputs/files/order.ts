@@ -47,7 +47,7 @@ export class InputOrder {
   }
 }
 
-export const placed = (
+export const numberingFields = (
   { number, position }: Numbering,
   values: readonly Parameters[number][] = [],
 ): Pick<FoundInput, 'parameters' | 'position'> => ({

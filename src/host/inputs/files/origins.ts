@@ -43,7 +43,7 @@ export const joinPath = (directory: string, name: string): string =>
 export const resolvePath = (path: string): string =>
   path.startsWith('/') && !IRREGULAR.test(path.slice(1)) ? path : posix.resolve(path);
 
-export const isWithin = (path: string, directory: string): boolean =>
+export const isWithinDirectory = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(`${keyOf(directory)}/`);
 
 export class Origins {

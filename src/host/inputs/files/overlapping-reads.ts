@@ -15,7 +15,7 @@ const STALL_MS = 2_000;
  * Resolves to true if `bytesRead` stops increasing for `STALL_MS` before `task` settles, and
  * otherwise to false.
  */
-export const stalls = (task: Promise<unknown>, bytesRead: () => number): Promise<boolean> =>
+export const detectStall = (task: Promise<unknown>, bytesRead: () => number): Promise<boolean> =>
   new Promise((resolve) => {
     let last = bytesRead();
     const end = (hasStalled: boolean): void => {
@@ -70,12 +70,13 @@ class OpenReads<Entry> {
       return read.entry;
     }
     const anyEnd = new Promise<void>((resolve) => (this.onEnd = resolve));
-    if (await stalls(anyEnd, this.bytesRead)) for (const each of this.all) each.isStalled = true;
+    if (await detectStall(anyEnd, this.bytesRead))
+      for (const each of this.all) each.isStalled = true;
     return null;
   }
 }
 
-export interface Reading<File, Entry> {
+export interface ConcurrentReadOptions<File, Entry> {
   /** Reads one file. Resolves to null to skip it. */
   readonly read: (file: File) => Promise<Entry | null>;
   /** A counter that increases while a long read makes progress. */
@@ -91,9 +92,9 @@ export interface Reading<File, Entry> {
  * Yields the entries of the files. Waits for all reads before it finishes, even on an early exit,
  * because a read may be writing a copy into the job.
  */
-export async function* overlapping<File, Entry>(
+export async function* readConcurrently<File, Entry>(
   files: AsyncIterable<File> | Iterable<File>,
-  { read, bytesRead = () => 0, isLong }: Reading<File, Entry>,
+  { read, bytesRead = () => 0, isLong }: ConcurrentReadOptions<File, Entry>,
 ): AsyncIterable<Entry> {
   const reads = new OpenReads<Entry>(bytesRead);
   const long: File[] = [];

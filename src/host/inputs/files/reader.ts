@@ -14,7 +14,13 @@ import type { OpenedItem, ScanEntry, ScanShare } from '../../../base/ports/input
 import { directoryContent } from '../../../base/records/items/item-key.ts';
 import { inputFileOf } from '../../../base/records/items/values.ts';
 import { outsideOwnDirectories, type ListedInput } from './directories.ts';
-import { foundInput, refusedInput, shortened, unreadable, whyNotName } from './entry.ts';
+import {
+  foundInput,
+  refusedInput,
+  abbreviateName,
+  unreadable,
+  validateInputName,
+} from './entry.ts';
 import {
   ContentIdentifier,
   LONG_READ_BYTES,
@@ -47,7 +53,7 @@ const COPIED =
   'listed files that other hosts may not see are copied for them: ' +
   'what a command leaves beside {} is lost, what it leaves in {out} is kept';
 
-interface Reading {
+interface InputReadOptions {
   /** The input's position among all inputs, if it has one. */
   readonly numbering?: Numbering;
   /**
@@ -61,7 +67,7 @@ interface Reading {
   readonly isWatched?: boolean;
 }
 
-export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
+export const isDirectoryAsync = async (path: string | Buffer): Promise<boolean> =>
   (await cachedStatusAsync(path))?.isDirectory() === true;
 
 /**
@@ -78,7 +84,7 @@ export const isDirectoryItem = (
 
 export class InputReader {
   persist: NonNullable<ScanShare['persist']> = (step) => step();
-  private hasWaitedInVain = false;
+  private hasExhaustedRetries = false;
   private readonly options: ReaderOptions;
   private readonly store: InputStore;
   readonly roots: InputRoots;
@@ -96,9 +102,9 @@ export class InputReader {
   /** Returns null if the file does not exist. */
   async read(
     { name, path, kind, errno, origin }: ListedInput,
-    { numbering, isListed = false, isWatched = false }: Reading = {},
+    { numbering, isListed = false, isWatched = false }: InputReadOptions = {},
   ): Promise<ScanEntry | null> {
-    const refusal = whyNotName(name);
+    const refusal = validateInputName(name);
     if (refusal !== '') return refusedInput(name, unreadable(refusal));
     if (kind === 'closed')
       return refusedInput(name, unreadable(`is a directory that cannot be listed: ${errno}`));
@@ -109,13 +115,13 @@ export class InputReader {
       typeof path !== 'string' ||
       (mayBeUnshared && !(await this.isSeenByOthers(path)));
     const copying = isStored ? this.copying(path, isWatched ? null : name) : undefined;
-    const found = await this.outlastOutage(() =>
+    const found = await this.retryDuringOutage(() =>
       this.identifier.identify({ name, origin, path }, copying),
     );
     if (found.kind === 'absent') return null;
     const about = { stored: isStored, origin, numbering };
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
-    if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAt(path)))
+    if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAsync(path)))
       return refusedInput(name, found);
     if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
     if (typeof path !== 'string')
@@ -130,7 +136,7 @@ export class InputReader {
    * error for thousands of inputs. If `read` covers several inputs, `partsOf` extracts their
    * individual outcomes.
    */
-  async outlastOutage<T extends object>(
+  async retryDuringOutage<T extends object>(
     read: () => Promise<T>,
     partsOf: (outcome: T) => readonly object[] = (outcome) => [outcome],
   ): Promise<T> {
@@ -139,9 +145,9 @@ export class InputReader {
         .map((part) => ('errno' in part ? String(part.errno) : ''))
         .find(isMomentary) ?? '';
     const first = await read();
-    if (this.hasWaitedInVain || errnoIn(first) === '') return first;
+    if (this.hasExhaustedRetries || errnoIn(first) === '') return first;
     const last = await retryOutcome((step) => this.persist(step), read, errnoIn);
-    if (errnoIn(last) !== '') this.hasWaitedInVain = true;
+    if (errnoIn(last) !== '') this.hasExhaustedRetries = true;
     return last;
   }
 
@@ -170,13 +176,13 @@ export class InputReader {
    * Returns true, with a notice, if the directory belongs to this job or another. A shell glob may
    * match such a directory, but it must not become an input.
    */
-  async leavesOut(name: string, path: string): Promise<boolean> {
+  async skipIfJobDirectory(name: string, path: string): Promise<boolean> {
     const { directory, output, remark } = this.options;
     // If the listing fails, the item's command will report the error.
     const isOfJob =
       !outsideOwnDirectories(directory, output)(path) ||
       isJobDirectory(path, await listEntries(path).catch(onFailure([])));
-    if (isOfJob) remark(`directory of a job left out: ${shortened(name)}`);
+    if (isOfJob) remark(`directory of a job left out: ${abbreviateName(name)}`);
     return isOfJob;
   }
 

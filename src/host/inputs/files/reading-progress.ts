@@ -1,5 +1,5 @@
 /** Reports progress while large inputs are hashed, at increasing intervals. */
-import { shortened } from './entry.ts';
+import { abbreviateName } from './entry.ts';
 
 const INTERVAL_MS_MIN = 3_000;
 const INTERVAL_MS_MAX = 60_000;
@@ -32,7 +32,7 @@ export class ReadingProgress {
       this.intervalMs = Math.min(2 * this.intervalMs, INTERVAL_MS_MAX);
       const percent = Math.min(100, Math.floor((100 * readBytes) / fileBytes));
       const total = `${Math.round(this.totalBytes / 2 ** 20)} MiB`;
-      this.print(`hashing inputs: ${total} read, now at ${percent}% of ${shortened(name)}`);
+      this.print(`hashing inputs: ${total} read, now at ${percent}% of ${abbreviateName(name)}`);
     };
   }
 }

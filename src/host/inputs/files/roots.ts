@@ -7,8 +7,8 @@ import { invariant } from '../../../base/errors/assert.ts';
 import type { EnteredJob } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
 import { fileName } from '../../fs/file-names.ts';
-import { shortened } from './entry.ts';
-import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
+import { abbreviateName } from './entry.ts';
+import { matchRoots, type RootMatch, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../../base/async/queues.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
@@ -39,7 +39,7 @@ export class InputRoots {
   private readonly bases = new Set<string>();
   private readonly realPaths = new BoundedMap<string>(REAL_PATHS_MAX);
   private readonly updates = new SerialQueue();
-  private match: Match | null = null;
+  private match: RootMatch | null = null;
   private latest: Promise<void> | null = null;
 
   constructor(options: RootsOptions) {
@@ -112,7 +112,7 @@ export class InputRoots {
     ];
     const { isAddition = false } = this.options;
     const context = { output: this.real(output), selection: this.job.selection, isAddition };
-    const tried: Match[] = [];
+    const tried: RootMatch[] = [];
     await catalog.update((known) => {
       const match = matchRoots(known.roots, named, context);
       tried.push(match);
@@ -121,12 +121,12 @@ export class InputRoots {
     this.match = tried.at(-1) ?? null;
     for (const { from, to } of this.job.byName ? [] : (this.match?.moves ?? []))
       remark(
-        `${shortened(from)} is gone, so ${shortened(to)} counts as that directory moved: ` +
+        `${abbreviateName(from)} is gone, so ${abbreviateName(to)} counts as that directory moved: ` +
           'files with the same name and content do not run again',
       );
   }
 
   private real(directory: string): string {
-    return this.realPaths.remembered(directory, () => realPathOf(directory));
+    return this.realPaths.getOrCompute(directory, () => realPathOf(directory));
   }
 }

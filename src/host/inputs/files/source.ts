@@ -5,8 +5,8 @@ import type { Readable } from 'node:stream';
 import { keyAcrossMounts } from '../../fs/file-stamp.ts';
 import { errnoOf, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { copyOf, type Copies, type Copy } from '../copies.ts';
-import { shortened } from './entry.ts';
-import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
+import { abbreviateName } from './entry.ts';
+import { LINE_BYTES_MAX, validateListHead } from '../lists/lines.ts';
 import { readHead } from '../../fs/tail.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -33,7 +33,7 @@ export type InputSource =
 const NO_LIST = '/dev/null';
 
 const refuse = (typed: string, why: string): never =>
-  refuseUsage(`--input ${shortened(typed)}: ${why}; pass a directory, a list file, or -`);
+  refuseUsage(`--input ${abbreviateName(typed)}: ${why}; pass a directory, a list file, or -`);
 
 /**
  * Checks that the start of the file looks like a list, so that a wrong file is rejected before the
@@ -47,7 +47,7 @@ const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): v
     ignoreFailure(error);
     return refuse(typed, messageOf(error));
   }
-  const why = whyNoList(head, isNull);
+  const why = validateListHead(head, isNull);
   if (why !== '') refuse(typed, `this is not a list of paths: ${why}`);
 };
 
@@ -99,7 +99,7 @@ const sourceOf = (
 /**
  * Throws E_USAGE with a one-line message. A repeated path counts once. `isNull` is the --null flag.
  */
-export const inputSources = (
+export const parseInputSources = (
   input: string | readonly string[] | null,
   isNull = false,
   copies?: Copies,
@@ -120,7 +120,7 @@ export const inputSources = (
  * compared (`InputPort.sources`). It uses inodes and ctimes, which are the same on all clients
  * whatever the mount point.
  */
-export const sourcesOf = (paths: readonly string[], options: object): string | null => {
+export const fingerprintSources = (paths: readonly string[], options: object): string | null => {
   // Errors are ignored here, because the scan reports unreadable paths.
   const found = unlessFailing(() => paths.map((path) => statSync(path, { bigint: true })));
   if (found?.every((status) => status.isFile() || status.isDirectory()) !== true) return null;

@@ -18,7 +18,7 @@ const WATCH_POLL_MS = 1_000;
  */
 const SETTLE_MS = 900;
 
-export interface NewInput extends ListedInput {
+export interface WatchedInput extends ListedInput {
   /**
    * Call this after reading the file. False means that it has changed and will be reported again.
    */
@@ -26,7 +26,7 @@ export interface NewInput extends ListedInput {
   readonly version: Pick<FoundInput, 'watchedNs' | 'isRewritten'>;
 }
 
-const versionOf = (entry: SettledEntry): NewInput['version'] => {
+const versionOf = (entry: SettledEntry): WatchedInput['version'] => {
   const watchedNs = changedNsOf(entry);
   if (watchedNs === undefined || isOncePerContent(entry.name)) return {};
   return { watchedNs, ...(entry.isRewritten === true && { isRewritten: true }) };
@@ -65,8 +65,8 @@ export class WatchedDirectories {
   }
 
   /** Returns the new or changed files that have become stable since the last poll. */
-  async poll(share: ScanShare): Promise<NewInput[]> {
-    const found: NewInput[] = [];
+  async poll(share: ScanShare): Promise<WatchedInput[]> {
+    const found: WatchedInput[] = [];
     for (const { source, cursor } of this.cursors) {
       for (const entry of await cursor.poll(share))
         if (entry.kind === 'closed' || this.options.selection.admits(entry.name, false))

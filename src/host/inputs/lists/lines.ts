@@ -7,7 +7,7 @@
  */
 import type { Readable } from 'node:stream';
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import { shortened } from '../files/entry.ts';
+import { abbreviateName } from '../files/entry.ts';
 import { markedEncoding, toUtf8 } from '../encoding.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
@@ -39,16 +39,16 @@ const isBinary = (head: Buffer): boolean =>
  * Checks that `head` could be the start of a list. Returns '' if so, and otherwise the reason.
  * `isNull` is the --null flag.
  */
-export const whyNoList = (head: Buffer, isNull = false): string => {
+export const validateListHead = (head: Buffer, isNull = false): string => {
   if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
   const hasEnd = ENDS.some((end) => head.includes(end));
   return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : '';
 };
 
-const noList = (what: string, why: string): FlockstepError =>
+const notAListError = (what: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
-    `${shortened(what)}: this is not a list of paths: ${why}; pass a directory, a file that lists paths, or -`,
+    `${abbreviateName(what)}: this is not a list of paths: ${why}; pass a directory, a file that lists paths, or -`,
   );
 
 /** Reads and decodes the whole stream, enforcing the size limits as data arrives. */
@@ -62,15 +62,15 @@ export const readListText = async (
   let lineBytes = 0;
   for await (const piece of stream) {
     const chunk = Buffer.from(piece as Uint8Array | string);
-    const why = bytes === 0 ? whyNoList(chunk, isNull) : '';
-    if (why !== '') throw noList(what, why);
+    const why = bytes === 0 ? validateListHead(chunk, isNull) : '';
+    if (why !== '') throw notAListError(what, why);
     bytes += chunk.length;
     if (bytes > LIST_BYTES_MAX)
       throw new FlockstepError('E_BUDGET', `${what}: the list exceeds ${LIST_BYTES_MAX} bytes`);
     const first = Math.min(
       ...ENDS.map((end) => chunk.indexOf(end)).map((at) => (at < 0 ? chunk.length : at)),
     );
-    if (lineBytes + first > LINE_BYTES_MAX) throw noList(what, TOO_LONG);
+    if (lineBytes + first > LINE_BYTES_MAX) throw notAListError(what, TOO_LONG);
     const last = Math.max(...ENDS.map((end) => chunk.lastIndexOf(end)));
     lineBytes = last < 0 ? lineBytes + chunk.length : chunk.length - last - 1;
     chunks.push(chunk);
@@ -101,7 +101,7 @@ const decoded = (text: Buffer, isNull: boolean): Buffer => {
   return toUtf8(text, isUnmarked(text, 1) ? 'utf-16le' : 'utf-8');
 };
 
-export interface Line {
+export interface PathListLine {
   readonly bytes: Buffer;
   /** The line number, starting at 1. */
   readonly number: number;
@@ -110,7 +110,7 @@ export interface Line {
 }
 
 /** Yields the non-empty lines without their line ends. */
-export function* linesOf(text: Buffer, isNull = false): Generator<Line> {
+export function* splitListLines(text: Buffer, isNull = false): Generator<PathListLine> {
   const end = isNull || text.includes(NUL) ? NUL : text.includes(LF) ? LF : CR;
   for (let start = 0, number = 1; start < text.length; number++) {
     const found = text.indexOf(end, start);

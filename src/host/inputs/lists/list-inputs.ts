@@ -10,22 +10,22 @@ import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import type { ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
 import type { ListedInput } from '../files/directories.ts';
-import { refusedInput, shortened, unreadable } from '../files/entry.ts';
-import { linesOf, type Line } from './lines.ts';
+import { refusedInput, abbreviateName, unreadable } from '../files/entry.ts';
+import { splitListLines, type PathListLine } from './lines.ts';
 import {
   basesOf,
   basesUsed,
   candidatesOf,
-  fileOf,
+  fileOfCandidate,
   isBlank,
-  readList,
-  titleOf,
-  type Candidate,
+  readPathList,
+  listNameOf,
+  type PathCandidate,
   type ListSource,
 } from './list.ts';
 import type { InputOrder, Numbering } from '../files/order.ts';
 import { isDirectoryItem, type InputReader } from '../files/reader.ts';
-import { overlapping } from '../files/overlapping-reads.ts';
+import { readConcurrently } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
@@ -46,7 +46,7 @@ export interface ListScan {
 }
 
 interface Entry {
-  readonly line: Line;
+  readonly line: PathListLine;
   /** The name as written in the list. */
   readonly name: string;
   readonly numbering: Numbering;
@@ -97,9 +97,9 @@ export class ListedInputs {
       if (this.drained.has(source)) continue;
       if (source.kind !== 'list') this.drained.add(source);
       const bases = basesOf(source);
-      const text = await readList(source, this.isNull, share.signal);
+      const text = await readPathList(source, this.isNull, share.signal);
       await this.reader.persist(() =>
-        this.reader.roots.nameBases(basesUsed(linesOf(text, this.isNull), bases)),
+        this.reader.roots.nameBases(basesUsed(splitListLines(text, this.isNull), bases)),
       );
       yield* this.scanLines(text, { ...scan, source, bases, isDivided });
       if (share.signal?.aborted === true) return;
@@ -108,7 +108,7 @@ export class ListedInputs {
 
   private scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {
     const { share, bases, isDivided = false } = scan;
-    return overlapping(this.entriesOf(text, scan), {
+    return readConcurrently(this.entriesOf(text, scan), {
       bytesRead: this.reader.identifier.bytesRead,
       isLong: async ({ line }) => share.overlaps === true && this.isLongRead(line, bases),
       read: async (entry) =>
@@ -119,7 +119,7 @@ export class ListedInputs {
   private async *entriesOf(text: Buffer, scan: SourceScan): AsyncIterable<Entry> {
     const { share, seen, order, bases } = scan;
     let effort = 0;
-    for (const line of linesOf(text, this.isNull)) {
+    for (const line of splitListLines(text, this.isNull)) {
       if (++effort >= LINES_PER_TURN) {
         effort = 0;
         await yieldToEventLoop();
@@ -147,8 +147,10 @@ export class ListedInputs {
     return false;
   }
 
-  private async isLongRead(line: Line, bases: Bases): Promise<boolean> {
-    const paths = [...candidatesOf(line, bases)].map((candidate) => fileOf(candidate).path);
+  private async isLongRead(line: PathListLine, bases: Bases): Promise<boolean> {
+    const paths = [...candidatesOf(line, bases)].map(
+      (candidate) => fileOfCandidate(candidate).path,
+    );
     for (const path of paths)
       if (paths.length === 1 || (await cachedStatusAsync(path)) !== null)
         return this.reader.isLongRead(path, true);
@@ -162,17 +164,17 @@ export class ListedInputs {
     // Ignore errors: the list may exist only on root's host, and root reports any problem with it.
     const lists = await Promise.all(
       this.sources.map(
-        async (source) => [source, await readList(source, this.isNull, share.signal)] as const,
+        async (source) => [source, await readPathList(source, this.isNull, share.signal)] as const,
       ),
     ).catch(onFailure([]));
     let passed = 0;
     for (const [source, text] of lists) {
       const bases = basesOf(source);
-      for (const line of linesOf(text, this.isNull)) {
+      for (const line of splitListLines(text, this.isNull)) {
         if (++passed % LINES_PER_TURN === 0) await yieldToEventLoop();
         if (share.signal?.aborted === true) return false;
         const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
-        const isOwn = first && rankOfName(fileOf(first).name, share.size) === share.rank;
+        const isOwn = first && rankOfName(fileOfCandidate(first).name, share.size) === share.rank;
         if (isOwn === true && (await this.isLongRead(line, bases))) return true;
       }
     }
@@ -205,15 +207,17 @@ export class ListedInputs {
     return refusedInput(written, unreadable(missingText(line, about)));
   }
 
-  private fileOf(candidate: Candidate): ListedInput {
-    const { name, path } = fileOf(candidate);
+  private fileOf(candidate: PathCandidate): ListedInput {
+    const { name, path } = fileOfCandidate(candidate);
     return { name, path, kind: 'file', origin: this.reader.roots.originOf(path) ?? name };
   }
 
   private async isOfJob(found: ScanEntry, path: string | Buffer): Promise<boolean> {
     if (found.kind !== 'input' || typeof path !== 'string') return false;
     const { name } = found.input;
-    return name !== null && isDirectoryItem(found.input) && this.reader.leavesOut(name, path);
+    return (
+      name !== null && isDirectoryItem(found.input) && this.reader.skipIfJobDirectory(name, path)
+    );
   }
 }
 
@@ -240,11 +244,11 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 const causeOf = (line: string): string =>
   CAUSES.find(([pattern]) => pattern.test(line.trim()))?.[1] ?? '';
 
-const missingText = ({ bytes, number }: Line, { source, bases }: SourceScan): string => {
+const missingText = ({ bytes, number }: PathListLine, { source, bases }: SourceScan): string => {
   const line = bytes.toString('utf8');
-  const paths = new Set(bases.map(({ path }) => shortened(posix.resolve(path, line))));
+  const paths = new Set(bases.map(({ path }) => abbreviateName(posix.resolve(path, line))));
   const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';
-  const where = `line ${number} of ${shortened(titleOf(source))}`;
+  const where = `line ${number} of ${abbreviateName(listNameOf(source))}`;
   const hint = cause === '' ? '' : `; ${cause}`;
   return `does not exist (${where}; looked for ${[...paths].join(' and ')})${hint}`;
 };

@@ -12,7 +12,7 @@ import { dirname, posix } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { FlockstepError, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import { fileName } from '../../fs/file-names.ts';
-import { readListText, type Line } from './lines.ts';
+import { readListText, type PathListLine } from './lines.ts';
 import type { InputSource } from '../files/source.ts';
 import { streamOf } from '../copies.ts';
 import { decodeWindows1252 } from '../encoding.ts';
@@ -36,7 +36,7 @@ export const openPipe = (path: string): Readable => {
 
 export type ListSource = Extract<InputSource, { kind: 'list' | 'pipe' | 'stdin' }>;
 
-export const titleOf = (source: ListSource): string =>
+export const listNameOf = (source: ListSource): string =>
   source.kind === 'stdin' ? 'standard input' : source.path;
 
 const openList = (source: ListSource): Readable => {
@@ -46,17 +46,17 @@ const openList = (source: ListSource): Readable => {
 };
 
 /** Reads the whole list. Returns an empty buffer if `signal` is aborted. */
-export const readList = (
+export const readPathList = (
   source: ListSource,
   isNull: boolean,
   signal?: AbortSignal,
 ): Promise<Buffer> => {
   const stream = openList(source);
   if (signal !== undefined) addAbortSignal(signal, stream);
-  return readListText(stream, titleOf(source), isNull).catch((error: unknown) => {
+  return readListText(stream, listNameOf(source), isNull).catch((error: unknown) => {
     ignoreFailure(error);
     if (signal?.aborted === true) return Buffer.alloc(0);
-    throw storeError('read', titleOf(source), error);
+    throw storeError('read', listNameOf(source), error);
   });
 };
 
@@ -78,7 +78,7 @@ export const basesOf = (source: ListSource): Base[] => {
 };
 
 /** A file that a line may name. Both strings are Latin-1, with one character per byte. */
-export interface Candidate {
+export interface PathCandidate {
   /** The absolute path. */
   readonly path: string;
   /** The name as listed, preceded by the base's prefix. */
@@ -90,7 +90,7 @@ const BLANKS = /^[ \t\r\n]+|[ \t\r\n]+$/g;
 const latin1 = (text: string): string => bytesOfText(text).toString('latin1');
 
 /** The possible spellings of a name on disk. Latin-1 lets the path functions work on any bytes. */
-function* spellingsOf({ bytes, hasReturn }: Line): Generator<string> {
+function* spellingsOf({ bytes, hasReturn }: PathListLine): Generator<string> {
   const text = bytes.toString('latin1');
   yield text;
   const trimmed = text.replaceAll(BLANKS, '');
@@ -100,10 +100,13 @@ function* spellingsOf({ bytes, hasReturn }: Line): Generator<string> {
     yield latin1(decodeWindows1252(Buffer.from(trimmed, 'latin1')));
 }
 
-export const isBlank = ({ bytes }: Line): boolean =>
+export const isBlank = ({ bytes }: PathListLine): boolean =>
   bytes.every((byte) => byte === 32 || (byte >= 9 && byte <= 13));
 
-export function* candidatesOf(line: Line, bases: readonly Base[]): Generator<Candidate> {
+export function* candidatesOf(
+  line: PathListLine,
+  bases: readonly Base[],
+): Generator<PathCandidate> {
   for (const text of spellingsOf(line)) {
     const isAbsolute = text.startsWith('/');
     for (const { path, prefix } of isAbsolute ? bases.slice(0, 1) : bases)
@@ -122,7 +125,7 @@ const LINES_TRIED = 16;
  * input directories, and an unused base could later be mistaken for a directory that has moved. '/'
  * is always included, for paths outside the other bases.
  */
-export const basesUsed = (lines: Iterable<Line>, bases: readonly Base[]): string[] => {
+export const basesUsed = (lines: Iterable<PathListLine>, bases: readonly Base[]): string[] => {
   const used = new Set(['/']);
   let tried = 0;
   for (const line of lines) {
@@ -136,7 +139,10 @@ export const basesUsed = (lines: Iterable<Line>, bases: readonly Base[]): string
 };
 
 /** The input's name and its path. The path is given as bytes if the name had to be escaped. */
-export const fileOf = ({ path, listed }: Candidate): { name: string; path: string | Buffer } => {
+export const fileOfCandidate = ({
+  path,
+  listed,
+}: PathCandidate): { name: string; path: string | Buffer } => {
   const whole = posix.normalize(listed);
   const name = whole.length > 1 && whole.endsWith('/') ? whole.slice(0, -1) : whole;
   const { text, isExact } = fileName(Buffer.from(name, 'latin1'));

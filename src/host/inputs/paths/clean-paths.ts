@@ -13,7 +13,7 @@ import { foreignIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
 import { cachedLstat, realOf } from './trees.ts';
 
-export interface Kept {
+export interface ProtectedPath {
   readonly path: string;
   /** A description for error messages, such as "an input". */
   readonly what: string;
@@ -23,7 +23,7 @@ export interface Kept {
 
 /** The paths that are protected from `--clean` for all items. */
 export interface Protected {
-  readonly paths: readonly Kept[];
+  readonly paths: readonly ProtectedPath[];
   /** The `--input` arguments, with the `--include` and `--exclude` patterns. */
   readonly inputs?: Patterns & { readonly roots: readonly string[] };
   /**
@@ -49,8 +49,8 @@ const MOVE_ADVICE = 'declare only what the command writes, or move that away if 
 const placeOf = async (path: string): Promise<string | null> => {
   if ((await cachedLstat(path).catch(onFailure(null))) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
-  const folder = await realOf(dirname(path));
-  return folder && join(folder, basename(path));
+  const parent = await realOf(dirname(path));
+  return parent && join(parent, basename(path));
 };
 
 interface Location {
@@ -61,15 +61,15 @@ interface Location {
 }
 
 /** A cache, because every item checks the same protected paths. */
-const locations = new WeakMap<Kept, Location>();
+const locations = new WeakMap<ProtectedPath, Location>();
 
 /** Null if the path is absent. */
-const locationOf = async (kept: Kept): Promise<Location | null> => {
-  const known = locations.get(kept);
-  if (known !== undefined || (await placeOf(kept.path)) === null) return known ?? null;
-  const way = await Promise.all(pathsUpFrom(resolve(kept.path)).map(placeOf));
-  const location = { target: await realOf(kept.path), way };
-  locations.set(kept, location);
+const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null> => {
+  const known = locations.get(protectedPath);
+  if (known !== undefined || (await placeOf(protectedPath.path)) === null) return known ?? null;
+  const way = await Promise.all(pathsUpFrom(resolve(protectedPath.path)).map(placeOf));
+  const location = { target: await realOf(protectedPath.path), way };
+  locations.set(protectedPath, location);
   return location;
 };
 
@@ -79,7 +79,7 @@ const locationOf = async (kept: Kept): Promise<Location | null> => {
  * after `<`. Otherwise, an argument that equals a declared path is taken to be output, while other
  * arguments may be inputs unless the script writes to them.
  */
-const keptOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): Kept[] =>
+const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): ProtectedPath[] =>
   named
     .filter(({ name, place, isRead = false, isValue = false, isWritten = false }) => {
       if (isRead || origin === 'created') return isRead;
@@ -106,7 +106,7 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
  * the job's own output files could match that description, so if the job may have created the path,
  * only files inside it that `--include` selects count.
  */
-const leftOutInput = async (
+const findExcludedInput = async (
   old: OldOutput,
   place: string,
   { inputs }: Protected,
@@ -130,20 +130,20 @@ const leftOutInput = async (
  * Returns the reason why `--clean` must not delete or move the path, or null if it may. Does not
  * modify anything.
  */
-export const whyNotCleaned = async (
+export const findCleanConflict = async (
   old: OldOutput & DeclaredPath,
   item: ItemPaths,
-  line: Protected,
+  protection: Protected,
 ): Promise<string | null> => {
   const { template, path, tree, origin } = old;
   const place = await placeOf(path);
   if (place === null) return null;
-  for (const kept of [...line.paths, ...keptOf(item, old)]) {
-    const { target = null, way = [] } = (await locationOf(kept)) ?? {};
-    if (kept.isWhole === true && isAtOrBelow(place, target ?? kept.path))
-      return `--clean would remove ${path} from ${kept.path}, ${kept.what}`;
+  for (const protectedPath of [...protection.paths, ...protectedPathsOf(item, old)]) {
+    const { target = null, way = [] } = (await locationOf(protectedPath)) ?? {};
+    if (protectedPath.isWhole === true && isAtOrBelow(place, target ?? protectedPath.path))
+      return `--clean would remove ${path} from ${protectedPath.path}, ${protectedPath.what}`;
     if (way.includes(place) || (target !== null && isAtOrBelow(target, place)))
-      return `--clean would remove ${kept.path}, ${kept.what}`;
+      return `--clean would remove ${protectedPath.path}, ${protectedPath.what}`;
   }
   if ([...tree.files.keys(), ...tree.directories.keys()].some((name) => marksJob(basename(name))))
     return `--clean would remove the job in ${path}`;
@@ -152,11 +152,11 @@ export const whyNotCleaned = async (
   if (old.lacksValues === true && origin === 'foreign')
     return `--clean: an empty value turns ${template} into ${path}, which this job did not create`;
   for (const absolute of new Set([resolve(path), place])) {
-    const result = (await line.earlierResultAt?.(absolute, !isCreated)) ?? null;
+    const result = (await protection.earlierResultAt?.(absolute, !isCreated)) ?? null;
     if (result !== null)
       return `--clean would remove all or part of ${result}; declare only what this step writes`;
   }
-  const input = isCreated ? null : await leftOutInput(old, place, line);
+  const input = isCreated ? null : await findExcludedInput(old, place, protection);
   return (
     input &&
     `--clean would remove ${input}, which --makes has left out of the inputs; ${MOVE_ADVICE}`

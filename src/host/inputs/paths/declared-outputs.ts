@@ -21,23 +21,23 @@ import { fileWordsOf, type FileWords } from '../../../base/template/file-words.t
 import type { CommandSource } from '../../../base/template/template.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { PathValues } from '../named-files.ts';
-import { whyNotCleaned, type Protected } from './clean-paths.ts';
+import { findCleanConflict, type Protected } from './clean-paths.ts';
 import { watchDeclared } from './made-paths.ts';
-import { examineOutput, foreignIn, planFor } from './old-output.ts';
-import { beginAttempt, type OutputAttempt } from './output-attempt.ts';
+import { examineOutput, foreignIn, planOutputActions } from './old-output.ts';
+import { startOutputAttempt, type OutputAttempt } from './output-attempt.ts';
 import type { OldOutput, PlannedAction } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
 import { readTree } from './trees.ts';
 
 /** The item's input and its values, any of which may be a path. */
-export const inputsOf = ({ path, parameters }: ItemValues): string[] =>
+export const possibleInputPathsOf = ({ path, parameters }: ItemValues): string[] =>
   [path, ...valuesOf(parameters).map(({ value }) => value)].filter((text) => text !== '');
 
 interface Refusal {
   readonly refusal: string;
 }
 
-export type Plan = Refusal | { readonly actions: readonly PlannedAction[] };
+export type OutputPlan = Refusal | { readonly actions: readonly PlannedAction[] };
 
 interface Examined {
   readonly paths: readonly DeclaredPath[];
@@ -80,10 +80,14 @@ export class DeclaredOutputs {
   }
 
   /** Returns what `prepare` would do, without modifying anything. */
-  async plan(item: CommandValues, records: OutputRecords, conflictOf?: ConflictOf): Promise<Plan> {
+  async plan(
+    item: CommandValues,
+    records: OutputRecords,
+    conflictOf?: ConflictOf,
+  ): Promise<OutputPlan> {
     const examined = await this.examine(item, records, conflictOf);
     if ('refusal' in examined) return examined;
-    const plans = examined.outputs.map((old) => planFor(old, this.cleans, records));
+    const plans = examined.outputs.map((old) => planOutputActions(old, this.cleans, records));
     return { actions: (await Promise.all(plans)).flat() };
   }
 
@@ -112,7 +116,7 @@ export class DeclaredOutputs {
       return why !== undefined && (await control.isWanted()) ? refused(why) : null;
     };
     for (const old of outputs) {
-      const attempt = await beginAttempt(old, clearing);
+      const attempt = await startOutputAttempt(old, clearing);
       if (attempt === null) return giveUp();
       attempts.push(attempt);
       const outcome = await attempt.clear().catch(whyNot('cannot clear', old.path));
@@ -120,7 +124,7 @@ export class DeclaredOutputs {
     }
     const watched = await watchDeclared(paths, {
       workdir: expansion.directory,
-      read: inputsOf(item).map((text) => resolve(text)),
+      read: possibleInputPathsOf(item).map((text) => resolve(text)),
       name: item.name,
       lastBytes: (path) => outputs.find((old) => old.path === path)?.record?.files?.[0]?.bytes,
       isForeign: (path) => outputs.some((old) => old.path === path && foreignIn(old).length > 0),
@@ -140,8 +144,8 @@ export class DeclaredOutputs {
     conflictOf: ConflictOf | undefined,
   ): Promise<Examined | Refusal> {
     const paths = this.pathsOf(item);
-    const unfit = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
-    if (unfit !== undefined) return { refusal: unfit };
+    const invalidReason = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
+    if (invalidReason !== undefined) return { refusal: invalidReason };
     const { cleans, kept } = this;
     const own = paths.filter(({ kind }) => kind === 'own');
     const outputs = new Map<string, OldOutput>();
@@ -164,7 +168,7 @@ export class DeclaredOutputs {
       outputs.set(resolve(path), old);
       if (kept === null || !exists) continue;
       const named = (await this.values.lookUp(() => this.wordsOf(item))) ?? [];
-      const refusal = await whyNotCleaned({ ...declared, ...old }, { paths, named }, kept);
+      const refusal = await findCleanConflict({ ...declared, ...old }, { paths, named }, kept);
       if (refusal !== null) return { refusal };
     }
     return { paths, outputs: [...outputs.values()], notice };

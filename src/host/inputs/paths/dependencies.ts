@@ -9,12 +9,12 @@ import type { DependenciesPort } from '../../../base/ports/inputs.ts';
 import { EDITED_OUTPUT, type ComparedPath } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { textOfBytes } from '../../../base/strings/bytes.ts';
-import { isAtOrBelow, tidy } from '../../../base/strings/paths.ts';
+import { isAtOrBelow, tidyPath } from '../../../base/strings/paths.ts';
 import { isDirectoryItem } from '../files/reader.ts';
 import { PathValues } from '../named-files.ts';
 import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
-import { ProgramWatch } from './program-watch.ts';
+import { ProgramFileWatch } from './program-watch.ts';
 import { findPaths } from './found-paths.ts';
 import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { outputChanges } from './output-changes.ts';
@@ -77,15 +77,15 @@ export const realDependencies = (
   const recorder = new PathRecorder();
   const paths = new PathValues();
   const wordsOf = fileWords(paths.namesFile);
-  let made: ProgramWatch | undefined;
-  const watch = (): ProgramWatch => (made ??= new ProgramWatch(findPrograms()));
+  let made: ProgramFileWatch | undefined;
+  const watch = (): ProgramFileWatch => (made ??= new ProgramFileWatch(findPrograms()));
   const beginFiles: DependenciesPort['beginFiles'] = async (item, edited = []) => {
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
     if (named === null) return null;
     // Programs are tracked separately. Exclude them by resolved path rather than by name, because a
     // program in PATH, such as `test`, may share its name with a local file.
-    const programs = watch().versions.map(({ path }) => tidy(textOfBytes(path)));
+    const programs = watch().versions.map(({ path }) => tidyPath(textOfBytes(path)));
     const files = await recorder.begin(
       named.filter(({ name, exemption }) => exemption === undefined && !programs.includes(name)),
     );

@@ -6,13 +6,13 @@ import { basename, dirname, join } from 'node:path';
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { tidy } from '../../../base/strings/paths.ts';
+import { tidyPath } from '../../../base/strings/paths.ts';
 import type { FileWords, NamedPath } from '../../../base/template/file-words.ts';
 import type { ItemValues } from '../../../base/template/command-words.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
-import { scopeOf, stateAt, type PathState } from './path-states.ts';
+import { listingScopeOf, readPathState, type PathState } from './path-states.ts';
 
 /**
  * Matches words that look like paths. A word with a variable or a wildcard, but without a slash or
@@ -49,13 +49,13 @@ class PathFinder {
     this.named = named;
   }
 
-  async lookAt(path: NamedPath): Promise<Finding> {
+  async inspect(path: NamedPath): Promise<Finding> {
     const { name, exemption } = path;
     if (name.includes(EXPANDED) && !SEEMS_PATH.test(name)) return { kind: null };
     if (exemption !== undefined)
       return { kind: exemption === 'kernel' ? 'special-file' : exemption };
-    const state = await stateAt(name, cachedStatusAsync, scopeOf(path));
-    if (state === null) return this.lookBeside(path);
+    const state = await readPathState(name, cachedStatusAsync, listingScopeOf(path));
+    if (state === null) return this.inspectMissing(path);
     const excepted = (state.excepted ?? []).map((below) => `${name}/${below}`);
     return { kind: kindOfState(state), similar: excepted.filter((each) => !this.named.has(each)) };
   }
@@ -65,7 +65,7 @@ class PathFinder {
    * program finds an index or a module, so sibling files with that prefix are returned as
    * `similar`.
    */
-  private async lookBeside({ name, isLikePath }: NamedPath): Promise<Finding> {
+  private async inspectMissing({ name, isLikePath }: NamedPath): Promise<Finding> {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
       // Require the fixed part to exist, so that a sed script such as `s/[0-9]/x/` is not mistaken
       // for a wildcard.
@@ -76,13 +76,13 @@ class PathFinder {
         fixed.includes('{') || (await cachedStatusAsync(bytesOfText(fixed))) !== null;
       return { kind: mayMatch ? 'wildcard' : null };
     }
-    const folder = dirname(name);
-    const beginning = `${basename(name)}.`;
-    const names = this.listings.get(folder) ?? listEntryNames(folder).catch(onFailure([]));
-    this.listings.set(folder, names);
+    const parent = dirname(name);
+    const prefix = `${basename(name)}.`;
+    const names = this.listings.get(parent) ?? listEntryNames(parent).catch(onFailure([]));
+    this.listings.set(parent, names);
     const similar = (await names)
-      .filter((each) => each.startsWith(beginning))
-      .map((each) => tidy(join(folder, each)))
+      .filter((each) => each.startsWith(prefix))
+      .map((each) => tidyPath(join(parent, each)))
       .filter((each) => !this.named.has(each));
     return { kind: isLikePath ? 'absent' : null, similar };
   }
@@ -103,7 +103,7 @@ export const findPaths = async (
       else if (!paths.has(path.name)) paths.set(path.name, path);
   }
   const programs = [...programFiles];
-  const local = programs.filter(([word, file]) => word === file).map(([word]) => tidy(word));
+  const local = programs.filter(([word, file]) => word === file).map(([word]) => tidyPath(word));
   const finder = new PathFinder(new Set([...paths.keys(), ...local]));
   const found = new Map<string, FoundPath>(local.map((name) => [name, { name, kind: 'program' }]));
   for (const path of [...searched, ...paths.values()]) {
@@ -116,7 +116,7 @@ export const findPaths = async (
       found.set(name, {
         name,
         ...(place !== undefined && { place }),
-        ...(await finder.lookAt(path)),
+        ...(await finder.inspect(path)),
       });
   }
   return [...found.values()];

@@ -16,7 +16,7 @@ import { yoursName } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { isChmodRejected } from '../../fs/input-calls.ts';
-import { beside, cachedLstat, contentOf, freshLstat, pathIn, type Tree } from './trees.ts';
+import { beside, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
 
 export interface Settled {
   /** The names of the backed-up files that are identical to the file now in their place. */
@@ -69,14 +69,14 @@ const directoryNameOf = async (path: string, name: string): Promise<string> => {
       onFailure(false),
     );
   if (name === '.') return firstName(beside(path, `.${basename(path)}`), 1, fits);
-  return copyNameOf(path, name, fits);
+  return findBackupPath(path, name, fits);
 };
 
 /**
  * Returns the backup path for the file `name` under `path`: the first candidate that is unused, or
  * whose existing file `fits` accepts.
  */
-export const copyNameOf = async (
+export const findBackupPath = async (
   path: string,
   name: string,
   fits: Fits = () => false,
@@ -89,7 +89,11 @@ export const copyNameOf = async (
  * Moves the backups that are still needed out of `saved`, which can then be deleted. Updates
  * `settled` incrementally, so that it is accurate even after an error.
  */
-export const keepChanged = async (path: string, saved: Tree, settled: Settled): Promise<void> => {
+export const preserveChangedFiles = async (
+  path: string,
+  saved: Tree,
+  settled: Settled,
+): Promise<void> => {
   const mirrored = new Set<string>();
   const mirror = async (name: string): Promise<void> => {
     if (mirrored.has(name)) return;
@@ -104,8 +108,8 @@ export const keepChanged = async (path: string, saved: Tree, settled: Settled): 
     const [source, original] = [pathIn(saved.root, name), pathIn(path, name)];
     let content: Promise<string | undefined> | undefined;
     const isEqual = async (other: string, its: BigIntStats | null): Promise<boolean> => {
-      const own = its?.size === status.size && (await (content ??= contentOf(source, status)));
-      return typeof own === 'string' && own === (await contentOf(other, its as BigIntStats));
+      const own = its?.size === status.size && (await (content ??= hashTreeEntry(source, status)));
+      return typeof own === 'string' && own === (await hashTreeEntry(other, its as BigIntStats));
     };
     const inPlace = status.isFile()
       ? cachedStatusAsync(bytesOfText(original))
@@ -114,7 +118,7 @@ export const keepChanged = async (path: string, saved: Tree, settled: Settled): 
       settled.intact.add(name);
       continue;
     }
-    const place = await copyNameOf(path, name, isEqual);
+    const place = await findBackupPath(path, name, isEqual);
     if ((await cachedLstat(place)) === null) {
       if (name !== '.') await mirror(dirname(name));
       await renameWithRetry(bytesOfText(source), bytesOfText(place));

@@ -24,7 +24,7 @@ import {
   renewedStatAsync,
 } from '../../fs/file-stamp.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
-import type { FaultOfMade, FindMade, Made } from '../../../base/ports/inputs.ts';
+import type { CheckDeclaredPath, FindMade, Made } from '../../../base/ports/inputs.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -36,17 +36,17 @@ import {
   fileDiffers,
   filesExcept,
   hasDigests,
-  headOf,
+  headDigestOf,
   isCopy,
-  readHead,
-  stateAt,
+  hashFileHead,
+  readPathState,
   withoutCopies,
   type PathState,
 } from './path-states.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { cachedLstat } from './trees.ts';
 
-interface Look extends PathState {
+interface PathSnapshot extends PathState {
   /**
    * The lstat result of the path, which is needed because `ln -sf` replaces a link without changing
    * its target.
@@ -57,16 +57,16 @@ interface Look extends PathState {
 const clocks = new FileClocks();
 const WHOLE = { isWhole: true };
 
-const lookAt = async (path: string): Promise<Look | null> => {
-  const state = await stateAt(path, freshStatusAsync, WHOLE);
+const takeSnapshot = async (path: string): Promise<PathSnapshot | null> => {
+  const state = await readPathState(path, freshStatusAsync, WHOLE);
   const link = state && (await cachedLstat(path).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
 
-const statusesOf = ({ link, status, listing }: Look): Map<string, BigIntStats> =>
+const statusesOf = ({ link, status, listing }: PathSnapshot): Map<string, BigIntStats> =>
   new Map([['.', status], ['..', link], ...(listing ?? [])]);
 
-const isLeftAlone = (before: Look, after: Look): boolean => {
+const isLeftAlone = (before: PathSnapshot, after: PathSnapshot): boolean => {
   const [old, now] = [statusesOf(before), statusesOf(after)];
   if (old.size !== now.size) return false;
   return [...now].every(([name, status]) => {
@@ -77,19 +77,19 @@ const isLeftAlone = (before: Look, after: Look): boolean => {
 
 const recordOf = async (
   { template, path }: DeclaredPath,
-  { status, listing }: Look,
+  { status, listing }: PathSnapshot,
 ): Promise<MadePath> => {
   const entry = { template, name: path };
   if (listing) return { ...entry, directory: digestsOf(filesExcept(listing, [])) };
   if (!status.isFile()) return entry;
-  const head = await headOf(path, status);
+  const head = await headDigestOf(path, status);
   const file = { ...stampOf(status), inode: keyAcrossMounts(status) };
   return { ...entry, file: head === undefined ? file : { ...file, head } };
 };
 
 /** Records the current state of a declared path. Returns null if it does not exist. */
-export const presentMade = async (declared: DeclaredPath): Promise<MadePath | null> => {
-  const now = await lookAt(declared.path);
+export const readMadePath = async (declared: DeclaredPath): Promise<MadePath | null> => {
+  const now = await takeSnapshot(declared.path);
   return now && recordOf(declared, now);
 };
 
@@ -97,14 +97,14 @@ export const presentMade = async (declared: DeclaredPath): Promise<MadePath | nu
  * Takes a snapshot of the path before the command. If the path does not exist, creates its parent
  * and returns null.
  */
-const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
-  const before = kind === 'own' ? await lookAt(path) : null;
+const prepare = async ({ path, kind }: DeclaredPath): Promise<PathSnapshot | null> => {
+  const before = kind === 'own' ? await takeSnapshot(path) : null;
   if (before === null) {
     const parent = directoryOf(bytesOfText(path));
     if ((await cachedStatusAsync(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
-  if (before.status.isFile()) await headOf(path, before.status);
+  if (before.status.isFile()) await headDigestOf(path, before.status);
   // Wait for the file system's clock to tick, or the command's write might leave the timestamps
   // unchanged.
   const waitsMs = [...statusesOf(before).values()].map((each) => clocks.waitMs(fileStatusOf(each)));
@@ -117,7 +117,11 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
  * True if the path contains only the empty `--workdir` directory, which flockstep creates itself
  * and which therefore is not output.
  */
-const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undefined): boolean =>
+const hasOnlyWorkdir = (
+  path: string,
+  { listing }: PathSnapshot,
+  workdir: string | undefined,
+): boolean =>
   workdir !== undefined &&
   isAtOrBelow(resolve(workdir), resolve(path)) &&
   [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
@@ -128,8 +132,8 @@ const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undef
  */
 const leftoverIn = async (
   path: string,
-  before: Look,
-  after: Look,
+  before: PathSnapshot,
+  after: PathSnapshot,
   { mayClean, ...preparation }: Preparation & { readonly mayClean: boolean },
 ): Promise<string | null> => {
   const { name } = preparation;
@@ -140,11 +144,11 @@ const leftoverIn = async (
   const cleanAdvice = mayClean
     ? `repeat the command with --clean ${rerun}`
     : `move it aside and repeat the command with ${rerun}`;
-  const kept = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
+  const unchanged = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
     return now !== undefined && changeBetween(status, now) === 'none' && !isCopy(below);
   });
-  const [first] = kept.map(([below]) => below).toSorted();
+  const [first] = unchanged.map(([below]) => below).toSorted();
   // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
   // needs.
   const advice = isForeign
@@ -152,7 +156,7 @@ const leftoverIn = async (
       `if you edited it while the command ran, also pass ${rerun} once`
     : `if that is old output, ${cleanAdvice}`;
   if (first !== undefined)
-    return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;
+    return `still has ${plural(unchanged.length, 'file')} from before its command, such as ${first}; ${advice}`;
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
@@ -160,7 +164,7 @@ const leftoverIn = async (
   // rather than appending to it.
   if (preparation.lastBytes(path) === Number(now.size)) return null;
   const isContinued =
-    (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
+    (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));
   return isContinued
     ? `has grown from the file that was there before; if the command appends, ${cleanAdvice}`
     : null;
@@ -180,7 +184,7 @@ export interface Preparation {
 
 const findMade = async (
   paths: readonly DeclaredPath[],
-  before: readonly (Look | null)[],
+  before: readonly (PathSnapshot | null)[],
   preparation: Preparation & { readonly isAtLimit: boolean },
 ): Promise<Made> => {
   const { workdir, read, isAtLimit } = preparation;
@@ -190,7 +194,7 @@ const findMade = async (
   for (const [at, declared] of paths.entries()) {
     const { template, path, kind } = declared;
     if (kind === 'common') continue;
-    const [old = null, now] = [before[at], await lookAt(path)];
+    const [old = null, now] = [before[at], await takeSnapshot(path)];
     const failure = `did not make ${escapeRawBytes(kind === 'out' ? template : path)} (--makes)`;
     if (now === null || hasOnlyWorkdir(path, now, workdir)) {
       if (isAtLimit) continue;
@@ -222,7 +226,7 @@ export const watchDeclared = async (
   paths: readonly DeclaredPath[],
   preparation: Preparation,
 ): Promise<{ readonly findMade: FindMade } | { readonly refusal: string }> => {
-  const before: (Look | null)[] = [];
+  const before: (PathSnapshot | null)[] = [];
   for (const declared of paths)
     try {
       before.push(await prepare(declared));
@@ -243,12 +247,12 @@ export const watchDeclared = async (
 const isWrittenSince = async (
   path: string,
   status: BigIntStats,
-  since: NonNullable<Parameters<FaultOfMade>[1]>,
+  since: NonNullable<Parameters<CheckDeclaredPath>[1]>,
 ): Promise<boolean> => {
   const mark = await cachedStatusAsync(bytesOfText(since.path));
   if (mark === null) return false;
   const { listing } =
-    (status.isDirectory() ? await stateAt(path, freshStatusAsync, WHOLE) : null) ?? {};
+    (status.isDirectory() ? await readPathState(path, freshStatusAsync, WHOLE) : null) ?? {};
   const statuses = listing
     ? withoutCopies(filesExcept(listing, [])).map(([, each]) => each)
     : [status];
@@ -257,7 +261,7 @@ const isWrittenSince = async (
   );
 };
 
-export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, since) => {
+export const faultOfMade: CheckDeclaredPath = async ({ name: path, file, directory }, since) => {
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
   const found =
@@ -269,6 +273,6 @@ export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, 
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'changed';
   if (directory === undefined || directory.unlisted === true) return null;
-  const { listing } = (await stateAt(path, freshStatusAsync, WHOLE)) ?? {};
+  const { listing } = (await readPathState(path, freshStatusAsync, WHOLE)) ?? {};
   return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'changed';
 };

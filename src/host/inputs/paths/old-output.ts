@@ -5,10 +5,10 @@
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { DryRun } from '../../../base/records/generated/dry-run.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { freshStatusAsync, timesOf } from '../../fs/file-stamp.ts';
-import { copyNameOf } from './kept-copies.ts';
+import { freshStatusAsync, fileTimesOf } from '../../fs/file-stamp.ts';
+import { findBackupPath } from './kept-copies.ts';
 import type { OutputRecords } from './output-records.ts';
-import { isDeletable, ownFilesIn, type FileList } from './ownership.ts';
+import { isDeletable, findJobFiles, type FileList } from './ownership.ts';
 import { pathIn, readTree, realOf, type Tree } from './trees.ts';
 
 export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
@@ -17,7 +17,7 @@ export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
  * The maximum size of the backups from one directory, which could otherwise exceed a quota on every
  * attempt.
  */
-export const COPIED_BYTES_MAX = 1024 ** 3;
+export const BACKUP_BYTES_MAX = 1024 ** 3;
 /**
  * The maximum size of a link target that is backed up. A link to a larger file usually points to an
  * input, so only the link itself is saved.
@@ -49,7 +49,9 @@ const originOf = (
   if (tree.files.size === 0) return 'created';
   if (record) return record.origin ?? (record.found === 'foreign' ? 'foreign' : 'created');
   if (isNew) return 'foreign';
-  const hasOlder = [...tree.files.values()].some((each) => timesOf(each).modifiedMs < jobStartMs);
+  const hasOlder = [...tree.files.values()].some(
+    (each) => fileTimesOf(each).modifiedMs < jobStartMs,
+  );
   return hasOlder ? 'unknown' : 'created';
 };
 
@@ -79,10 +81,10 @@ export const examineOutput = async (
   const path = found.root;
   const record = await records.read(path);
   const jobStartMs = (found.files.size > 0 ? await records.startOfJobMs() : null) ?? Infinity;
-  let [tree, own] = [found, await ownFilesIn(found, record ?? null, jobStartMs)];
+  let [tree, own] = [found, await findJobFiles(found, record ?? null, jobStartMs)];
   if (!cleans && own.size === 0 && found.files.get('.')?.isSymbolicLink() === true) {
     tree = await readTree((await realOf(path)) ?? path);
-    own = await ownFilesIn(tree, record ?? null, jobStartMs);
+    own = await findJobFiles(tree, record ?? null, jobStartMs);
   }
   if (!cleans) tree = await withLinkedFiles(tree, own);
   const old = { path, tree, own, record, isNew: record === undefined && !wasAttempted };
@@ -108,7 +110,7 @@ interface Choice {
  * Chooses the files to back up. Without `--clean`, a path that predates the job and is being used
  * for the first time gets no backup. `jobStartMs` is called only to check for that case.
  */
-export const chooseFiles = async (
+export const chooseFilesToBackUp = async (
   old: OldOutput,
   cleans: boolean,
   jobStartMs: () => Promise<number | null>,
@@ -118,7 +120,7 @@ export const chooseFiles = async (
   const choice = { toSave: [] as string[], skipped: [] as string[] };
   if (old.isNew && files.size > 0) {
     const startMs = (await jobStartMs()) ?? Infinity;
-    const times = [...files.values(), ...directories.values()].map(timesOf);
+    const times = [...files.values(), ...directories.values()].map(fileTimesOf);
     if (times.every(({ modifiedMs, changedMs }) => Math.max(modifiedMs, changedMs) < startMs))
       return choice;
   }
@@ -127,7 +129,7 @@ export const chooseFiles = async (
     const hasContent = status.isFile() || status.isSymbolicLink();
     if (old.own.has(name) || !(hasContent || status.isDirectory())) continue;
     bytes += status.size;
-    const fits = hasContent && (name === '.' || bytes <= COPIED_BYTES_MAX);
+    const fits = hasContent && (name === '.' || bytes <= BACKUP_BYTES_MAX);
     (fits ? choice.toSave : choice.skipped).push(name);
   }
   return choice;
@@ -136,19 +138,19 @@ export const chooseFiles = async (
 /**
  * Lists what an attempt would do to the old output before starting its command, for `--dry-run`.
  */
-export const planFor = async (
+export const planOutputActions = async (
   old: OldOutput,
   cleans: boolean,
   records: OutputRecords,
 ): Promise<PlannedAction[]> => {
   const { path, tree } = old;
-  const { toSave, skipped } = await chooseFiles(old, cleans, () => records.startOfJobMs());
+  const { toSave, skipped } = await chooseFilesToBackUp(old, cleans, () => records.startOfJobMs());
   const shown = (name: string): string => escapeRawBytes(pathIn(path, name));
   const isDeleted = cleans && tree.directories.size + tree.files.size > toSave.length;
   const actions: PlannedAction[] = isDeleted ? [{ path: shown('.'), action: 'delete' }] : [];
   const reason = 'the job has no record of writing it';
   for (const name of toSave) {
-    const keptAs = escapeRawBytes(await copyNameOf(path, name));
+    const keptAs = escapeRawBytes(await findBackupPath(path, name));
     actions.push({ path: shown(name), action: cleans ? 'move' : 'copy', keptAs, reason });
   }
   // Report this case, because a first run would otherwise silently replace another tool's output.

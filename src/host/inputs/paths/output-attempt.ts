@@ -15,14 +15,14 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
 import { makeAccessible } from '../../fs/remove-gradually.ts';
-import { chooseFiles, SKIP_REASON, type OldOutput } from './old-output.ts';
+import { chooseFilesToBackUp, SKIP_REASON, type OldOutput } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
 import {
   FILES_AT_ONCE,
   isDeletable,
   isUnwritten,
   listAfterAttempt,
-  ownFilesIn,
+  findJobFiles,
 } from './ownership.ts';
 import { copyAside, moveAside, openSavedTree, savedTreesOf, settleSaved } from './saved-files.ts';
 import { beside, cachedLstat, freshLstat, pathIn, readTree, realOf } from './trees.ts';
@@ -69,7 +69,7 @@ const clean = async (
     const saved = await openSavedTree(each);
     // Also process trees left by earlier attempts, whose deletion may have been interrupted by a
     // kill.
-    const listed = each === root ? own : await ownFilesIn(saved, record ?? null, Infinity);
+    const listed = each === root ? own : await findJobFiles(saved, record ?? null, Infinity);
     await forEachConcurrently(saved.files.entries(), FILES_AT_ONCE, async ([name, status]) => {
       const isSame = each !== root || isUnwritten(tree.files.get(name), status);
       if (isSame && isDeletable(listed, name)) await unlinkQuietly(bytesOfText(pathIn(each, name)));
@@ -82,14 +82,16 @@ const clean = async (
  * Starts an attempt by writing the path's record, without touching the path itself. Returns null if
  * the command must not start.
  */
-export const beginAttempt = async (
+export const startOutputAttempt = async (
   old: OldOutput,
   clearing: Clearing,
 ): Promise<OutputAttempt | null> => {
   const { path, tree: before, own } = old;
   const { records, cleans, item = '', isWanted, warn } = clearing;
   const directory = dirname(before.root);
-  const { toSave, skipped } = await chooseFiles(old, cleans, () => records.startOfJobMs(directory));
+  const { toSave, skipped } = await chooseFilesToBackUp(old, cleans, () =>
+    records.startOfJobMs(directory),
+  );
   // A master that has lost the lease must not replace the record of the next holder.
   if (!(await isWanted())) return null;
   const origin = cleans ? 'created' : old.origin;

@@ -15,18 +15,18 @@ import {
   cachedStatusAsync,
   freshStatusAsync,
   renewedStatAsync,
-  timesOf,
+  fileTimesOf,
   type FileTimes,
 } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { faultOfMade } from './made-paths.ts';
-import { isCopy, stateAt } from './path-states.ts';
+import { isCopy, readPathState } from './path-states.ts';
 
 type IsBetweenRuns = (status: BigIntStats | null) => boolean;
 
 const timesAt = async (path: string): Promise<FileTimes | null> => {
   const status = await freshStatusAsync(bytesOfText(path));
-  return status && timesOf(status);
+  return status && fileTimesOf(status);
 };
 
 const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
@@ -46,7 +46,7 @@ const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
   const isCopied = last.changedMs !== last.modifiedMs;
   return (status) => {
     if (status === null) return false;
-    const { modifiedMs, changedMs } = timesOf(status);
+    const { modifiedMs, changedMs } = fileTimesOf(status);
     return isBetween(modifiedMs) || (!isCopied && isBetween(changedMs));
   };
 };
@@ -57,7 +57,7 @@ export const outputChanges = (marks: TimeMarks): OutputChanges => {
   return {
     changeOf: async (name, looksInside = false) => {
       const isBetweenRuns = await (period ??= periodOf(marks));
-      const state = looksInside ? await stateAt(name, freshStatusAsync) : null;
+      const state = looksInside ? await readPathState(name, freshStatusAsync) : null;
       const status =
         state?.status ?? (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null)));
       if (status === null) {

@@ -20,7 +20,7 @@ import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../../base/records/output
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly, writeAllWith } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
-import { cachedStatusAsync, freshStatusAsync, timesOf } from '../../fs/file-stamp.ts';
+import { cachedStatusAsync, freshStatusAsync, fileTimesOf } from '../../fs/file-stamp.ts';
 import { closeWith, isGone, openWith, readWholeFile } from '../../fs/read.ts';
 import { temporaryName } from '../../fs/user-files.ts';
 import { SavedPaths } from '../saved-paths.ts';
@@ -55,8 +55,8 @@ const overwrite = async (path: string | Buffer, bytes: Uint8Array): Promise<BigI
 const writeRecord = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
   overwrite(path, bytes).catch(async (error: unknown) => {
     if (!isGone(error)) throw error;
-    for (const folder of [dirname(dirname(path)), dirname(path)])
-      await callsFor(folder).mkdir(folder, DIRECTORY_MODE).catch(ignoreFailure);
+    for (const parent of [dirname(dirname(path)), dirname(path)])
+      await callsFor(parent).mkdir(parent, DIRECTORY_MODE).catch(ignoreFailure);
     return overwrite(path, bytes);
   });
 
@@ -68,7 +68,7 @@ const timeIn = async (directory: string): Promise<number | null> => {
   const probe = bytesOfText(`${directory}/.flockstep-clock${temporaryName()}`);
   const status = await overwrite(probe, new Uint8Array()).catch(onFailure(null));
   await unlinkQuietly(probe);
-  return status && timesOf(status).modifiedMs;
+  return status && fileTimesOf(status).modifiedMs;
 };
 
 export class OutputRecords {
@@ -78,7 +78,7 @@ export class OutputRecords {
   private readonly writer = randomBytes(16).toString('hex');
   private attempts = 0;
   /** The `end` calls that are still in progress, by path. */
-  private readonly ending = new Map<string, Promise<void>>();
+  private readonly pendingEnds = new Map<string, Promise<void>>();
 
   /** `directory` is the coordination directory. */
   constructor(directory: string, epoch: string) {
@@ -94,7 +94,7 @@ export class OutputRecords {
 
   /** Undefined if no attempt has recorded the path, and null if the record is damaged. */
   async read(path: string): Promise<DeclaredOutput | null | undefined> {
-    await this.ending.get(path);
+    await this.pendingEnds.get(path);
     const file = this.fileOf(path);
     if ((await freshStatusAsync(file)) === null) return undefined;
     const bytes = await readWholeFile(file, OUTPUT_RECORD_BYTES_MAX).catch(onFailure(null));
@@ -110,7 +110,7 @@ export class OutputRecords {
     const file = `${this.directory}/${layout.job(this.epoch)}`;
     const job = await cachedStatusAsync(file);
     if (job === null) return null;
-    const { modifiedMs } = timesOf(job);
+    const { modifiedMs } = fileTimesOf(job);
     if (near === undefined || (await cachedStatusAsync(bytesOfText(near)))?.dev === job.dev)
       return modifiedMs;
     const [nearMs, ownMs] = [
@@ -122,7 +122,7 @@ export class OutputRecords {
 
   /** Writes the record at the start of an attempt. Await this before modifying the path. */
   async begin(path: string, contents: Contents): Promise<OpenRecord> {
-    await this.ending.get(path);
+    await this.pendingEnds.get(path);
     const file = this.fileOf(path);
     this.attempts += 1;
     const { writer, attempts: attempt } = this;
@@ -138,13 +138,13 @@ export class OutputRecords {
     return {
       timeIn: async (directory) =>
         status !== null && status.dev === (await cachedStatusAsync(bytesOfText(directory)))?.dev
-          ? timesOf(status).modifiedMs
+          ? fileTimesOf(status).modifiedMs
           : timeIn(directory),
       end: async (describe) => {
         const ended = replace(describe).catch(ignoreFailure);
-        this.ending.set(path, ended);
+        this.pendingEnds.set(path, ended);
         await ended;
-        this.ending.delete(path);
+        this.pendingEnds.delete(path);
       },
     };
   }

@@ -10,9 +10,14 @@ import type {
   DeclaredOutput,
   ListedFile,
 } from '../../../base/records/generated/declared-output.ts';
-import { changeBetween, keyAcrossRenames, keyAcrossMounts, timesOf } from '../../fs/file-stamp.ts';
+import {
+  changeBetween,
+  keyAcrossRenames,
+  keyAcrossMounts,
+  fileTimesOf,
+} from '../../fs/file-stamp.ts';
 import { fileDiffers, fitsDigests } from './path-states.ts';
-import { contentOf, pathIn, type Tree } from './trees.ts';
+import { hashTreeEntry, pathIn, type Tree } from './trees.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 /** The job's files under one declared path, by relative name. */
@@ -41,7 +46,7 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
   if (bytes !== Number(status.size)) return false;
   const isUntouched = inode === keyAcrossMounts(status);
   if (content === undefined || (isUntouched && bytes > ALWAYS_READ_BYTES)) return isUntouched;
-  return content === (await contentOf(path, status));
+  return content === (await hashTreeEntry(path, status));
 };
 
 /**
@@ -62,11 +67,11 @@ const listOfVersion1 = async (
   // Exclude files older than the job, because a version 1 record may include a file that the
   // command merely moved in.
   return [...(isSame ? files : [])]
-    .filter(([, status]) => timesOf(status).modifiedMs >= jobStartMs)
+    .filter(([, status]) => fileTimesOf(status).modifiedMs >= jobStartMs)
     .map(([name, status]) => entryOf(name, status));
 };
 
-export const ownFilesIn = async (
+export const findJobFiles = async (
   tree: Tree,
   record: DeclaredOutput | null,
   jobStartMs: number,
@@ -104,7 +109,7 @@ interface Start {
  * `tar x`, whose modification time is before the start or in the future.
  */
 const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
-  const { modifiedMs, changedMs } = timesOf(status);
+  const { modifiedMs, changedMs } = fileTimesOf(status);
   return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
 };
 
@@ -132,7 +137,7 @@ export const listAfterAttempt = async (start: Start, tree: Tree): Promise<Listed
     }
     hashedBytes += Number(status.size);
     const isHashed = hashedBytes <= HASHED_BYTES_MAX;
-    const content = isHashed ? await contentOf(pathIn(tree.root, name), status) : undefined;
+    const content = isHashed ? await hashTreeEntry(pathIn(tree.root, name), status) : undefined;
     const overwrote = old !== undefined && !start.saved.has(name) && !isDeletable(start.own, name);
     list.push({
       ...entryOf(name, status),

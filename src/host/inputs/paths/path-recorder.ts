@@ -30,13 +30,13 @@ import { FileClocks } from '../files/file-clocks.ts';
 import {
   digestsOf,
   filesExcept,
-  headOf,
+  headDigestOf,
   isCopy,
   NAMES_REMEMBERED,
-  scopeOf,
-  stateAt,
+  listingScopeOf,
+  readPathState,
   withoutCopies,
-  type Listing,
+  type StatusListing,
   type PathState,
 } from './path-states.ts';
 import { onFailure, ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -57,7 +57,7 @@ const MEMBERS_MAX = 512;
  */
 const LOOKUPS_PER_LISTING = 16;
 
-type Look = Promise<PathState | null>;
+type Snapshot = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
 
 /**
@@ -136,10 +136,10 @@ export class PathRecorder {
   private readonly finder = new FileFinder();
   private readonly clocks = new FileClocks();
   /** The latest snapshot of each recently used path. */
-  private readonly looks = new BoundedMap<Look>(NAMES_REMEMBERED);
+  private readonly snapshots = new BoundedMap<Snapshot>(NAMES_REMEMBERED);
   /** The paths whose snapshot was taken after the last `expire`. */
   private readonly present = new Set<string>();
-  private readonly digests = new WeakMap<Listing, ReturnType<typeof digestsOf>>();
+  private readonly digests = new WeakMap<StatusListing, ReturnType<typeof digestsOf>>();
   /** The paths that failed attempts have created. Their retries must record them as output too. */
   private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
 
@@ -165,33 +165,33 @@ export class PathRecorder {
 
   private async watch(path: NamedPath): Promise<FilesOfCommand> {
     const { name, place, outputs } = path;
-    const isShared = place === undefined || this.looks.has(name);
-    const before = await this.look(path);
+    const isShared = place === undefined || this.snapshots.has(name);
+    const before = await this.snapshot(path);
     const ownFiles =
       place === undefined || !before?.listing
         ? []
         : withoutCopies(filesExcept(before.listing, outputs));
     const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
-    if (before?.status.isFile() === true) await headOf(name, before.status);
-    await Promise.all(files.map(([below, status]) => headOf(`${name}/${below}`, status)));
-    let atEnd: Look | undefined;
+    if (before?.status.isFile() === true) await headDigestOf(name, before.status);
+    await Promise.all(files.map(([below, status]) => headDigestOf(`${name}/${below}`, status)));
+    let atEnd: Snapshot | undefined;
     return {
       end: () => {
         if (isShared || before === null || before.listing === null) return;
         const enters = (below: string): boolean =>
           before.listing?.has(below) === true && !outputs.includes(below);
-        atEnd = stateAt(name, cachedStatusAsync, { enters });
+        atEnd = readPathState(name, cachedStatusAsync, { enters });
       },
       paths: async (hasFailed) => {
         const entry = { name, ...(place !== undefined && { place }) };
         if (before === null) {
-          const exists = isShared ? (await this.look(path)) !== null : await this.exists(path);
+          const exists = isShared ? (await this.snapshot(path)) !== null : await this.exists(path);
           if (exists) return [{ ...entry, during: 'created' }];
           return path.isLikePath || hasFailed ? [{ name }] : [];
         }
         // If the path has been deleted, record its earlier state, so that a change is detected if
         // it reappears with different content.
-        const after = (await (atEnd ?? this.look(path))) ?? before;
+        const after = (await (atEnd ?? this.snapshot(path))) ?? before;
         if (before.status.isFile())
           return [await this.fileEntry(entry, before.status, after.status)];
         if (before.listing === undefined) return [];
@@ -208,33 +208,35 @@ export class PathRecorder {
     return (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null))) !== null;
   }
 
-  private look(path: NamedPath): Look {
+  private snapshot(path: NamedPath): Snapshot {
     const { name } = path;
-    const last = this.looks.get(name);
+    const last = this.snapshots.get(name);
     // Snapshots of one path are taken sequentially, so a slow file occupies only one thread,
     // however many commands wait for it.
-    const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
-    const look = next ?? this.lookFirst(path);
+    const next = this.present.has(name)
+      ? last
+      : last?.then((state) => this.refreshSnapshot(path, state));
+    const snapshot = next ?? this.takeFirstSnapshot(path);
     this.present.add(name);
-    this.looks.set(name, look);
-    return look;
+    this.snapshots.set(name, snapshot);
+    return snapshot;
   }
 
-  private async lookFirst(path: NamedPath): Look {
+  private async takeFirstSnapshot(path: NamedPath): Snapshot {
     if (!(await this.exists(path))) return null;
-    return stateAt(path.name, freshStatusAsync, scopeOf(path));
+    return readPathState(path.name, freshStatusAsync, listingScopeOf(path));
   }
 
   /**
    * Refreshes a snapshot. A cached stat is sufficient, because any command that opened the file has
    * refreshed the cache.
    */
-  private async lookAgain(path: NamedPath, last: PathState | null): Look {
+  private async refreshSnapshot(path: NamedPath, last: PathState | null): Snapshot {
     // Do not list a large directory again. It may grow with every command, which would make the
     // total time quadratic.
     if (last?.listing === null || (last?.excepted?.length ?? 0) > DIRECTORY_NAMES_MAX) return last;
     if (last === null && !(await this.exists(path))) return null;
-    const now = await stateAt(path.name, cachedStatusAsync, scopeOf(path));
+    const now = await readPathState(path.name, cachedStatusAsync, listingScopeOf(path));
     const isSame =
       last !== null && now !== null && changeBetween(last.status, now.status) === 'none';
     return isSame && now.listing === undefined ? last : now;
@@ -250,10 +252,13 @@ export class PathRecorder {
     const during = this.created.has(name) ? 'created' : 'changed';
     if (after === undefined) return { ...entry, during };
     const change = changeBetween(before, after);
-    const head = change === 'written' ? undefined : await headOf(name, before);
+    const head = change === 'written' ? undefined : await headDigestOf(name, before);
     // If only the ctime changed ('touched'), compare the start of the content, because a hard link,
     // a chmod or a recall from tape also changes the ctime.
-    if (change === 'written' || (change === 'touched' && head !== (await headOf(name, after))))
+    if (
+      change === 'written' ||
+      (change === 'touched' && head !== (await headDigestOf(name, after)))
+    )
       return { ...entry, during, file: stampOf(after) };
     const isSettled = this.clocks.waitMs(fileStatusOf(before)) === 0;
     const inode = isSettled ? { inode: keyAcrossMounts(after) } : {};
@@ -263,7 +268,7 @@ export class PathRecorder {
     };
   }
 
-  private digestsOf(listing: Listing): ReturnType<typeof digestsOf> {
+  private digestsOf(listing: StatusListing): ReturnType<typeof digestsOf> {
     const digests = this.digests.get(listing) ?? digestsOf(filesExcept(listing, []));
     this.digests.set(listing, digests);
     return digests;

@@ -65,12 +65,12 @@ export const isCopy = (path: string): boolean => isCheckpoint(path) || isYours(p
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
 /** The files and subdirectories under a directory, by relative path. */
-export type Listing = ReadonlyMap<string, BigIntStats>;
+export type StatusListing = ReadonlyMap<string, BigIntStats>;
 
 export interface PathState {
   readonly status: BigIntStats;
   /** Present only for a directory. Null if it has too many entries. */
-  readonly listing?: Listing | null;
+  readonly listing?: StatusListing | null;
   /**
    * The output patterns that were excluded from the listing, if any. `excepted` has the names that
    * matched them.
@@ -82,7 +82,7 @@ export interface PathState {
 }
 
 /** Selects the entries that a listing includes. */
-export interface Scope {
+export interface ListingScope {
   readonly enters?: (below: string) => boolean;
   /** Entries that match these patterns are neither examined nor counted. */
   readonly except?: readonly OutputPattern[] | undefined;
@@ -94,14 +94,14 @@ export interface Scope {
  * The scope for listing a directory that a command names. It does not descend into the command's
  * `outputs`.
  */
-export const scopeOf = (
-  path: Pick<Scope, 'except'> & { readonly outputs: readonly string[] },
-): Scope => ({ enters: (below) => !path.outputs.includes(below), except: path.except });
+export const listingScopeOf = (
+  path: Pick<ListingScope, 'except'> & { readonly outputs: readonly string[] },
+): ListingScope => ({ enters: (below) => !path.outputs.includes(below), except: path.except });
 
 const listBelow = async (
   root: string,
   statusOf: StatusOf,
-  { enters = () => true, except, isWhole = false }: Scope,
+  { enters = () => true, except, isWhole = false }: ListingScope,
 ): Promise<Omit<PathState, 'status'>> => {
   const listing = new Map<string, BigIntStats>();
   const entered = new Set<string>();
@@ -110,17 +110,17 @@ const listBelow = async (
   let isOfJob = false;
   // A directory that cannot be listed counts as empty, because the user's commands cannot list it
   // either.
-  const read = (folder: string): Promise<string[]> =>
-    listEntryNames(`${root}/${folder}`).catch(onFailure([]));
-  const visit = async (folder: string, all: readonly string[]): Promise<string[] | null> => {
+  const read = (subdirectory: string): Promise<string[]> =>
+    listEntryNames(`${root}/${subdirectory}`).catch(onFailure([]));
+  const visit = async (subdirectory: string, all: readonly string[]): Promise<string[] | null> => {
     if (all.some(marksJob)) {
-      isOfJob = folder === '';
+      isOfJob = subdirectory === '';
       return [];
     }
-    const folders: string[] = [];
+    const subdirectories: string[] = [];
     const paths: string[] = [];
     for (const name of all.filter((each) => !IGNORED.test(each) && !each.startsWith('.flockstep')))
-      (isExcepted(folder + name) ? excepted : paths).push(folder + name);
+      (isExcepted(subdirectory + name) ? excepted : paths).push(subdirectory + name);
     if (!isWhole && listing.size + paths.length > DIRECTORY_NAMES_MAX) return null;
     const statusBelow = (below: string) => statusOf(bytesOfText(`${root}/${below}`));
     for (const [below, status] of await examineEach(paths, statusBelow)) {
@@ -129,10 +129,10 @@ const listBelow = async (
       // The size limit normally ends a symbolic link loop. A listing that may exceed the limit must
       // therefore enter each directory only once from then on.
       if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
-        folders.push(`${below}/`);
+        subdirectories.push(`${below}/`);
       entered.add(identityKey(status));
     }
-    return folders;
+    return subdirectories;
   };
   if (!(await traverse('', { read, visit }))) return { listing: null };
   if (isOfJob) return { listing, isOfJob };
@@ -142,10 +142,10 @@ const listBelow = async (
 /**
  * Reads the state of a path, or returns null if it does not exist. Only directories get a listing.
  */
-export const stateAt = async (
+export const readPathState = async (
   path: string,
   statusOf: StatusOf,
-  scope: Scope = {},
+  scope: ListingScope = {},
 ): Promise<PathState | null> => {
   const status = await statusOf(bytesOfText(path));
   if (status?.isDirectory() !== true) return status && { status };
@@ -153,7 +153,7 @@ export const stateAt = async (
   return { status, ...(await listBelow(path, statusOf, scope)) };
 };
 
-export const readHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
+export const hashFileHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
   const calls = await callsForInput(path);
   const head = Buffer.allocUnsafe(Math.min(bytes, HEAD_BYTES));
   const read = (descriptor: number): Promise<number> => calls.read(descriptor, head, 0);
@@ -167,8 +167,8 @@ const heads = new WeakMap<BigIntStats, Promise<string | undefined>>();
  * Returns the digest of the file's beginning, or undefined if it cannot be read. The result is
  * cached per `status` object, because a read may trigger a recall from tape.
  */
-export const headOf = (path: string, status: BigIntStats): Promise<string | undefined> => {
-  const head = heads.get(status) ?? readHead(bytesOfText(path), Number(status.size));
+export const headDigestOf = (path: string, status: BigIntStats): Promise<string | undefined> => {
+  const head = heads.get(status) ?? hashFileHead(bytesOfText(path), Number(status.size));
   heads.set(status, head);
   return head;
 };
@@ -183,7 +183,7 @@ export const fileDiffers = async (
   const hasStamp = matchesStamp(file, stampOf(now));
   if (hasStamp && file.inode === keyAcrossMounts(now)) return false;
   const isWhole = file.bytes <= HEAD_BYTES && file.bytes === Number(now.size);
-  const head = file.head !== undefined && (hasStamp || isWhole) && (await headOf(path, now));
+  const head = file.head !== undefined && (hasStamp || isWhole) && (await headDigestOf(path, now));
   return typeof head === 'string' ? head !== file.head : !hasStamp;
 };
 
@@ -254,7 +254,7 @@ export class PathComparison {
   private readonly pathOf: (name: string) => string;
   /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
-  private readonly digests = new WeakMap<Listing, Map<string, boolean>>();
+  private readonly digests = new WeakMap<StatusListing, Map<string, boolean>>();
   private readonly gone = new WeakSet<ComparedPath>();
 
   constructor(pathOf: (name: string) => string = (name) => name) {
@@ -301,7 +301,7 @@ export class PathComparison {
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
     const { name, directory } = path;
     if (directory === undefined)
-      return this.states.remembered(name, () =>
+      return this.states.getOrCompute(name, () =>
         freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
       );
     const outputs = membersOf(
@@ -310,8 +310,8 @@ export class PathComparison {
     );
     const { except } = directory;
     const key = [name, JSON.stringify(except ?? []), ...outputs].join('\0');
-    return this.states.remembered(key, () =>
-      stateAt(this.pathOf(name), freshStatusAsync, scopeOf({ outputs, except })),
+    return this.states.getOrCompute(key, () =>
+      readPathState(this.pathOf(name), freshStatusAsync, listingScopeOf({ outputs, except })),
     );
   }
 
@@ -321,7 +321,7 @@ export class PathComparison {
    */
   private inDirectory(
     path: ComparedPath,
-    listing: Listing | null,
+    listing: StatusListing | null,
     all: readonly ComparedPath[],
     listed: Map<string, BigIntStats | null>,
   ): ComparedPath[] {
@@ -343,7 +343,10 @@ export class PathComparison {
 }
 
 /** The regular files that are not at or below one of `others`. */
-export const filesExcept = (listing: Listing, others: readonly string[]): [string, BigIntStats][] =>
+export const filesExcept = (
+  listing: StatusListing,
+  others: readonly string[],
+): [string, BigIntStats][] =>
   [...listing].filter(
     ([below, status]) => status.isFile() && !others.some((other) => isAtOrBelow(below, other)),
   );

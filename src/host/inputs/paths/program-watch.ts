@@ -16,7 +16,7 @@ import { isUnchanged } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
 import { isAbsent } from '../../fs/read.ts';
 import { Batcher } from '../../../base/async/queues.ts';
-import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../../base/records/items/item.ts';
+import { ABSENT_PROGRAM, CHANGED_PROGRAM_DIGEST } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -46,7 +46,7 @@ const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<strin
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind === 'unreadable') return null;
   const isWhole = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
-  return isWhole ? found.sha256 : UNKNOWN_VERSION;
+  return isWhole ? found.sha256 : CHANGED_PROGRAM_DIGEST;
 };
 
 const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => ({
@@ -56,13 +56,13 @@ const versionAt = (name: string, path: Buffer, status: BigIntStats | null): Prog
   sha256: digestOf(path, status),
 });
 
-export class ProgramWatch {
+export class ProgramFileWatch {
   /** The versions as of the last poll. The array is replaced, never modified. */
   versions: readonly ProgramVersion[] = [];
   /** Resolves when the most recently requested poll has finished. */
   looked: Promise<void>;
   private readonly files: Promise<ReadonlyMap<string, string>>;
-  private readonly looks = new Batcher(() => this.update());
+  private readonly polls = new Batcher(() => this.update());
 
   /** `files` maps each word that names a program to its file, which is '' if PATH lacks it. */
   constructor(files: Promise<ReadonlyMap<string, string>>) {
@@ -75,7 +75,7 @@ export class ProgramWatch {
    * finished.
    */
   look(): Promise<void> {
-    return (this.looked = this.looks.add(''));
+    return (this.looked = this.polls.add(''));
   }
 
   private async update(): Promise<void> {
@@ -100,7 +100,7 @@ export class ProgramWatch {
     const run = await Promise.all(
       before.map(async (version, at) => ({
         name: version.name,
-        sha256: version === versions[at] ? await version.sha256 : UNKNOWN_VERSION,
+        sha256: version === versions[at] ? await version.sha256 : CHANGED_PROGRAM_DIGEST,
       })),
     );
     return run.filter((program): program is Program => program.sha256 !== null);

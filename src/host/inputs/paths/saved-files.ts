@@ -20,9 +20,9 @@ import { modifiedUsOf } from '../../fs/file-stamp.ts';
 import { makeInputDirectory, pooledInputCalls, copyInput } from '../../fs/input-calls.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
-import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
+import { toUtimesSeconds, syncFile, temporaryName } from '../../fs/user-files.ts';
 import {
-  keepChanged,
+  preserveChangedFiles,
   mirrorDirectory,
   copyOwner,
   makePrivate,
@@ -32,7 +32,7 @@ import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
 const INCOMPLETE = 'incomplete';
 
-const holderOf = (path: string): string => {
+const backupDirectoryOf = (path: string): string => {
   const name = basename(path);
   const digest = hash('sha256', bytesOfText(name)).slice(0, 16);
   return beside(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
@@ -51,7 +51,7 @@ export const openSavedTree = async (root: string): Promise<Tree> => {
 
 /** The roots of the saved trees, oldest first. Null if nothing has been saved. */
 export const savedTreesOf = async (path: string): Promise<string[] | null> => {
-  const holder = holderOf(path);
+  const holder = backupDirectoryOf(path);
   if ((await freshLstat(holder)) === null) return null;
   const complete = (await listEntryNames(holder)).filter((name) => name !== INCOMPLETE);
   return complete.toSorted().map((name) => `${holder}/${name}`);
@@ -62,7 +62,7 @@ export const savedTreesOf = async (path: string): Promise<string[] | null> => {
  * location.
  */
 export const moveAside = async (path: string, source: string): Promise<string> => {
-  const root = `${holderOf(path)}/${Date.now()}${temporaryName()}`;
+  const root = `${backupDirectoryOf(path)}/${Date.now()}${temporaryName()}`;
   await makeInputDirectory(bytesOfText(dirname(root)));
   await renameWithRetry(bytesOfText(source), bytesOfText(root));
   return root;
@@ -72,7 +72,7 @@ const copyFile = async (source: Buffer, copy: Buffer, status: BigIntStats): Prom
   if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
   await copyInput(source, copy, 0o700);
   await makePrivate(copy, Number(status.mode));
-  await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
+  await utimes(copy, new Date(), toUtimesSeconds(modifiedUsOf(status))).catch(ignoreFailure);
   await syncFile(copy);
   await copyOwner(copy, status);
 };
@@ -87,7 +87,7 @@ export const copyAside = async (
   names: readonly string[],
 ): Promise<void> => {
   if (names.length === 0) return;
-  const holder = holderOf(path);
+  const holder = backupDirectoryOf(path);
   const [incomplete, root] = [`${holder}/${INCOMPLETE}`, `${holder}/${INCOMPLETE}/tree`];
   const above = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
   const directories = [...tree.directories].filter(
@@ -124,12 +124,13 @@ export const settleSaved = async (
   path: string,
   warn: (text: string) => void,
 ): Promise<Set<string>> => {
-  const holder = holderOf(path);
+  const holder = backupDirectoryOf(path);
   const { intact, kept }: Settled = { intact: new Set(), kept: [] };
   try {
     const roots = await savedTreesOf(path);
     if (roots === null) return intact;
-    for (const root of roots) await keepChanged(path, await openSavedTree(root), { intact, kept });
+    for (const root of roots)
+      await preserveChangedFiles(path, await openSavedTree(root), { intact, kept });
     // Failures are ignored: on NFS, a directory cannot be removed while one of its files is open. A
     // later attempt removes it.
     for (const root of [...roots, `${holder}/${INCOMPLETE}`])

@@ -11,13 +11,13 @@ import { realpath, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
-import { tidy } from '../../../base/strings/paths.ts';
+import { tidyPath } from '../../../base/strings/paths.ts';
 import { sha256OfFile } from '../../fs/content.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
-import { readHead } from './path-states.ts';
+import { hashFileHead } from './path-states.ts';
 import { traverse } from '../../fs/traverse.ts';
 
 /** Stat results by path relative to the root. The root itself is `.`. */
@@ -34,7 +34,7 @@ export interface Tree {
 export const pathIn = (root: string, name: string): string =>
   name === '.' ? root : `${root}/${name}`;
 
-export const beside = (path: string, name: string): string => tidy(`${dirname(path)}/${name}`);
+export const beside = (path: string, name: string): string => tidyPath(`${dirname(path)}/${name}`);
 
 export const realOf = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
@@ -78,7 +78,7 @@ export const freshLstat: Lstat = async (path) => {
   const status = await freshStatusAsync(bytes);
   // On FUSE, only a read refreshes cached attributes; an open does not. The read is skipped
   // elsewhere, because it could trigger a recall from tape.
-  if (status?.isFile() === true && (await isOnFuse(bytes, status))) await readHead(bytes, 1);
+  if (status?.isFile() === true && (await isOnFuse(bytes, status))) await hashFileHead(bytes, 1);
   return cachedLstat(path);
 };
 
@@ -118,7 +118,10 @@ export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> 
  * Returns the digest of a file's content or of a symbolic link's target. Undefined for other file
  * types, or if it cannot be read.
  */
-export const contentOf = async (path: string, status: BigIntStats): Promise<string | undefined> => {
+export const hashTreeEntry = async (
+  path: string,
+  status: BigIntStats,
+): Promise<string | undefined> => {
   const bytes = bytesOfText(path);
   if (status.isFile()) return (await sha256OfFile(bytes)) ?? undefined;
   if (!status.isSymbolicLink()) return undefined;

@@ -21,7 +21,10 @@ export interface KnownColumns {
 const lacking = (columns: readonly string[], others: readonly string[]): string[] =>
   columns.filter((name) => !others.includes(name));
 
-const remarkOn = (columns: readonly string[], before: readonly string[]): string | null => {
+const columnChangeNotice = (
+  columns: readonly string[],
+  before: readonly string[],
+): string | null => {
   const [added, removed] = [lacking(columns, before), lacking(before, columns)];
   // A table that has no column in common with the previous one is treated as a different table
   // rather than an edit, and gets no notice.
@@ -49,7 +52,7 @@ export const recordColumns = async (
     );
     const last = known.tables.at(-1);
     first = same ?? columns;
-    remark = same === undefined && last !== undefined ? remarkOn(columns, last) : null;
+    remark = same === undefined && last !== undefined ? columnChangeNotice(columns, last) : null;
     areNew = same === undefined || same !== last;
     if (!areNew) return known;
     return { ...known, tables: [...known.tables.filter((table) => table !== same), [...first]] };

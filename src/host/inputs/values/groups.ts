@@ -5,16 +5,16 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
 import { NUMBER } from './header.ts';
-import type { Line, Loaded } from './loaded.ts';
-import { quoted } from './rows.ts';
+import type { ValueLine, LoadedValues } from './loaded.ts';
+import { quoteCell } from './rows.ts';
 
-export interface Group {
+export interface ValueGroup {
   /** The group's file name or number, for messages. */
   readonly name: string;
-  readonly lines: readonly Line[];
+  readonly lines: readonly ValueLine[];
 }
 
-export interface Column {
+export interface ValueColumn {
   /** Null for a column that is referred to by its position. */
   readonly name: string | null;
   readonly values: readonly string[];
@@ -22,17 +22,17 @@ export interface Column {
 
 const NAME = /^[^{}#,\t\0]{1,256}$/;
 
-const checkName = (name: string, group: Group): void => {
+const checkName = (name: string, group: ValueGroup): void => {
   if (NAME.test(name) && !NUMBER.test(name)) return;
   const remedy = name.includes(',') ? 'read a CSV file with --table' : 'write ::: NAME VALUE …';
-  refuseUsage(`--header: ${quoted(name)} of ${group.name} cannot be a column’s name: ${remedy}`);
+  refuseUsage(`--header: ${quoteCell(name)} of ${group.name} cannot be a column’s name: ${remedy}`);
 };
 
 /**
  * Implements `--header :`, where a group's first value is its name. As in GNU parallel, the first
  * line of a file may name several tab-separated columns.
  */
-export const headedColumns = (group: Group, isFile: boolean): Column[] => {
+export const headedColumns = (group: ValueGroup, isFile: boolean): ValueColumn[] => {
   const [head = { text: '' }, ...lines] = group.lines;
   const headings = isFile
     ? head.text
@@ -42,7 +42,7 @@ export const headedColumns = (group: Group, isFile: boolean): Column[] => {
   for (const heading of headings) checkName(heading, group);
   const names = withRepeatsNumbered(headings);
   if (!isFile && lines.length === 0)
-    refuseUsage(`--header: ${quoted(head.text)} is the name of a group that has no values`);
+    refuseUsage(`--header: ${quoteCell(head.text)} is the name of a group that has no values`);
   const rows = lines.map(({ line, text }) => {
     const cells = names.length === 1 ? [text] : text.split('\t');
     if (cells.length > names.length)
@@ -58,12 +58,15 @@ export const headedColumns = (group: Group, isFile: boolean): Column[] => {
  * Returns the names of `columns`. Unnamed columns are numbered, continuing from the numbered
  * columns in `before`.
  */
-export const namesAfter = (before: readonly string[], columns: readonly Column[]): string[] => {
+export const namesAfter = (
+  before: readonly string[],
+  columns: readonly ValueColumn[],
+): string[] => {
   let number = 0;
   while (before.includes(`${number + 1}`)) number += 1;
   const names = columns.map(({ name }) => name ?? `${(number += 1)}`);
   const twice = [...before, ...names].find((name, at, all) => all.indexOf(name) !== at);
-  if (twice !== undefined) refuseUsage(`two columns are called ${quoted(twice)}: rename one`);
+  if (twice !== undefined) refuseUsage(`two columns are called ${quoteCell(twice)}: rename one`);
   return names;
 };
 
@@ -72,10 +75,10 @@ export const namesAfter = (before: readonly string[], columns: readonly Column[]
  * once.
  */
 export function* productOf(
-  table: Loaded,
-  groups: Loaded,
+  table: LoadedValues,
+  groups: LoadedValues,
   whyNotItem: (values: readonly string[]) => string,
-): ReturnType<Loaded['entries']> {
+): ReturnType<LoadedValues['entries']> {
   for (const row of table.entries()) {
     if ('why' in row) yield row;
     else

@@ -5,7 +5,7 @@
  * the command's placeholders or the shape of the table show where the header is. Ambiguous cases
  * are rejected, because a wrong choice would drop rows.
  */
-import { countOf, isEmpty, quoted, refuseLine, widthOf, type Row } from './rows.ts';
+import { countValues, isEmpty, quoteCell, refuseLine, rowWidthOf, type RawRow } from './rows.ts';
 
 export const NUMBER = /^[-+]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[-+]?\d+)?%?$/i;
 const YEAR = /^(?:19|20)\d\d$/;
@@ -33,20 +33,20 @@ export const columnWords = (command: readonly string[]): string[] => [
   ...wordsOf(command, VARIABLE),
 ];
 
-const wordIn = ({ cells }: Row, words: readonly string[]): string | undefined =>
+const wordIn = ({ cells }: RawRow, words: readonly string[]): string | undefined =>
   cells.map((cell) => cell.trim()).find((cell) => words.includes(cell));
 
-export const isComment = ({ cells: [first = ''] }: Row): boolean =>
+export const isComment = ({ cells: [first = ''] }: RawRow): boolean =>
   first.trimStart().startsWith('#');
 
-const columnOf = (rows: readonly Row[], at: number): string[] =>
+const columnOf = (rows: readonly RawRow[], at: number): string[] =>
   rows.map(({ cells }) => (cells[at] ?? '').trim()).filter((cell) => cell !== '');
 
 /**
  * Whether the numeric cells are headings such as 2020, 2021: consecutive years, above columns that
  * contain no years.
  */
-const hasYears = (names: readonly string[], below: readonly Row[]): boolean => {
+const hasYears = (names: readonly string[], below: readonly RawRow[]): boolean => {
   const years = names.filter((name) => NUMBER.test(name));
   const isNext = (year: string, at: number): boolean =>
     YEAR.test(year) && (at === 0 || Math.abs(Number(year) - Number(years[at - 1])) === 1);
@@ -56,7 +56,7 @@ const hasYears = (names: readonly string[], below: readonly Row[]): boolean => {
 };
 
 /** Returns a cell that looks like data rather than a column name, if the row has one. */
-const valueIn = (row: Row, below: readonly Row[]): string | undefined => {
+const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined => {
   const names = row.cells.map((cell) => cell.trim());
   const areYears = hasYears(names, below);
   // Ignore repeats of the row, because concatenated files repeat their header.
@@ -73,7 +73,7 @@ const valueIn = (row: Row, below: readonly Row[]): string | undefined => {
 };
 
 /** Whether the row has a word above a column of numbers. */
-const isAboveNumbers = ({ cells }: Row, below: readonly Row[]): boolean =>
+const isAboveNumbers = ({ cells }: RawRow, below: readonly RawRow[]): boolean =>
   cells.some((cell, at) => {
     const column = columnOf(below, at);
     const isWord = !isEmpty(cell) && !NUMBER.test(cell.trim());
@@ -82,19 +82,21 @@ const isAboveNumbers = ({ cells }: Row, below: readonly Row[]): boolean =>
 
 /** A table split at `row`, its first row that is neither a comment nor a possible title. */
 interface Split {
-  readonly above: readonly Row[];
-  readonly row: Row;
-  readonly below: readonly Row[];
+  readonly above: readonly RawRow[];
+  readonly row: RawRow;
+  readonly below: readonly RawRow[];
 }
 
 /**
  * Handles a header that is written as a comment, such as `#CHROM POS`. Returns its index, or throws
  * if it could be an ordinary comment.
  */
-const commentedHeader = (comment: Row, { above, row, below }: Split): number => {
-  const isOnly = above.every((each) => each === comment || countOf(each) !== countOf(comment));
+const commentedHeader = (comment: RawRow, { above, row, below }: Split): number => {
+  const isOnly = above.every(
+    (each) => each === comment || countValues(each) !== countValues(comment),
+  );
   const hasNames = /^#[^\s#]+$/.test(comment.cells[0] ?? '') && !isAboveNumbers(row, below);
-  if (isOnly && comment === above.at(-1) && (hasNames || valueIn(row, below) !== undefined))
+  if (isOnly && comment === above.at(-1) && (hasNames || findDataCell(row, below) !== undefined))
     return above.length - 1;
   return refuseLine(
     comment.line,
@@ -112,17 +114,17 @@ const checkTitles = ({ above, row, below }: Split): void => {
   const [first] = titles;
   const last = above.at(-1);
   if (first === undefined || last === undefined) return;
-  const isTable = 2 * below.filter((each) => countOf(each) > 1).length > below.length;
-  const isSetOff = last.line + 1 < row.line && (titles.length === 1 || countOf(row) > 2);
+  const isTable = 2 * below.filter((each) => countValues(each) > 1).length > below.length;
+  const isSetOff = last.line + 1 < row.line && (titles.length === 1 || countValues(row) > 2);
   // A spreadsheet pads a title to the width of the table.
   const isPadded = last.cells.length > 1 && isAboveNumbers(row, below);
-  if (isTable && (isSetOff || isPadded) && valueIn(row, below) === undefined) return;
+  if (isTable && (isSetOff || isPadded) && findDataCell(row, below) === undefined) return;
   const unnamed = row.cells.findIndex(
     (cell, at) => !isEmpty(cell) && isEmpty(first.cells[at] ?? ''),
   );
   refuseLine(
     first.line,
-    `it has one value, and line ${row.line} has ${countOf(row)}: name column ${unnamed + 1}, ` +
+    `it has one value, and line ${row.line} has ${countValues(row)}: name column ${unnamed + 1}, ` +
       `put values that contain the separator in quotes, or pass --header-line ${row.line} ` +
       'if that line has the names',
   );
@@ -132,7 +134,7 @@ const checkTitles = ({ above, row, below }: Split): void => {
  * Detects a two-column table whose first column is unnamed and holds row numbers. Its header has
  * only one value, but is not a title.
  */
-const isBesideRowNumbers = (rows: readonly Row[]): boolean =>
+const isBesideRowNumbers = (rows: readonly RawRow[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
@@ -142,11 +144,11 @@ const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =
   top?.cells.length === 2 &&
   top.cells[0] === '' &&
   [row, ...below].every(({ cells }) => cells.length === 2 && cells[0] !== '') &&
-  valueIn(row, below) !== undefined;
+  findDataCell(row, below) !== undefined;
 
-const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): number => {
+const indexOfHeader = (rows: readonly RawRow[], isNamed: (row: RawRow) => boolean): number => {
   if (isBesideRowNumbers(rows)) return 0;
-  const wide = rows.findIndex((row) => !isComment(row) && countOf(row) > 1);
+  const wide = rows.findIndex((row) => !isComment(row) && countValues(row) > 1);
   const at = wide >= 0 ? wide : rows.findIndex((row) => !isComment(row));
   const row = rows[at];
   if (row === undefined || at === 0) return 0;
@@ -155,7 +157,7 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
   const named = above.findIndex(isNamed);
   if (named >= 0) return named;
   const split = { above, row, below: rows.slice(at + 1, at + 1 + ROWS_COMPARED) };
-  const comment = above.findLast((each) => isComment(each) && widthOf(each) >= widthOf(row));
+  const comment = above.findLast((each) => isComment(each) && rowWidthOf(each) >= rowWidthOf(row));
   if (comment !== undefined) return commentedHeader(comment, split);
   if (isBesideRowNames(split)) return 0;
   checkTitles(split);
@@ -167,9 +169,9 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
  * first may then be a title, or label groups of columns.
  */
 const checkPartialHeader = (
-  header: Row,
-  [next, ...below]: readonly Row[],
-  isNamed: (row: Row) => boolean,
+  header: RawRow,
+  [next, ...below]: readonly RawRow[],
+  isNamed: (row: RawRow) => boolean,
 ): void => {
   if (next === undefined || !(isNamed(next) || isAboveNumbers(next, below))) return;
   const hasGap = next.cells.some(
@@ -184,12 +186,12 @@ const checkPartialHeader = (
 };
 
 /** The index of the header in `rows`, which has at least one row and no empty ones. */
-export const findHeader = (rows: readonly Row[], command: readonly string[]): number => {
+export const findHeader = (rows: readonly RawRow[], command: readonly string[]): number => {
   const placeholders = wordsOf(command, PLACEHOLDER);
   const words = columnWords(command);
-  const isNamed = (row: Row): boolean => wordIn(row, words) !== undefined;
+  const isNamed = (row: RawRow): boolean => wordIn(row, words) !== undefined;
   const at = indexOfHeader(rows, isNamed);
-  const header = rows[at] as Row;
+  const header = rows[at] as RawRow;
   if (isNamed(header)) return at;
   const below = rows.slice(at + 1, at + 1 + ROWS_COMPARED);
   for (const row of below) {
@@ -201,11 +203,11 @@ export const findHeader = (rows: readonly Row[], command: readonly string[]): nu
           `pass --header-line ${row.line} if that line has the names`,
       );
   }
-  const value = valueIn(header, below);
+  const value = findDataCell(header, below);
   if (value !== undefined)
     refuseLine(
       header.line,
-      `${quoted(value)} looks like a value, not like the name of a column: ` +
+      `${quoteCell(value)} looks like a value, not like the name of a column: ` +
         `pass --no-header, or the line that has the names, such as --header-line ${header.line}`,
     );
   checkPartialHeader(header, below, isNamed);

@@ -3,7 +3,14 @@ import type { Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
 import { possiblePlaceholders } from '../../../base/template/other-languages.ts';
-import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
+import {
+  countValues,
+  isEmpty,
+  quoteCell,
+  refuseLine as refuse,
+  rowWidthOf,
+  type RawRow,
+} from './rows.ts';
 
 const COLUMNS_MAX = 255;
 const COLUMN_CHARACTERS_MAX = 256;
@@ -21,7 +28,10 @@ interface Columns {
 }
 
 /** R and pandas write row numbers or row names in a first column without a name. */
-const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Omit<Columns, 'isTrimmed'> => {
+const unnamedColumn = (
+  rows: readonly RawRow[],
+  isMultiplied: boolean,
+): Omit<Columns, 'isTrimmed'> => {
   const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
   if (isMultiplied && areNumbers)
     return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
@@ -35,14 +45,14 @@ const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Omit<Column
  * header's last cell may mean that the row is shifted, for example by a row name or a decimal
  * comma. The cells of a workbook cannot shift.
  */
-const hasPlace = (header: Row, at: number): boolean =>
+const hasPlace = (header: RawRow, at: number): boolean =>
   header.isOfWorkbook === true || at < header.cells.length;
 
 /**
  * Whether the rows may start with unquoted R row names, for which the header has no cell. If the
  * last column is empty, such rows are indistinguishable from rows with a trailing separator.
  */
-const mayHaveRowNames = (header: Row, below: readonly Row[]): boolean => {
+const mayHaveRowNames = (header: RawRow, below: readonly RawRow[]): boolean => {
   const { length } = header.cells;
   if (hasPlace(header, length) || header.cells.some(isEmpty)) return false;
   // With `append = TRUE`, R repeats the header, and counts the rows from 1 again.
@@ -55,14 +65,14 @@ const mayHaveRowNames = (header: Row, below: readonly Row[]): boolean => {
   return isCounted || new Set(names).size === names.length;
 };
 
-const refuseShifted = (header: Row, rows: readonly Row[]): void => {
+const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   const [first = header] = rows;
-  const width = widthOf(first);
+  const width = rowWidthOf(first);
   const remedy =
     width === header.cells.length + 1
       ? 'name it (or the first column, if that has row names)'
       : 'name it';
-  if (width > widthOf(header) && !hasPlace(header, first.cells.length - 1))
+  if (width > rowWidthOf(header) && !hasPlace(header, first.cells.length - 1))
     refuse(
       header.line,
       `column ${width} has no name, and a value on line ${first.line}: ${remedy}, ` +
@@ -76,7 +86,7 @@ const refuseShifted = (header: Row, rows: readonly Row[]): void => {
     );
 };
 
-const remarksOnRepeats = (headings: readonly string[], names: readonly string[]): string[] => {
+const repeatedNameNotices = (headings: readonly string[], names: readonly string[]): string[] => {
   const repeated = new Set(headings.filter((heading, at) => heading !== names[at]));
   if (repeated.size === 0) return [];
   return [
@@ -86,7 +96,7 @@ const remarksOnRepeats = (headings: readonly string[], names: readonly string[])
 
 /** Throws E_USAGE if the command refers to an unnamed column by its bare position, such as {2}. */
 const refusePositions = (
-  header: Row,
+  header: RawRow,
   unnamed: readonly number[],
   command: readonly string[],
 ): void => {
@@ -104,18 +114,18 @@ const refusePositions = (
  * their headings.
  */
 export const namedColumns = (
-  header: Row,
-  rows: readonly Row[],
+  header: RawRow,
+  rows: readonly RawRow[],
   isMultiplied: boolean,
   command: readonly string[],
 ): Columns => {
   refuseShifted(header, rows);
-  const width = Math.max(widthOf(header), widthOf(rows[0] ?? header));
+  const width = Math.max(rowWidthOf(header), rowWidthOf(rows[0] ?? header));
   const headingAt = (at: number): string => (header.cells[at] ?? '').trim();
   const used = Array.from({ length: width }, (_, at) => at).filter(
     (at) => headingAt(at) !== '' || rows.some(({ cells }) => !isEmpty(cells[at] ?? '')),
   );
-  const hasRowNames = used[0] === 0 && headingAt(0) === '' && countOf(header) === width - 1;
+  const hasRowNames = used[0] === 0 && headingAt(0) === '' && countValues(header) === width - 1;
   const first = hasRowNames ? unnamedColumn(rows, isMultiplied) : { columns: [], remarks: [] };
   const others = hasRowNames ? used.slice(1) : used;
   if (!isMultiplied)
@@ -132,7 +142,7 @@ export const namedColumns = (
       ...first.columns,
       ...others.map((at, index) => ({ at, name: names[index] as string })),
     ],
-    remarks: [...first.remarks, ...remarksOnRepeats(headings, names)],
+    remarks: [...first.remarks, ...repeatedNameNotices(headings, names)],
     // Spaces around the names indicate a hand-typed table. Tables with row names are trimmed too,
     // so that they match the items that existing jobs have stored.
     isTrimmed: isPadded || first.columns.length > 0,
@@ -144,21 +154,21 @@ export const namedColumns = (
  * are added to this row only, so that adding a note does not turn every other row into a new item.
  * Returns null if the row must be rejected.
  */
-export const valuesBeside = (
-  row: Row,
-  header: Row,
+export const extraValuesOf = (
+  row: RawRow,
+  header: RawRow,
   width: number,
   names: readonly string[],
 ): Parameters | null => {
-  if (!hasPlace(header, row.cells.length - 1) || widthOf(row) > COLUMNS_MAX) return null;
+  if (!hasPlace(header, row.cells.length - 1) || rowWidthOf(row) > COLUMNS_MAX) return null;
   const values = row.cells.flatMap((value, at) =>
     at < width || isEmpty(value) ? [] : [{ name: nameByPosition(at + 1), value }],
   );
   return values.some(({ name }) => names.includes(name)) ? null : values;
 };
 
-export const numberedColumns = (top: Row, rows: readonly Row[]): Columns => {
-  const length = rows.reduce((width, row) => Math.max(width, widthOf(row)), 0);
+export const numberedColumns = (top: RawRow, rows: readonly RawRow[]): Columns => {
+  const length = rows.reduce((width, row) => Math.max(width, rowWidthOf(row)), 0);
   return {
     columns: Array.from({ length }, (_, at) => ({ at, name: `${at + 1}` })),
     remarks: [],
@@ -169,13 +179,13 @@ export const numberedColumns = (top: Row, rows: readonly Row[]): Columns => {
 export const checkNames = (names: readonly string[], line: number): void => {
   if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
   for (const [at, name] of names.entries()) {
-    if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoted(name)}`);
+    if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoteCell(name)}`);
     if (name === ITEM_NUMBER)
       refuse(
         line,
-        `no column may be called ${quoted(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
+        `no column may be called ${quoteCell(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
       );
     if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
-      refuse(line, `${quoted(name)} cannot be the name of a column`);
+      refuse(line, `${quoteCell(name)} cannot be the name of a column`);
   }
 };

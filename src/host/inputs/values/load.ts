@@ -4,10 +4,16 @@ import { Combinations, type ValueSource } from '../../../base/records/items/comb
 import { suspectPlaceholders } from '../../../base/template/expansion.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
 import { FILE, VALUES_BYTES_MAX } from '../../../base/records/items/values.ts';
-import { headedColumns, namesAfter, productOf, type Column, type Group } from './groups.ts';
+import {
+  headedColumns,
+  namesAfter,
+  productOf,
+  type ValueColumn,
+  type ValueGroup,
+} from './groups.ts';
 import type { ItemNeeds } from '../../../base/records/items/needs.ts';
-import type { Entry, Line, Loaded } from './loaded.ts';
-import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
+import type { ValueEntry, ValueLine, LoadedValues } from './loaded.ts';
+import { BINARY_TABLE, readTable, type TableOptions, type InputTableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -66,7 +72,7 @@ export interface Placeholders {
   readonly hasOtherColumns?: boolean;
 }
 
-export const NOTHING: Loaded = {
+export const NO_LOADED_VALUES: LoadedValues = {
   columns: [],
   entries: () => [],
   isDistinct: true,
@@ -80,7 +86,7 @@ const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--nul
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
  */
-function* linesOf(whole: string, endsWithNul: boolean): Generator<Line> {
+function* linesOf(whole: string, endsWithNul: boolean): Generator<ValueLine> {
   for (let start = 0, line = 1; start < whole.length; line++) {
     const found = whole.indexOf(endsWithNul ? '\0' : '\n', start);
     const end = found < 0 ? whole.length : found;
@@ -98,7 +104,7 @@ const readLines = async (
   file: string,
   endsWithNul: boolean,
   access: Access,
-): Promise<{ lines: () => Iterable<Line>; isGuessed: boolean }> => {
+): Promise<{ lines: () => Iterable<ValueLine>; isGuessed: boolean }> => {
   const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES, ...access });
   const { text, isGuessed } = decode(bytes, shownAs(file));
   if (!endsWithNul && text.includes('\0')) refuseUsage(`${shownAs(file)}: ${BINARY_LINES}`);
@@ -118,14 +124,14 @@ const whyNotRow = (columns: readonly string[], cells: readonly string[]): string
   return at < 0 ? whyNotItem(cells) : `its value of ${columns[at]} has a NUL character`;
 };
 
-const guessed = (file: string): string =>
+const encodingNotice = (file: string): string =>
   `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
 
 /**
  * Whether all lines are distinct. If so, the scan needs no set of all names, which would add to its
  * peak memory use alongside the ledger.
  */
-const areDistinct = (lines: Iterable<Line>): boolean => {
+const areDistinct = (lines: Iterable<ValueLine>): boolean => {
   const seen = new Set<string>();
   for (const { text } of lines) if (seen.size === seen.add(text).size) return false;
   return true;
@@ -135,7 +141,7 @@ const loadLines = async (
   { file, endsWithNul }: Extract<ValuesSpec, { kind: 'lines' }>,
   placeholders: Placeholders,
   access: Access,
-): Promise<Loaded> => {
+): Promise<LoadedValues> => {
   const { lines, isGuessed } = await readLines(file, endsWithNul, access);
   return {
     columns: ['1'],
@@ -146,7 +152,7 @@ const loadLines = async (
       }
     },
     isDistinct: areDistinct(lines()),
-    description: isGuessed ? [guessed(file)] : [],
+    description: isGuessed ? [encodingNotice(file)] : [],
     remarks: checkNames(placeholders, ['1']),
   };
 };
@@ -173,13 +179,13 @@ const unknownAmong = (
   return unknown;
 };
 
-const staysText = (word: string): string =>
+const unknownColumnNotice = (word: string): string =>
   `no column is called ${word}: {${word}} is not replaced`;
 
 /** Returns a notice for each placeholder of the command that names no column. */
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
   return unknownAmong(placeholders, columns).map((placeholder) => {
-    const notice = staysText(placeholder);
+    const notice = unknownColumnNotice(placeholder);
     // Suggest the column's name. Positions are not supported with a header, because reordering the
     // columns would change the value while the item stayed the same.
     const name = columns[Number.parseInt(placeholder, 10) - 1];
@@ -196,7 +202,9 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
 const checkNames = (placeholders: Placeholders, columns: readonly string[]): string[] =>
   unknownAmong(placeholders, columns)
     .filter((word) => !/^\d/.test(word))
-    .map((word) => `${staysText(word)}; with --header : the first value names its column`);
+    .map(
+      (word) => `${unknownColumnNotice(word)}; with --header : the first value names its column`,
+    );
 
 const ROWS_PER_TEXT = 1024;
 
@@ -204,12 +212,15 @@ const ROWS_PER_TEXT = 1024;
  * Stores the entries as JSON in buffers. As objects on the JavaScript heap, they would take several
  * times the memory.
  */
-const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loaded['entries'] => {
+const entriesOf = (
+  columns: readonly string[],
+  rows: readonly InputTableRow[],
+): LoadedValues['entries'] => {
   const texts: Buffer[] = [];
   for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
     const entries = rows
       .slice(first, first + ROWS_PER_TEXT)
-      .map(({ line, cells, beside }): Entry => {
+      .map(({ line, cells, beside }): ValueEntry => {
         if (typeof cells === 'string') return { line, why: cells };
         const why =
           beside === undefined
@@ -223,7 +234,7 @@ const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loade
     texts.push(Buffer.from(JSON.stringify(entries)));
   }
   return function* () {
-    for (const text of texts) yield* JSON.parse(text.toString()) as Entry[];
+    for (const text of texts) yield* JSON.parse(text.toString()) as ValueEntry[];
   };
 };
 
@@ -232,10 +243,10 @@ const loadTable = async (
   placeholders: Placeholders,
   access: Access,
   isMultiplied = false,
-): Promise<Loaded> => {
+): Promise<LoadedValues> => {
   const reading = { endsWithNul: false, whyNoNul: BINARY_TABLE, isBinaryFormat: isWorkbook };
   const bytes = await readBytes(file, { ...reading, ...access });
-  if (access.signal?.aborted === true) return NOTHING;
+  if (access.signal?.aborted === true) return NO_LOADED_VALUES;
   const decoded = isWorkbook(bytes) ? null : decode(bytes, shownAs(file));
   try {
     const { columns, rows, description, remarks } = await readTable(
@@ -248,7 +259,7 @@ const loadTable = async (
       entries: entriesOf(columns, rows),
       isDistinct: false,
       description: [
-        ...(decoded?.isGuessed === true ? [guessed(file)] : []),
+        ...(decoded?.isGuessed === true ? [encodingNotice(file)] : []),
         `columns of ${shownAs(file)}: ${columns.join(', ')}`,
         ...description.map((text) => `${shownAs(file)}: ${text}`),
       ],
@@ -269,7 +280,7 @@ const loadTable = async (
  * line in only one source would shift all later pairs; that throws E_USAGE. Returns a notice if the
  * sources differ in length.
  */
-const checkLinked = (one: Group, other: Group, headers: number): string[] => {
+const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): string[] => {
   for (const [at, { line }] of one.lines.entries()) {
     const otherLine = other.lines[at]?.line ?? line;
     if (otherLine === line) continue;
@@ -286,7 +297,7 @@ const checkLinked = (one: Group, other: Group, headers: number): string[] => {
   ];
 };
 
-type LinkedColumn = Column & { readonly isLinked: boolean };
+type LinkedColumn = ValueColumn & { readonly isLinked: boolean };
 
 const readGroups = async (
   { sources, endsWithNul, hasHeader }: CombinationsSpec,
@@ -295,12 +306,12 @@ const readGroups = async (
   const description: string[] = [];
   const remarks: string[] = [];
   const groups: LinkedColumn[][] = [];
-  let previous: Group | null = null;
+  let previous: ValueGroup | null = null;
   for (const { isLinked, from } of sources) {
-    let group: Group;
+    let group: ValueGroup;
     if ('file' in from) {
       const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
-      if (isGuessed) description.push(guessed(from.file));
+      if (isGuessed) description.push(encodingNotice(from.file));
       group = { name: shownAs(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
@@ -323,7 +334,7 @@ const readGroups = async (
 const combine = (
   loaded: readonly LinkedColumn[],
   factor: number,
-): Pick<Loaded, 'entries' | 'isDistinct'> => {
+): Pick<LoadedValues, 'entries' | 'isDistinct'> => {
   const longest = loaded.map(({ values }) =>
     values.reduce(
       (most, value) => (Buffer.byteLength(value) > Buffer.byteLength(most) ? value : most),
@@ -361,14 +372,17 @@ const checkCombined = (
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
   if (position !== undefined && placeholders.hasOtherColumns !== true)
     refuseUsage(`the command uses ${position}, and the columns are called ${columns.join(', ')}`);
-  return unknownAmong(placeholders, columns).map(staysText);
+  return unknownAmong(placeholders, columns).map(unknownColumnNotice);
 };
 
 /**
  * Throws E_USAGE for a command such as `{seed} ::: seed 1 2`, where the user forgot `--header :`
  * and the placeholder would never be replaced.
  */
-const refuseUnreadName = (unknown: readonly string[], loaded: readonly Column[]): void => {
+const rejectMissingHeaderOption = (
+  unknown: readonly string[],
+  loaded: readonly ValueColumn[],
+): void => {
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
     refuseUsage(`the command uses {${name}}: pass --header : to make the value ${name} a name`);
@@ -378,11 +392,11 @@ const loadCombinations = async (
   spec: CombinationsSpec,
   placeholders: Placeholders,
   access: Access,
-): Promise<Loaded> => {
+): Promise<LoadedValues> => {
   const { groups, description, remarks } = await readGroups(spec, access);
   const loaded = groups.flat();
   const table = spec.table && (await loadTable(spec.table, placeholders, access, true));
-  if (groups.length === 0 || table === NOTHING) return NOTHING;
+  if (groups.length === 0 || table === NO_LOADED_VALUES) return NO_LOADED_VALUES;
   const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE] : []);
   const names = namesAfter(before, loaded);
   const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
@@ -394,7 +408,7 @@ const loadCombinations = async (
   // If `:::` is the only input, this mistake causes just a notice, because existing scripts rely on
   // the exit status.
   if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
-    refuseUnreadName(unknownAmong({ ...placeholders, shared }, columns), loaded);
+    rejectMissingHeaderOption(unknownAmong({ ...placeholders, shared }, columns), loaded);
   const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
   const isAlone = (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
   return {
@@ -410,11 +424,11 @@ const loadCombinations = async (
   };
 };
 
-export const load = (
+export const loadValues = (
   spec: ValuesSpec,
   placeholders: Placeholders,
   access: Access,
-): Promise<Loaded> => {
+): Promise<LoadedValues> => {
   if (spec.kind === 'lines') return loadLines(spec, placeholders, access);
   return spec.kind === 'table'
     ? loadTable(spec, placeholders, access)
@@ -427,7 +441,7 @@ export const load = (
  */
 export const checkNeeds = (
   spec: ValuesSpec,
-  { columns, entries }: Loaded,
+  { columns, entries }: LoadedValues,
   needs: ItemNeeds,
 ): string[] => {
   const path = spec.kind === 'combinations' ? spec.table?.file : spec.file;

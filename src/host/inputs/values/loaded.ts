@@ -4,13 +4,13 @@
  */
 import type { Parameters } from '../../../base/records/items/item.ts';
 
-export interface Line {
+export interface ValueLine {
   readonly line: number;
   readonly text: string;
 }
 
 /** The values of one item, or the reason why a line is refused. */
-export type Entry =
+export type ValueEntry =
   | {
       readonly values: readonly string[];
       readonly line?: number;
@@ -19,14 +19,14 @@ export type Entry =
     }
   | { readonly line: number; readonly why: string };
 
-export interface Loaded {
+export interface LoadedValues {
   readonly columns: readonly string[];
   /**
    * The columns that `:::` adds to another input, such as a table or files. Absent if `:::` is the
    * only input.
    */
   readonly added?: readonly string[];
-  readonly entries: () => Iterable<Entry>;
+  readonly entries: () => Iterable<ValueEntry>;
   /** True if no two entries have the same text. */
   readonly isDistinct: boolean;
   /**

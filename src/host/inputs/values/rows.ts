@@ -3,9 +3,9 @@
  * identified.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { shortened } from '../files/entry.ts';
+import { abbreviateName } from '../files/entry.ts';
 
-export interface Row {
+export interface RawRow {
   /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;
   readonly cells: readonly string[];
@@ -23,13 +23,14 @@ export interface Row {
 
 export const refuseLine = (line: number, why: string): never => refuseUsage(`line ${line}: ${why}`);
 
-export const quoted = (text: string): string => JSON.stringify(shortened(text));
+export const quoteCell = (text: string): string => JSON.stringify(abbreviateName(text));
 
 export const isEmpty = (cell: string): boolean => cell.trim() === '';
 
 /** The number of cells that have a value. */
-export const countOf = ({ cells }: Row): number => cells.filter((cell) => !isEmpty(cell)).length;
+export const countValues = ({ cells }: RawRow): number =>
+  cells.filter((cell) => !isEmpty(cell)).length;
 
 /** The number of cells up to the last one that has a value. */
-export const widthOf = ({ cells }: Row): number =>
+export const rowWidthOf = ({ cells }: RawRow): number =>
   cells.findLastIndex((cell) => !isEmpty(cell)) + 1;

@@ -3,7 +3,7 @@
  * of DNA sequencers do.
  */
 import { columnWords, isComment } from './header.ts';
-import { countOf, refuseLine, type Row } from './rows.ts';
+import { countValues, refuseLine, type RawRow } from './rows.ts';
 
 export interface Section {
   /**
@@ -17,29 +17,29 @@ export interface Section {
 
 const TITLE = /^\[[\w -]+\]$/;
 
-export const isTitle = (row: Row): boolean =>
-  TITLE.test(row.cells[0]?.trim() ?? '') && countOf(row) === 1;
+export const isTitle = (row: RawRow): boolean =>
+  TITLE.test(row.cells[0]?.trim() ?? '') && countValues(row) === 1;
 
 /**
  * Splits text into rows approximately, only to find section titles and column names. An exact parse
  * could fail in an irrelevant section.
  */
-export const roughRows = (text: string): Row[] =>
+export const roughRows = (text: string): RawRow[] =>
   /^[ "]*\[[\w -]+\]/m.test(text)
     ? text
         .split(/\r\n?|\n/)
         .map((line, at) => ({ line: at + 1, cells: line.replaceAll('"', '').split(/[,;\t]/) }))
-        .filter((row) => countOf(row) > 0 && !/^sep=/i.test(row.cells[0] ?? ''))
+        .filter((row) => countValues(row) > 0 && !/^sep=/i.test(row.cells[0] ?? ''))
     : [];
 
 interface Part {
   readonly title: string;
   readonly line: number;
   readonly endLine: number;
-  readonly head: Row | undefined;
+  readonly head: RawRow | undefined;
 }
 
-const partsOf = (all: readonly Row[]): Part[] => {
+const partsOf = (all: readonly RawRow[]): Part[] => {
   const rows = all.filter((row) => !isComment(row));
   const titles = rows.flatMap((row, at) => (isTitle(row) ? [{ row, next: rows[at + 1] }] : []));
   // In an ordinary table, a bracketed row is just a value. The file has sections only if it starts
@@ -55,7 +55,7 @@ const partsOf = (all: readonly Row[]): Part[] => {
   }));
 };
 
-const namedIn = (row: Row | undefined, words: ReadonlySet<string>): number =>
+const namedIn = (row: RawRow | undefined, words: ReadonlySet<string>): number =>
   row?.cells.filter((cell) => words.has(cell.trim())).length ?? 0;
 
 /**
@@ -74,7 +74,7 @@ const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] =
  * none is suitable.
  */
 export const findSection = (
-  rows: readonly Row[],
+  rows: readonly RawRow[],
   headerLine: number | undefined,
   command: readonly string[],
 ): Section | null => {
@@ -85,7 +85,7 @@ export const findSection = (
   // Bracketed rows are treated as values in a one-column list, and in a table whose first row is
   // its header.
   const isList = parts.every(
-    ({ head }) => head === undefined || (countOf(head) === 1 && namedIn(head, words) === 0),
+    ({ head }) => head === undefined || (countValues(head) === 1 && namedIn(head, words) === 0),
   );
   const top = rows.find((row) => !isComment(row));
   if (isList || (headerLine === undefined && namedIn(top, words) > 0)) return null;

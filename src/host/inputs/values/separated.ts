@@ -7,7 +7,7 @@
  * allows only one kind of line ending per file, and no blank before a quote.
  */
 import { isComment } from './header.ts';
-import { countOf, isEmpty, refuseLine, type Row } from './rows.ts';
+import { countValues, isEmpty, refuseLine, type RawRow } from './rows.ts';
 
 /** In order of preference. The comma comes late, because it may be a decimal comma. */
 const SEPARATORS = ['\t', ';', ',', '|'] as const;
@@ -59,14 +59,14 @@ class Splitter {
   }
 
   /** Yields the rows that have a value. `wrong` describes the first quoting error of a row. */
-  *rows(): Generator<{ row: Row; wrong: string | null }> {
+  *rows(): Generator<{ row: RawRow; wrong: string | null }> {
     while (this.at < this.text.length) {
       const next = this.nextRow();
-      if (countOf(next.row) > 0) yield next;
+      if (countValues(next.row) > 0) yield next;
     }
   }
 
-  private nextRow(): { row: Row; wrong: string | null } {
+  private nextRow(): { row: RawRow; wrong: string | null } {
     const { text, line } = this;
     const cells: string[] = [];
     const typedQuotes: number[] = [];
@@ -144,7 +144,7 @@ const usualOf = (lengths: readonly number[]): { length: number; share: number } 
   return { length, share: count / Math.max(1, lengths.length) };
 };
 
-const separatorOf = (text: string): string => {
+const detectSeparator = (text: string): string => {
   const begin = text.slice(0, HEAD_CHARACTERS).replaceAll(LINE_END, '\n');
   const cut = text.length > HEAD_CHARACTERS ? begin.lastIndexOf('\n') : -1;
   const head = cut < 0 ? begin : begin.slice(0, cut);
@@ -179,7 +179,7 @@ const startOf = (text: string, line: number): number => {
  * header. If the table looks like that, adds the empty heading that `write.csv` would have written.
  * This requires quotes or tabs, because an extra comma could otherwise be a decimal comma.
  */
-const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] => {
+const withRowNames = (rows: RawRow[], separator: string, isQuoted: boolean): RawRow[] => {
   const at = rows.findIndex((row) => !isComment(row));
   const header = rows[at];
   const isLikeR = isQuoted || separator === '\t';
@@ -198,7 +198,7 @@ const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] 
 };
 
 /** The lines to parse. Lines outside this range are ignored, whatever they contain. */
-export interface Range {
+export interface LineRange {
   readonly firstLine: number;
   readonly endLine: number;
 }
@@ -206,14 +206,14 @@ export interface Range {
 /** Parses the text, and returns its non-empty rows. */
 export const splitRows = (
   text: string,
-  { firstLine, endLine }: Range,
+  { firstLine, endLine }: LineRange,
   hasHeader: boolean,
-): Row[] => {
+): RawRow[] => {
   const given = GIVEN_SEPARATOR.exec(text);
   // Remove the `sep=` directive but not its line break, so that the line numbers stay correct.
   const whole = text.slice(given?.[0].length ?? 0);
   const body = whole.slice(startOf(whole, firstLine), startOf(whole, endLine));
-  const separator = given?.[1] ?? (R_DEFAULT.test(body) ? ' ' : separatorOf(body));
+  const separator = given?.[1] ?? (R_DEFAULT.test(body) ? ' ' : detectSeparator(body));
   // `write.table` escapes a quote with a backslash.
   const isSpaced = given === null && separator === ' ';
   const splitter = new Splitter(

@@ -3,7 +3,7 @@
  * tables are unsupported because only the command's placeholders distinguish them from a single
  * column of text, and `flockstep add` has no command to consult.
  */
-import { parseCommand, slotsIn } from '../../../base/template/template.ts';
+import { parseCommand, placeholdersIn } from '../../../base/template/template.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN } from './header.ts';
@@ -26,7 +26,7 @@ export const checkSpaces = (
   const names = columns
     .flatMap((name) => name.match(/[^\s#]+/g) ?? [])
     .filter((name) => !columns.includes(name) && !BUILT_IN.test(name));
-  const slot = slotsIn(parseCommand({ command })).find(({ word }) =>
+  const slot = placeholdersIn(parseCommand({ command })).find(({ word }) =>
     names.includes(word.replace(/[/.]+$/, '')),
   );
   const placeholder = slot?.text ?? positionBeyond(command, 1);

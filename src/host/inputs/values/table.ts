@@ -10,10 +10,10 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { nameByPosition, namesUsedBy } from '../../../base/template/column-names.ts';
 import { findHeader, isComment } from './header.ts';
-import { checkNames, namedColumns, numberedColumns, valuesBeside } from './headings.ts';
-import { isEmpty, refuseLine as refuse, widthOf, type Row } from './rows.ts';
+import { checkNames, namedColumns, numberedColumns, extraValuesOf } from './headings.ts';
+import { isEmpty, refuseLine as refuse, rowWidthOf, type RawRow } from './rows.ts';
 import { findSection, isTitle, roughRows } from './sections.ts';
-import { splitRows, type Range } from './separated.ts';
+import { splitRows, type LineRange } from './separated.ts';
 import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../../base/strings/json.ts';
@@ -31,7 +31,7 @@ export interface TableOptions {
   readonly isMultiplied?: boolean;
 }
 
-export interface TableRow {
+export interface InputTableRow {
   /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;
   /** One cell per column, or the reason why the row is refused. */
@@ -40,9 +40,9 @@ export interface TableRow {
   readonly beside?: Parameters;
 }
 
-export interface Table {
+export interface InputTable {
   readonly columns: readonly string[];
-  readonly rows: readonly TableRow[];
+  readonly rows: readonly InputTableRow[];
   /** Informational messages about how the table was read. */
   readonly description: readonly string[];
   /** Notices about likely mistakes. */
@@ -58,7 +58,7 @@ const JSON_DEPTH_MAX = 2048;
  * Returns notices about rows that will run although they may not be data: comments, repeated
  * headers and section titles.
  */
-const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
+const oddRowsOf = (header: RawRow | undefined, rows: readonly RawRow[]): string[] => {
   // If every row starts with #, these are probably values such as #ff0000, so only # followed by a
   // space suggests a comment.
   const comment = rows.every(isComment)
@@ -76,7 +76,7 @@ const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
   ];
 };
 
-const unusualValuesOf = (rows: readonly TableRow[]): string[] => {
+const unusualValuesOf = (rows: readonly InputTableRow[]): string[] => {
   const broken = rows.find(
     ({ cells }) => typeof cells !== 'string' && cells.some((cell) => /[\r\n]/.test(cell)),
   );
@@ -96,7 +96,7 @@ const unusualValuesOf = (rows: readonly TableRow[]): string[] => {
  * Throws if the command uses a column that only some rows have. In the other rows, the placeholder
  * would not be replaced.
  */
-const refusePartialColumn = (rows: readonly TableRow[], command: readonly string[]): void => {
+const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly string[]): void => {
   const used = namesUsedBy({ command });
   for (const { line, beside } of rows) {
     const value = beside?.find(({ name }) => used.includes(name));
@@ -105,7 +105,7 @@ const refusePartialColumn = (rows: readonly TableRow[], command: readonly string
   }
 };
 
-const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
+const hiddenRowsOf = (rows: readonly RawRow[], areSkipped: boolean): string[] => {
   const [first, ...more] = rows.filter(({ isHidden }) => isHidden === true);
   if (first === undefined) return [];
   const isOne = more.length === 0;
@@ -118,7 +118,7 @@ const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
  * Counts the extra header rows, such as a line of units, that a merged heading extends into. A cell
  * that is merged down to the last row is treated as a label next to the table instead.
  */
-const headingRowsOf = (header: Row, below: readonly Row[]): number =>
+const headingRowsOf = (header: RawRow, below: readonly RawRow[]): number =>
   Math.max(
     0,
     below.findIndex(({ mergedFrom = Infinity }) => mergedFrom > header.line),
@@ -128,11 +128,11 @@ const headingRowsOf = (header: Row, below: readonly Row[]): number =>
  * Builds a table from raw rows. `all` has no empty rows, and starts at `--header-line` if that was
  * given.
  */
-const tableOf = (
-  all: readonly Row[],
+const buildTable = (
+  all: readonly RawRow[],
   { header: given, skipsHiddenRows = false, isMultiplied = false }: TableOptions,
   command: readonly string[],
-): Table => {
+): InputTable => {
   const [first] = all;
   if (typeof given === 'number' && first?.line !== given)
     refuse(given, 'it is empty, and --header-line says that it has the names of the columns');
@@ -150,10 +150,10 @@ const tableOf = (
   checkNames(names, top.line);
   const isHandTyped = isTrimmed || top.typedQuotes !== undefined;
   const width = (columns.at(-1)?.at ?? 0) + 1;
-  const rows = rest.map((row): TableRow => {
+  const rows = rest.map((row): InputTableRow => {
     const { line, cells, typedQuotes } = row;
-    const own = widthOf(row);
-    const beside = own > width ? valuesBeside(row, top, width, names) : undefined;
+    const own = rowWidthOf(row);
+    const beside = own > width ? extraValuesOf(row, top, width, names) : undefined;
     if (beside === null)
       return { line, cells: `has ${own} values, and line ${top.line} names ${width} columns` };
     if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
@@ -184,9 +184,9 @@ const tableOf = (
   };
 };
 
-const separatedTableOf: typeof tableOf = (rows, options, command) => {
+const buildSeparatedTable: typeof buildTable = (rows, options, command) => {
   try {
-    return tableOf(rows, options, command);
+    return buildTable(rows, options, command);
   } catch (error) {
     ignoreFailure(error);
     // If the columns are separated by spaces, report that instead, since advice about the header
@@ -229,7 +229,7 @@ const cellOf = (value: unknown): string => {
   return JSON.stringify(value).replaceAll(new RegExp(`"${MARK}([^"]*)"`, 'g'), '$1');
 };
 
-const readJsonLines = (text: string): Table => {
+const readJsonLines = (text: string): InputTable => {
   const lines = text
     .split('\n')
     .map((line, at) => ({ line: at + 1, text: line }))
@@ -241,7 +241,7 @@ const readJsonLines = (text: string): Table => {
   const keys = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
   const columns = keys.map((key, at) => key || nameByPosition(at + 1));
   checkNames(columns, first.line);
-  const rows = lines.map(({ line, object, isDeep }): TableRow => {
+  const rows = lines.map(({ line, object, isDeep }): InputTableRow => {
     if (object === null) return { line, cells: 'is not a JSON object' };
     if (isDeep) return { line, cells: `is nested more than ${JSON_DEPTH_MAX} levels deep` };
     return {
@@ -256,8 +256,8 @@ const readJsonLines = (text: string): Table => {
  * Returns a notice about rows that lack values that most rows have, such as a row of totals or
  * units. Only the columns named in `among` are checked.
  */
-const gapsOf = ({ columns, rows }: Table, among: readonly string[]): string[] => {
-  const full = rows.filter((row): row is Row => typeof row.cells !== 'string');
+const gapsOf = ({ columns, rows }: InputTable, among: readonly string[]): string[] => {
+  const full = rows.filter((row): row is RawRow => typeof row.cells !== 'string');
   const isUsual = columns.map(
     (name, at) =>
       among.includes(name) &&
@@ -276,10 +276,13 @@ const parseTable = async (
   content: string | Buffer,
   options: TableOptions,
   command: readonly string[],
-): Promise<Table> => {
+): Promise<InputTable> => {
   const { header, sheet, skipsHiddenRows = false } = options;
   const firstLine = typeof header === 'number' ? header : 1;
-  const inSection = (rows: readonly Row[], read: (range: Range) => Table): Table => {
+  const inSection = (
+    rows: readonly RawRow[],
+    read: (range: LineRange) => InputTable,
+  ): InputTable => {
     const section = header === 'none' ? null : findSection(rows, header, command);
     const table = read(section ?? { firstLine, endLine: Infinity });
     return { ...table, description: [...(section?.remarks ?? []), ...table.description] };
@@ -287,7 +290,7 @@ const parseTable = async (
   if (typeof content !== 'string') {
     const rows = await readSheet(content, { sheet, firstLine, skipsHiddenRows });
     return inSection(rows, (range) =>
-      tableOf(
+      buildTable(
         rows.filter(({ line }) => line >= range.firstLine && line < range.endLine),
         options,
         command,
@@ -304,7 +307,7 @@ const parseTable = async (
   const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
   if (!isJson)
     return inSection(roughRows(content), (range) =>
-      separatedTableOf(splitRows(content, range, header !== 'none'), options, command),
+      buildSeparatedTable(splitRows(content, range, header !== 'none'), options, command),
     );
   if (header !== undefined)
     refuseUsage('JSON Lines have no header, so --no-header and --header-line do not apply');
@@ -316,7 +319,7 @@ export const readTable = async (
   content: string | Buffer,
   options: TableOptions,
   command: readonly string[],
-): Promise<Table> => {
+): Promise<InputTable> => {
   const table = await parseTable(content, options, command);
   const spaces = typeof content === 'string' ? checkSpaces(table.columns, table.rows, command) : [];
   const usedGaps = gapsOf(table, namesUsedBy({ command }));

@@ -12,7 +12,7 @@ import {
   storeError,
   refuseUsage,
 } from '../../../base/errors/errors.ts';
-import { shortened } from '../files/entry.ts';
+import { abbreviateName } from '../files/entry.ts';
 import { openPipe } from '../lists/list.ts';
 import { copyOf, streamOf, type Copies } from '../copies.ts';
 import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
@@ -46,7 +46,7 @@ export interface Decoded {
   readonly isGuessed: boolean;
 }
 
-const refuse = (what: string, why: string): never => refuseUsage(`${shortened(what)}: ${why}`);
+const refuse = (what: string, why: string): never => refuseUsage(`${abbreviateName(what)}: ${why}`);
 
 /**
  * Detects mixed encodings. Returns the number of the first line that is not UTF-8 if another line
@@ -126,7 +126,7 @@ export interface Access {
   readonly copies?: Copies | undefined;
 }
 
-export interface Reading extends Access {
+export interface TextReadOptions extends Access {
   readonly endsWithNul: boolean;
   /** The error message for an unexpected NUL character. Not used with `endsWithNul`. */
   readonly whyNoNul: string;
@@ -134,7 +134,11 @@ export interface Reading extends Access {
   readonly isBinaryFormat?: (head: Buffer) => boolean;
 }
 
-const readChunks = async (stream: Readable, what: string, reading: Reading): Promise<Buffer> => {
+const readChunks = async (
+  stream: Readable,
+  what: string,
+  reading: TextReadOptions,
+): Promise<Buffer> => {
   const { endsWithNul, whyNoNul, isBinaryFormat } = reading;
   const chunks: Buffer[] = [];
   const limits = new LineLimits(endsWithNul);
@@ -157,7 +161,7 @@ const readChunks = async (stream: Readable, what: string, reading: Reading): Pro
 export const shownAs = (file: string): string => (file === '-' ? 'standard input' : file);
 
 /** Reads a file, a pipe, or standard input ('-'). */
-export const readBytes = async (path: string, reading: Reading): Promise<Buffer> => {
+export const readBytes = async (path: string, reading: TextReadOptions): Promise<Buffer> => {
   const { signal } = reading;
   const what = shownAs(path);
   const copy = copyOf(reading.copies, path);

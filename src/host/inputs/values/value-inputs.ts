@@ -23,25 +23,25 @@ import {
 import type { ItemNeeds } from '../../../base/records/items/needs.ts';
 import { copyOf, type Copies } from '../copies.ts';
 import { refusedInput, unreadable } from '../files/entry.ts';
-import { InputOrder, placed } from '../files/order.ts';
-import { sourcesOf } from '../files/source.ts';
+import { InputOrder, numberingFields } from '../files/order.ts';
+import { fingerprintSources } from '../files/source.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { recordColumns, type KnownColumns } from './columns.ts';
 import {
-  NOTHING,
+  NO_LOADED_VALUES,
   checkNeeds,
   filesOf,
-  load,
+  loadValues,
   withFiles,
   type Placeholders,
   type ValuesSpec,
 } from './load.ts';
-import type { Loaded } from './loaded.ts';
+import type { LoadedValues } from './loaded.ts';
 import { isRegular, shownAs, wellFormed } from './text.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import {
   namesUsedBy,
-  refuseAmbiguous,
+  rejectAmbiguousColumns,
   variablesReadBy,
 } from '../../../base/template/column-names.ts';
 import { checkSharedNames } from '../../../base/template/expansion.ts';
@@ -83,7 +83,7 @@ const cutWithDigest = (text: string, id: string): string =>
 /** Expands the `--name` template for each entry, in order. Throws E_USAGE. */
 const namesByTemplate = (
   template: string,
-  { columns, entries, added }: Loaded,
+  { columns, entries, added }: LoadedValues,
 ): (string | null)[] => {
   const names = new ItemNames(template);
   return Array.from(entries(), (entry, at) => {
@@ -97,7 +97,7 @@ const namesByTemplate = (
 };
 
 const digestOf = async (
-  { columns, entries }: Loaded,
+  { columns, entries }: LoadedValues,
   options: unknown,
   signal?: AbortSignal,
 ): Promise<string | null> => {
@@ -122,7 +122,7 @@ interface ValuesOptions extends Placeholders {
   /** Called with each item's values while the root master scans them. */
   readonly onValues?: (values: Parameters) => void;
   /** Called once with the columns, before the root master scans the values. */
-  readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>, areNew: boolean) => void;
+  readonly onColumns?: (loaded: Pick<LoadedValues, 'columns' | 'added'>, areNew: boolean) => void;
   readonly needs?: ItemNeeds | undefined;
   readonly copies?: Copies | undefined;
 }
@@ -130,7 +130,7 @@ interface ValuesOptions extends Placeholders {
 export class Values {
   private readonly spec: ValuesSpec;
   private readonly options: ValuesOptions;
-  private loaded: Promise<Loaded> | null = null;
+  private loaded: Promise<LoadedValues> | null = null;
   private digested: string | null = null;
   private givenNames: readonly (string | null)[] = [];
   private allRows: readonly FoundInput[] | null = null;
@@ -188,7 +188,7 @@ export class Values {
     const loaded = await this.load(share.signal);
     const { columns, entries, isDistinct } = loaded;
     const known = await this.knownColumns(columns, share, catalog);
-    this.remarkOn(loaded, known, share);
+    this.printNotices(loaded, known, share);
     const columnOrder = known?.order ?? [...columns.keys()];
     const tableWidth = columns.length - (loaded.added?.length ?? 0);
     const names = new Names();
@@ -232,12 +232,18 @@ export class Values {
       const origin = given === null ? {} : { origin: given };
       yield {
         kind: 'input',
-        input: { name, ...origin, id: digestOfValues(values), bytes, ...placed(numbering, cells) },
+        input: {
+          name,
+          ...origin,
+          id: digestOfValues(values),
+          bytes,
+          ...numberingFields(numbering, cells),
+        },
       };
     }
     // A single master has now added all items and never rescans, so free the memory.
     if (share.size !== 1 || this.multipliesFiles) return;
-    this.loaded = Promise.resolve(NOTHING);
+    this.loaded = Promise.resolve(NO_LOADED_VALUES);
     this.digested = null;
     this.givenNames = [];
   }
@@ -246,14 +252,14 @@ export class Values {
     const files = this.originals;
     const copies = [...(this.options.copies?.values() ?? [])].map(({ sha256 }) => sha256);
     const options = { ...this.spec, ...(copies.length > 0 && { copies }) };
-    return files.includes('-') ? null : sourcesOf(files, options);
+    return files.includes('-') ? null : fingerprintSources(files, options);
   }
 
   /**
    * Prints the notices about the values, once. A repeated run omits the description of how they
    * were read, unless there is a notice or a new item.
    */
-  private remarkOn(loaded: Loaded, known: KnownColumns | null, share: ScanShare): void {
+  private printNotices(loaded: LoadedValues, known: KnownColumns | null, share: ScanShare): void {
     if (this.hasRemarked) return;
     this.hasRemarked = true;
     const areNew = known?.areNew ?? (share.known?.count ?? 0) === 0;
@@ -265,7 +271,7 @@ export class Values {
     if (known !== null && known.remark !== null) this.options.remark(known.remark);
   }
 
-  private describe({ description, columns }: Loaded): void {
+  private describe({ description, columns }: LoadedValues): void {
     this.hasDescribed = true;
     for (const text of [...description, ...this.taken(columns)]) this.options.remark(text);
   }
@@ -314,10 +320,10 @@ export class Values {
     return (this.digested ??= await digestOf(await this.load(signal), options, signal));
   }
 
-  private load(signal?: AbortSignal): Promise<Loaded> {
+  private load(signal?: AbortSignal): Promise<LoadedValues> {
     const { command, used, copies, needs, shared = [], nameTemplate } = this.options;
-    this.loaded ??= load(this.spec, this.options, { signal, copies }).then((loaded) => {
-      refuseAmbiguous(used ?? namesUsedBy({ command }), loaded.columns);
+    this.loaded ??= loadValues(this.spec, this.options, { signal, copies }).then((loaded) => {
+      rejectAmbiguousColumns(used ?? namesUsedBy({ command }), loaded.columns);
       checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE] : [])]);
       if (nameTemplate !== undefined && !this.multipliesFiles)
         this.givenNames = namesByTemplate(nameTemplate, loaded);

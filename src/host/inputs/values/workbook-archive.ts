@@ -7,7 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { toUtf8 } from '../encoding.ts';
-import { shortened } from '../files/entry.ts';
+import { abbreviateName } from '../files/entry.ts';
 
 const UNPACKED_BYTES_MAX = 256 * 1024 * 1024;
 const CODE_POINT_MAX = 0x10ffff;
@@ -46,7 +46,7 @@ export const isTrue = (value: string | undefined): boolean => value === '1' || v
  * Decodes XML entities. saxen's own decoder is not used because it corrupts code points above
  * U+FFFF.
  */
-const decoded = (text: string): string =>
+const decodeEntities = (text: string): string =>
   text.includes('&')
     ? text.replaceAll(/&(?:#(\d+|x[\da-f]+)|(\w+));/gi, (all, digits?: string, name?: string) => {
         if (name !== undefined) return ENTITIES.get(name.toLowerCase()) ?? all;
@@ -94,7 +94,7 @@ export class Archive {
   read(part: string, { open, text, close, isDone }: Visitor): void {
     const parser = new this.libraries.Parser();
     const refuse = ({ message }: Error): never =>
-      refuseDamaged(shortened(`${part} is not XML: ${message}`));
+      refuseDamaged(abbreviateName(`${part} is not XML: ${message}`));
     parser.on('error', refuse);
     // Text outside the root element is harmless. Any other warning means that an attribute was
     // lost, and is treated as an error.
@@ -106,10 +106,10 @@ export class Archive {
         // prefix varies between programs.
         const key = wanted === 'id' ? Object.keys(all).find((it) => it.endsWith(':id')) : wanted;
         const value = all[key ?? wanted];
-        return value === undefined ? undefined : decoded(value);
+        return value === undefined ? undefined : decodeEntities(value);
       }),
     );
-    if (text !== undefined) parser.on('text', (raw) => text(decoded(raw))).on('cdata', text);
+    if (text !== undefined) parser.on('text', (raw) => text(decodeEntities(raw))).on('cdata', text);
     parser.on('closeTag', (name) => {
       close?.(localName(name));
       if (isDone?.() === true) parser.stop();
@@ -119,8 +119,8 @@ export class Archive {
 
   /** The parts that `part` refers to. '' stands for the archive itself. */
   relationsOf(part: string): Relation[] {
-    const folder = posix.dirname(part);
-    const list = posix.join(folder, '_rels', `${posix.basename(part)}.rels`);
+    const directory = posix.dirname(part);
+    const list = posix.join(directory, '_rels', `${posix.basename(part)}.rels`);
     const relations: Relation[] = [];
     const open: Visitor['open'] = (name, attribute) => {
       if (name !== 'Relationship') return;
@@ -128,7 +128,7 @@ export class Archive {
       relations.push({
         id: attribute('Id') ?? '',
         type: posix.basename(attribute('Type') ?? ''),
-        part: posix.resolve('/', folder, target).slice(1),
+        part: posix.resolve('/', directory, target).slice(1),
       });
     };
     if (this.has(list)) this.read(list, { open });
@@ -137,7 +137,7 @@ export class Archive {
 
   private textOf(part: string): string {
     const key = keyOf(part);
-    const size = this.sizes.get(key) ?? refuseDamaged(`${shortened(part)} is missing`);
+    const size = this.sizes.get(key) ?? refuseDamaged(`${abbreviateName(part)} is missing`);
     if (!this.unpacked.has(key)) this.unpackedBytes += size;
     this.unpacked.add(key);
     if (this.unpackedBytes > UNPACKED_BYTES_MAX)
@@ -145,9 +145,9 @@ export class Archive {
     const [content = new Uint8Array(), twin] = this.unzip(
       ({ name, originalSize }) => keyOf(name) === key && originalSize <= size,
     );
-    if (twin !== undefined) refuseDamaged(`it has ${shortened(part)} twice`);
+    if (twin !== undefined) refuseDamaged(`it has ${abbreviateName(part)} twice`);
     const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
-    if (!isUtf8(utf8)) refuseDamaged(`${shortened(part)} is neither UTF-8 nor UTF-16`);
+    if (!isUtf8(utf8)) refuseDamaged(`${abbreviateName(part)} is neither UTF-8 nor UTF-16`);
     // XML 1.0, section 2.11, requires line endings to be normalized to LF, which saxen leaves to
     // its caller.
     return utf8.toString().replaceAll(/\r\n?/g, '\n');
@@ -158,7 +158,7 @@ export class Archive {
       return Object.values(this.libraries.unzipSync(this.bytes, { filter }));
     } catch (error) {
       // fflate trusts the sizes in an archive, so a damaged one can also cause a RangeError.
-      return refuseDamaged(shortened(messageOf(error)));
+      return refuseDamaged(abbreviateName(messageOf(error)));
     }
   }
 }

@@ -7,7 +7,7 @@ import {
   meaningOfCode,
   meaningOfId,
   numberText,
-  type Meaning,
+  type NumberFormatKind,
 } from './workbook-values.ts';
 
 /** A sentinel for a formula that has no stored result. No real cell can contain this text. */
@@ -28,7 +28,7 @@ export type CellReader = (cell: StoredCell) => string | null;
  * Decodes escapes such as _x000D_, with which .xlsx files store characters that XML cannot
  * represent.
  */
-export const unescaped = (text: string): string =>
+export const unescapeCellText = (text: string): string =>
   wellFormed(
     text.replaceAll(/_x([\da-fA-F]{4})_/g, (_, digits: string) =>
       String.fromCharCode(Number.parseInt(digits, 16)),
@@ -57,7 +57,7 @@ export class RichText {
   take(): string {
     const { joined } = this;
     this.joined = '';
-    return unescaped(joined);
+    return unescapeCellText(joined);
   }
 }
 
@@ -76,8 +76,8 @@ const readStrings = (archive: Archive, part: string): string[] => {
  * Returns, for each cell style, whether it displays a number as a plain number, a date, a time or a
  * duration.
  */
-const readStyles = (archive: Archive, part: string): Meaning[] => {
-  const defined = new Map<number, Meaning>();
+const readStyles = (archive: Archive, part: string): NumberFormatKind[] => {
+  const defined = new Map<number, NumberFormatKind>();
   const [inherited, ids]: [number[], number[]] = [[], []];
   let list = '';
   archive.read(part, {
@@ -85,7 +85,7 @@ const readStyles = (archive: Archive, part: string): Meaning[] => {
       if (['numFmts', 'cellStyleXfs', 'cellXfs', 'dxfs'].includes(name)) list = name;
       if (name !== 'numFmt' && name !== 'xf') return;
       const id = Number(attribute('numFmtId') ?? inherited[Number(attribute('xfId'))] ?? 0);
-      const code = unescaped(attribute('formatCode') ?? '');
+      const code = unescapeCellText(attribute('formatCode') ?? '');
       if (list === 'numFmts' && code !== '') defined.set(id, meaningOfCode(code));
       else if (list === 'cellStyleXfs') inherited.push(id);
       else if (list === 'cellXfs') ids.push(id);
@@ -103,12 +103,13 @@ interface Shared {
   readonly isFrom1904: boolean;
 }
 
-export const cellReader = (archive: Archive, shared: Shared): CellReader => {
+export const createCellReader = (archive: Archive, shared: Shared): CellReader => {
   const strings = shared.strings === undefined ? [] : readStrings(archive, shared.strings);
   const meanings = shared.styles === undefined ? [] : readStyles(archive, shared.styles);
   return ({ type, style, hasFormula, value, inline }) => {
     if (inline !== undefined && (type === 'inlineStr' || value === undefined)) return inline;
-    if (value !== undefined && (type === 'str' || type === 'inlineStr')) return unescaped(value);
+    if (value !== undefined && (type === 'str' || type === 'inlineStr'))
+      return unescapeCellText(value);
     if (value === undefined || value.trim() === '') return hasFormula ? NO_RESULT : '';
     if (type === 's') return strings[Number(value)] ?? null;
     if (type === 'b') return BOOLEANS.get(value.trim()) ?? wellFormed(value);

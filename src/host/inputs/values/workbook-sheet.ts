@@ -1,6 +1,6 @@
 /** Reads the rows of one .xlsx worksheet. Empty rows use no memory. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { countOf, isEmpty, quoted, type Row } from './rows.ts';
+import { countValues, isEmpty, quoteCell, type RawRow } from './rows.ts';
 import {
   isTrue,
   refuseDamaged,
@@ -9,7 +9,7 @@ import {
   type Visitor,
 } from './workbook-archive.ts';
 import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts';
-import { firstNot } from '../../../base/records/binary-search.ts';
+import { partitionPoint } from '../../../base/records/binary-search.ts';
 
 /** The maximum total number of cells, counting each row up to its last value. */
 const CELLS_MAX = 50_000_000;
@@ -20,7 +20,7 @@ interface CellPosition {
   readonly column: number;
 }
 
-interface SheetRow extends Row {
+interface SheetRow extends RawRow {
   readonly cells: string[];
   mergedFrom?: number;
 }
@@ -34,7 +34,7 @@ interface Layout {
 const positionOf = (address: string): CellPosition => {
   const [, letters = '', digits] =
     /^\$?([A-Z]{1,3})\$?(\d{1,9})$/.exec(address.toUpperCase()) ?? [];
-  if (digits === undefined) refuseDamaged(`${quoted(address)} is not the address of a cell`);
+  if (digits === undefined) refuseDamaged(`${quoteCell(address)} is not the address of a cell`);
   let column = 0;
   for (let at = 0; at < letters.length; at += 1) column = 26 * column + letters.charCodeAt(at) - 64;
   return { line: Number(digits), column: column - 1 };
@@ -110,8 +110,8 @@ export const hasValue = (archive: Archive, part: string, textOf: CellReader): bo
 };
 
 /** The index of the first row at or below `line`. */
-const indexFrom = (rows: readonly Row[], line: number): number =>
-  firstNot(rows.length, (at) => (rows[at] as Row).line < line);
+const indexFrom = (rows: readonly RawRow[], line: number): number =>
+  partitionPoint(rows.length, (at) => (rows[at] as RawRow).line < line);
 
 class Grid {
   private readonly byLine = new Map<number, SheetRow>();
@@ -135,7 +135,7 @@ class Grid {
    */
   rows(merged: readonly string[]): SheetRow[] {
     const rows = [...this.byLine.values()]
-      .filter((row) => countOf(row) > 0)
+      .filter((row) => countValues(row) > 0)
       .sort((a, b) => a.line - b.line);
     let covered = 0;
     for (const range of merged) {
@@ -155,7 +155,7 @@ class Grid {
         if (covered > CELLS_MAX) refuseDamaged('its merged cells overlap');
       }
     }
-    return rows.filter((row) => countOf(row) > 0);
+    return rows.filter((row) => countValues(row) > 0);
   }
 
   private set({ line, cells }: SheetRow, column: number, text: string): void {
@@ -168,7 +168,7 @@ class Grid {
 }
 
 /** Returns the non-empty rows, in order. */
-export const readRows = (archive: Archive, part: string, textOf: CellReader): Row[] => {
+export const readRows = (archive: Archive, part: string, textOf: CellReader): RawRow[] => {
   const grid = new Grid();
   const visitor = cellVisitor(textOf, (position, text) => grid.add(position, text));
   archive.read(part, visitor);

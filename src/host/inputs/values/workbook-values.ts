@@ -10,7 +10,7 @@
  * How a cell's number format interprets its value. A 'time' format has no year, and may represent a
  * duration.
  */
-export type Meaning = 'number' | 'date' | 'time' | 'duration';
+export type NumberFormatKind = 'number' | 'date' | 'time' | 'duration';
 
 const DIGITS_SHOWN = 15;
 const [SECOND_MS, HOUR_MS, DAY_MS] = [1000, 3_600_000, 86_400_000];
@@ -31,7 +31,7 @@ const ROUNDING_MS = 0.005;
 const DECIMAL = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
 
 /** The ID ranges of the built-in date and time formats (ECMA-376, part 1, 18.8.30). */
-const BUILT_IN: readonly (readonly [from: number, to: number, meaning: Meaning])[] = [
+const BUILT_IN: readonly (readonly [from: number, to: number, meaning: NumberFormatKind])[] = [
   [14, 17, 'date'],
   [18, 21, 'time'],
   [22, 22, 'date'],
@@ -51,7 +51,7 @@ const BUILT_IN: readonly (readonly [from: number, to: number, meaning: Meaning])
   [81, 81, 'date'],
 ];
 
-export const meaningOfId = (id: number): Meaning =>
+export const meaningOfId = (id: number): NumberFormatKind =>
   BUILT_IN.find(([from, to]) => from <= id && id <= to)?.[2] ?? 'number';
 
 /**
@@ -60,7 +60,7 @@ export const meaningOfId = (id: number): Meaning =>
  */
 const LITERAL = /"[^"]*"|[\\_*].|\[(?!(?:h+|m+|s+)\])[^[\]]*\]/g;
 
-const meaningOfSection = (section: string): Meaning => {
+const meaningOfSection = (section: string): NumberFormatKind => {
   const codes = section.replaceAll(/am\/pm|a\/p|(?<=[smhd]\]?)[.,]0+/g, '');
   // The format is numeric if it has a digit placeholder, a letter from a word such as "General", or
   // no date code at all.
@@ -69,7 +69,7 @@ const meaningOfSection = (section: string): Meaning => {
   return /[ye]|mmm/.test(codes) || !/[hs]/.test(codes) ? 'date' : 'time';
 };
 
-export const meaningOfCode = (code: string): Meaning =>
+export const meaningOfCode = (code: string): NumberFormatKind =>
   code
     .toLowerCase()
     .replaceAll(LITERAL, ' ')
@@ -99,7 +99,7 @@ const durationText = (ms: number): string => {
   return `${ms < 0 ? '-' : ''}${hours}${rest}`;
 };
 
-const daysText = (days: number, meaning: Meaning, isFrom1904: boolean): string => {
+const daysText = (days: number, meaning: NumberFormatKind, isFrom1904: boolean): string => {
   const ms = Math.sign(days) * wholeMs(Math.abs(days) * DAY_MS);
   const day = Math.floor(ms / DAY_MS);
   if (meaning === 'duration' || (meaning === 'time' && day <= LEAP_DAY)) return durationText(ms);
@@ -114,7 +114,11 @@ const daysText = (days: number, meaning: Meaning, isFrom1904: boolean): string =
  * Formats a numeric cell. Fractions are rounded to 15 digits, because a file stores 1.1 as
  * 1.1000000000000001. Integers keep all their digits.
  */
-export const numberText = (stored: string, meaning: Meaning, isFrom1904: boolean): string => {
+export const numberText = (
+  stored: string,
+  meaning: NumberFormatKind,
+  isFrom1904: boolean,
+): string => {
   const value = Number(stored);
   if (!DECIMAL.test(stored.trim()) || !Number.isFinite(value)) return stored;
   if (meaning !== 'number' && Math.abs(value) < DAYS_MAX)

@@ -1,9 +1,14 @@
 /** Opens an .xlsx file, finds the selected sheet, and returns its rows as text. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { shortened } from '../files/entry.ts';
-import { quoted, refuseLine, type Row } from './rows.ts';
+import { abbreviateName } from '../files/entry.ts';
+import { quoteCell, refuseLine, type RawRow } from './rows.ts';
 import { Archive, SAVE_AGAIN, isTrue, refuseDamaged } from './workbook-archive.ts';
-import { NO_RESULT, cellReader, unescaped, type CellReader } from './workbook-cells.ts';
+import {
+  NO_RESULT,
+  createCellReader,
+  unescapeCellText,
+  type CellReader,
+} from './workbook-cells.ts';
 import { hasValue, readRows } from './workbook-sheet.ts';
 
 const ZIP = Buffer.from('PK\u0003\u0004');
@@ -55,7 +60,7 @@ const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
       if (element === 'workbookPr') isFrom1904 ||= isTrue(attribute('date1904'));
       if (element !== 'sheet') return;
       const { type = '', part = '' } = byId.get(attribute('id') ?? '') ?? {};
-      sheets.push({ name: unescaped(attribute('name') ?? ''), type, part });
+      sheets.push({ name: unescapeCellText(attribute('name') ?? ''), type, part });
     },
   });
   if (sheets.length === 0) refuseUsage(`it is a ZIP archive without sheets: ${SAVE_AGAIN}`);
@@ -64,16 +69,16 @@ const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
       (part) => part !== undefined && archive.has(part),
     );
   const shared = { strings: partOf('sharedStrings'), styles: partOf('styles'), isFrom1904 };
-  return { archive, sheets, textOf: cellReader(archive, shared) };
+  return { archive, sheets, textOf: createCellReader(archive, shared) };
 };
 
 const namesOf = (sheets: readonly Sheet[]): string =>
-  shortened(sheets.map(({ name }) => quoted(name)).join(', '));
+  abbreviateName(sheets.map(({ name }) => quoteCell(name)).join(', '));
 
 const namedSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
   sheets.find(({ name }) => name === wanted) ??
   sheets.find((_, at) => String(at + 1) === wanted) ??
-  refuseUsage(`no sheet is called ${quoted(wanted)}; its sheets are ${namesOf(sheets)}`);
+  refuseUsage(`no sheet is called ${quoteCell(wanted)}; its sheets are ${namesOf(sheets)}`);
 
 const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
   const tables = sheets.filter(({ type }) => type === 'worksheet');
@@ -92,14 +97,15 @@ interface Choice {
 }
 
 /** Returns the non-empty rows of the selected sheet. */
-export const readSheet = async (bytes: Buffer, choice: Choice): Promise<Row[]> => {
+export const readSheet = async (bytes: Buffer, choice: Choice): Promise<RawRow[]> => {
   const workbook = await openWorkbook(bytes);
   const { archive, sheets, textOf } = workbook;
   const sheet = choice.sheet === undefined ? onlySheet(workbook) : namedSheet(sheets, choice.sheet);
   if (sheet === undefined) return [];
-  if (sheet.type === '') refuseDamaged(`its list of parts lacks the sheet ${quoted(sheet.name)}`);
+  if (sheet.type === '')
+    refuseDamaged(`its list of parts lacks the sheet ${quoteCell(sheet.name)}`);
   if (sheet.type !== 'worksheet')
-    refuseUsage(`the sheet ${quoted(sheet.name)} is a chart, a dialog or a macro, not a table`);
+    refuseUsage(`the sheet ${quoteCell(sheet.name)} is a chart, a dialog or a macro, not a table`);
   const rows = readRows(archive, sheet.part, textOf).filter(({ line }) => line >= choice.firstLine);
   for (const { line, cells, isHidden = false } of rows)
     if (cells.includes(NO_RESULT) && !(isHidden && choice.skipsHiddenRows))

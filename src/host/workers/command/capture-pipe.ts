@@ -68,7 +68,7 @@ export class CapturePipe {
   constructor(path: string) {
     this.reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     this.path = `/proc/${process.pid}/fd/${this.reader}`;
-    this.longReadBytes = LONG_READ_PART * this.capacity();
+    this.longReadBytes = LONG_READ_PART * this.measureCapacity();
     // With `onread` the stream has no buffer of its own, which would hide data from drain() after a
     // pause.
     const onread: OnReadOpts = {
@@ -90,7 +90,7 @@ export class CapturePipe {
    * Measures the capacity by filling the pipe, because Node has no API to query it. It is normally
    * 64 KiB, but only a page or two once the user has many pipes.
    */
-  private capacity(): number {
+  private measureCapacity(): number {
     return withFileSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK, (writer) => {
       writeSync(writer, READ_BUFFER);
       return readSync(this.reader, READ_BUFFER);
@@ -213,7 +213,7 @@ export class CapturePipe {
 
 /** Creates and opens `count` FIFOs, and unlinks them before returning. */
 export const createCapturePipes = (count: number): CapturePipe[] => {
-  const directory = makePrivateDirectory();
+  const directory = createPrivateDirectory();
   try {
     const paths = Array.from({ length: count }, (_, index) => join(directory, String(index)));
     execFileSync('mkfifo', ['-m', '600', ...paths], { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -227,7 +227,7 @@ export const createCapturePipes = (count: number): CapturePipe[] => {
  * Any local directory will do, because the names are removed at once and a pipe stores nothing on
  * disk.
  */
-const makePrivateDirectory = (): string => {
+const createPrivateDirectory = (): string => {
   let cause: unknown;
   for (const parent of [tmpdir(), '/dev/shm', '/tmp', '/var/tmp']) {
     try {

@@ -1,7 +1,7 @@
 /** Warns about a master's commands that use more memory than was reserved for them. */
 import type { Assignment } from '../../../base/ports/workers.ts';
 import { sizeText } from '../../../base/strings/words.ts';
-import type { RunEnd, RunOptions } from './run.ts';
+import type { CommandOutcome, RunOptions } from './run.ts';
 
 type Command = Pick<Assignment, 'item' | 'name' | 'reservedBytes'>;
 
@@ -31,7 +31,7 @@ export class MemoryWarnings {
   }
 
   /** Checks the peak memory measured at exit, which periodic sampling may have missed. */
-  noteEnd(command: Command, { usage, exceededMemory }: RunEnd): void {
+  noteEnd(command: Command, { usage, exceededMemory }: CommandOutcome): void {
     if (!exceededMemory) this.note(command, usage?.peakMemoryBytes ?? 0);
   }
 

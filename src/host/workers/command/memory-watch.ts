@@ -8,7 +8,7 @@
  *
  * Not guaranteed: noticing a peak that is over between two samples.
  */
-import { readOfProcess, threadsOf } from '../../process/process-tree.ts';
+import { readProcFile, threadsOf } from '../../process/process-tree.ts';
 
 /** The next sample is due when a set that grows at 4 GB a second would reach the limit. */
 const GROWTH_BYTES_PER_MS = 4_000_000;
@@ -26,25 +26,25 @@ const bytesIn = (text: string, lines: RegExp): number | null => {
 };
 
 /** Once the main thread has ended, only the files of the other threads describe the memory. */
-const readOfMemory = (pid: number, name: string): string => {
+const readMemoryFile = (pid: number, name: string): string => {
   const describesMemory = (text: string): boolean => /^(?:Vm)?RSS:/im.test(text);
-  const ofMain = readOfProcess(pid, name);
+  const ofMain = readProcFile(pid, name);
   if (describesMemory(ofMain)) return ofMain;
   for (const thread of threadsOf(pid)) {
-    const text = readOfProcess(pid, `task/${thread}/${name}`);
+    const text = readProcFile(pid, `task/${thread}/${name}`);
     if (describesMemory(text)) return text;
   }
   return '';
 };
 
 const residentBytes = (pid: number): number => {
-  const status = readOfMemory(pid, 'status');
+  const status = readMemoryFile(pid, 'status');
   return bytesIn(status, /^Rss(?:Anon|Shmem):\s+(\d+)/gm) ?? 0;
 };
 
 /** Divides each page among the processes that map it. The kernel walks all pages for this. */
 const proportionalBytes = (pid: number): number => {
-  const rollup = readOfMemory(pid, 'smaps_rollup');
+  const rollup = readMemoryFile(pid, 'smaps_rollup');
   // Linux reports Pss by page type only since 5.3.
   const bytes = bytesIn(rollup, /^Pss_(?:Anon|Shmem):\s+(\d+)/gm);
   return bytes ?? Math.min(residentBytes(pid), bytesIn(rollup, /^Pss:\s+(\d+)/gm) ?? Infinity);
@@ -92,7 +92,7 @@ export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
     timer = setTimeout(sample, options.fixedPauseMs ?? pauseMs).unref();
   };
   const sample = (): void => {
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     let largest = 0;
     for (const pids of sets()) {
       const { bytes, isCertain } = bytesOf(pids, limitBytes);
@@ -101,7 +101,7 @@ export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
     }
     wasAbove = largest > limitBytes;
     onSample?.(largest);
-    if (timer !== null) schedule(largest, performance.now() - beganMs);
+    if (timer !== null) schedule(largest, performance.now() - startedMs);
   };
   schedule(0, 0);
   return () => {

@@ -13,7 +13,7 @@ import { SCRIPT_EXTENSION } from './programs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Leaves out the `programs` themselves, the `named` paths, and the files that this process prints to. */
-export const besideScripts = async (
+export const listFilesBesideScripts = async (
   programs: ReadonlyMap<string, string>,
   named: readonly string[],
 ): Promise<Neighbour[]> => {
@@ -25,7 +25,7 @@ export const besideScripts = async (
   const found: Neighbour[] = [];
   for (const [directory, script] of new Map(scripts)) {
     const listed = await listEntries(bytesOfText(directory)).catch(onFailure([]));
-    const look = async (base: string): Promise<void> => {
+    const checkEntry = async (base: string): Promise<void> => {
       const [name, isSource] = [join(directory, base), SCRIPT_EXTENSION.test(base)];
       const isWanted = isSource || listed.length <= DIRECTORY_NAMES_MAX;
       if (!isWanted || /^[.#]|~$/.test(base) || isYours(base) || known.has(resolve(name))) return;
@@ -33,7 +33,7 @@ export const besideScripts = async (
       if (status?.isFile() === true && !streams.some((each) => isSameFile(each, status)))
         found.push({ name, script, isSource, modifiedMs: Number(status.mtimeMs) });
     };
-    await Promise.all(listed.map(({ bytes }) => look(textOfBytes(bytes))));
+    await Promise.all(listed.map(({ bytes }) => checkEntry(textOfBytes(bytes))));
   }
   return found;
 };

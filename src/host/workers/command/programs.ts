@@ -34,7 +34,7 @@ export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
 /** The first bytes, or ''. Reads in the thread pool, because a data file may be recalled from tape. */
-export const magicOf = async (path: string): Promise<string> => {
+export const readMagicBytes = async (path: string): Promise<string> => {
   const head = Buffer.alloc(ELF_MAGIC.length);
   try {
     const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
@@ -62,7 +62,7 @@ const programAt = async (
   if (file !== null && (isRun || !word.includes('/'))) return file;
   if (isElsewhere || cachedStatus(bytesOfText(word))?.isFile() !== true) return null;
   if (isScript || SCRIPT_EXTENSION.test(word)) return word;
-  const magic = await magicOf(word);
+  const magic = await readMagicBytes(word);
   return magic.startsWith('#!') || magic === ELF_MAGIC ? word : null;
 };
 

@@ -14,12 +14,12 @@ import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { below } from '../../../base/template/working-directory.ts';
 import { Child } from '../../process/child.ts';
-import type { Usage } from '../../../base/records/items/item.ts';
+import type { AttemptUsage } from '../../../base/records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { killMarked, signalGroup } from '../../process/process-group.ts';
 import {
-  endingOf,
+  decodeWaitStatus,
   signalName,
   type Starter,
   type StartEvents,
@@ -46,13 +46,13 @@ interface Command {
 }
 
 /** Parses KEY=NUMBER pairs. The master validates the keys when it receives the result. */
-const usageOf = (pairs: readonly string[]): Usage | undefined => {
-  const figures: Partial<Record<keyof Usage, number>> = {};
+const usageOf = (pairs: readonly string[]): AttemptUsage | undefined => {
+  const figures: Partial<Record<keyof AttemptUsage, number>> = {};
   for (const pair of pairs) {
     const at = pair.indexOf('=');
-    figures[pair.slice(0, at) as keyof Usage] = Number(pair.slice(at + 1));
+    figures[pair.slice(0, at) as keyof AttemptUsage] = Number(pair.slice(at + 1));
   }
-  return pairs.length === 0 ? undefined : (figures as Usage);
+  return pairs.length === 0 ? undefined : (figures as AttemptUsage);
 };
 
 export class PythonStarter implements Starter {
@@ -165,7 +165,11 @@ export class PythonStarter implements Starter {
     }
     this.commands.delete(number);
     if (kind === 'ended')
-      return command.events.ended(...endingOf(value), words[3] !== '0', usageOf(words.slice(4)));
+      return command.events.ended(
+        ...decodeWaitStatus(value),
+        words[3] !== '0',
+        usageOf(words.slice(4)),
+      );
     this.files.delete(command.request.argv[0] as string);
     this.fallback.start(command.request, command.events);
   }

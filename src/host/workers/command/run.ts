@@ -15,7 +15,7 @@
  * group (setsid) survives until the worker host (host-main.ts) exits.
  */
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
-import type { Usage } from '../../../base/records/items/item.ts';
+import type { AttemptUsage } from '../../../base/records/items/item.ts';
 import {
   STARTING_RUN,
   stepRun,
@@ -26,11 +26,11 @@ import {
 } from '../rules/run.ts';
 import { Descendants } from '../../process/descendants.ts';
 import { watchMemory } from './memory-watch.ts';
-import { groupLives, isChildless, signalBit, signalGroup } from '../../process/process-group.ts';
+import { isGroupAlive, isChildless, signalBit, signalGroup } from '../../process/process-group.ts';
 import { processState } from '../../process/process-table.ts';
 import { signalEach, treeOf } from '../../process/process-tree.ts';
 import { RunClock, type RunTimer } from './run-clock.ts';
-import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
+import { createWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
 import { TimeLimit } from './time-limit.ts';
@@ -69,13 +69,13 @@ const AFTER_FENCE_MS = 5_000;
 const SLOW_ANSWER_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
-export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
+export const WARNING_SIGNALS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
 /**
  * The maximum number of samples that `sampleIgnoredSignals` takes. By then, the command is assumed
  * to have set up its signal handling.
  */
 const SAMPLES_MAX = 8;
-const WARNING_BITS = WARNINGS.reduce((bits, signal) => bits | signalBit(signal), 0);
+const WARNING_BITS = WARNING_SIGNALS.reduce((bits, signal) => bits | signalBit(signal), 0);
 
 export interface RunOptions {
   readonly starter: Starter;
@@ -97,10 +97,10 @@ export interface RunOptions {
   readonly reserved?: { readonly bytes: number; readonly onAbove: (bytes: number) => void };
   readonly commands: CommandOptions;
   readonly onStart: (pid: number) => void;
-  readonly onEnd: (end: RunEnd) => void;
+  readonly onEnd: (end: CommandOutcome) => void;
 }
 
-export interface RunEnd {
+export interface CommandOutcome {
   readonly exitStatus: number | null;
   readonly signal: string | null;
   readonly timedOut: boolean;
@@ -118,7 +118,7 @@ export interface RunEnd {
   /** The running time of the leader. */
   readonly durationMs: number;
   /** Null if it is unknown, or would lack processes that the leader did not wait for. */
-  readonly usage: Usage | null;
+  readonly usage: AttemptUsage | null;
 }
 
 type Interruption = { readonly signal: string; readonly at: number };
@@ -134,7 +134,7 @@ export class CommandRun {
   private leader: { exitStatus: number | null; signal: string | null } | null = null;
   private startError: string | null = null;
   private durationMs = 0;
-  private usage: Usage | null = null;
+  private usage: AttemptUsage | null = null;
   /**
    * Set if processes other than the leader were signalled. The leader may not have reaped them, so
    * its usage figures may omit them.
@@ -166,7 +166,7 @@ export class CommandRun {
     const { directory } = options.request;
     if (directory === undefined) this.start();
     else
-      makeWorkingDirectory(directory).then(
+      createWorkingDirectory(directory).then(
         () => this.start(),
         (error: unknown) => this.failToStart(messageOf(error)),
       );
@@ -380,7 +380,7 @@ export class CommandRun {
 
   private hasMembers(): boolean {
     this.signal(0);
-    return this.pid !== null && !this.isGroupEmpty && groupLives(this.pid);
+    return this.pid !== null && !this.isGroupEmpty && isGroupAlive(this.pid);
   }
 
   private failToStart(reason: string): void {
@@ -469,7 +469,7 @@ export class CommandRun {
     this.descendants.resume();
     this.activeFence?.lift();
     this.stopMemoryWatch?.();
-    const end: RunEnd = {
+    const end: CommandOutcome = {
       exitStatus: this.leader?.exitStatus ?? null,
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),

@@ -8,7 +8,7 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { StartRequest } from './starter.ts';
 
 /** Rejects with a message for the user. */
-export const makeWorkingDirectory = async (directory: string): Promise<void> => {
+export const createWorkingDirectory = async (directory: string): Promise<void> => {
   try {
     await mkdir(bytesOfText(directory), { recursive: true });
   } catch (error) {
@@ -29,7 +29,7 @@ const FIRST_LINE_BYTES = 256;
  * If the program exists, ENOENT means that its interpreter or dynamic loader is missing. Returns
  * the explanation, or null.
  */
-const whatIsMissing = (file: string): string | null => {
+const explainMissingInterpreter = (file: string): string | null => {
   const head = unlessFailing(() => readHead(bytesOfText(file), FIRST_LINE_BYTES));
   if (head === null) return null;
   const text = textOfBytes(head);
@@ -45,5 +45,5 @@ export const whyNotStarted = ({ argv, common }: StartRequest, error: unknown): s
   const [program = ''] = argv;
   const errno = errnoOf(error);
   const file = errno === 'ENOENT' ? locateProgram(program, common['PATH']).file : null;
-  return `${program}: ${errno ?? 'unknown'} (${(file && whatIsMissing(file)) ?? messageOf(error)})`;
+  return `${program}: ${errno ?? 'unknown'} (${(file && explainMissingInterpreter(file)) ?? messageOf(error)})`;
 };

@@ -6,7 +6,7 @@
  * found as execvp finds it.
  */
 import { constants } from 'node:os';
-import type { Usage } from '../../../base/records/items/item.ts';
+import type { AttemptUsage } from '../../../base/records/items/item.ts';
 import { hasRawBytes } from '../../../base/strings/bytes.ts';
 import type { CapturePipe } from './capture-pipe.ts';
 
@@ -34,12 +34,17 @@ export interface StartEvents {
    * The leader has ended. `mayBeLeft` is false if its group is known to be empty. `usage` covers the
    * leader and the processes that it has waited for.
    */
-  ended(exitStatus: number | null, signal: string | null, mayBeLeft: boolean, usage?: Usage): void;
+  ended(
+    exitStatus: number | null,
+    signal: string | null,
+    mayBeLeft: boolean,
+    usage?: AttemptUsage,
+  ): void;
   /**
    * Called instead of `ended` if the process stays alive to run the next command. The output has
    * already been read.
    */
-  returned(exitStatus: number, usage: Usage): void;
+  returned(exitStatus: number, usage: AttemptUsage): void;
   /**
    * True once flockstep has started terminating the command. After that, the starter must not call
    * `returned`.
@@ -73,7 +78,7 @@ for (const [name, number] of Object.entries(constants.signals))
 export const signalName = (signal: number): string => SIGNALS.get(signal) ?? `SIG${signal}`;
 
 /** Splits a wait(2) status into exit status and signal. */
-export const endingOf = (status: number): [number | null, string | null] => {
+export const decodeWaitStatus = (status: number): [number | null, string | null] => {
   const signal = status & 0x7f;
   return signal === 0 ? [(status >> 8) & 0xff, null] : [null, signalName(signal)];
 };

@@ -15,7 +15,7 @@ import { signalGroup } from '../../process/process-group.ts';
 import { processState } from '../../process/process-table.ts';
 import { SPAWN_PROGRAM } from './thread-program.ts';
 import {
-  endingOf,
+  decodeWaitStatus,
   forSpawn,
   type Starter,
   type StartEvents,
@@ -105,7 +105,7 @@ class SpawnThread {
     this.commands.delete(reply.id);
     if (reply.kind === 'failed')
       return events.failed(Object.assign(new Error(reply.error.message), reply.error));
-    const [, unnamedSignal] = endingOf(command.waitStatus ?? 0);
+    const [, unnamedSignal] = decodeWaitStatus(command.waitStatus ?? 0);
     if (reply.exitStatus === 0 && unnamedSignal !== null) events.ended(null, unnamedSignal, true);
     else events.ended(reply.exitStatus, reply.signal, true);
   }

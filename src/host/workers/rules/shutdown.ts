@@ -10,14 +10,14 @@
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
-import { isToken, type Token } from '../../../base/records/ids.ts';
+import { isHex256, type Hex256 } from '../../../base/records/ids.ts';
 
 /**
  * The token that a worker must echo to acknowledge its stop. `seed` is fresh for each shutdown. The
  * hashed text must match the fixed test vectors in test/unit/vectors/golden.json.
  */
-export const shutdownToken = (seed: Token, worker: number): Token => {
-  check(isToken(seed), 'a shutdown seed is 64 lowercase hex characters');
+export const shutdownToken = (seed: Hex256, worker: number): Hex256 => {
+  check(isHex256(seed), 'a shutdown seed is 64 lowercase hex characters');
   check(Number.isSafeInteger(worker) && worker >= 1, 'workers are numbered from 1');
   return hash('sha256', `symcc-shutdown-v1\0${seed}\0${worker}`, 'hex');
 };
@@ -85,7 +85,7 @@ export const classifyAck = (state: ShutdownState, source: number, ack: Ack | nul
 };
 
 /** Sends STOP to the workers that are already idle. */
-export const beginShutdown = (
+export const startShutdown = (
   options: { seed: string; graceMs: number; workers: number; ready: ReadonlySet<number> },
   nowMs: number,
 ): ShutdownStep => {

@@ -19,7 +19,7 @@ type BatchJob = Queue['jobs'][number];
  * - `due`: as soon as the job can use it.
  * - `idle`: only when there is a backlog of items.
  */
-export type Return = 'due' | 'idle';
+export type RecallPolicy = 'due' | 'idle';
 
 /** A ticket that is valid, or that is revoked but may still be replaced. */
 export interface OpenTicket {
@@ -30,7 +30,7 @@ export interface OpenTicket {
   /** The batch job id. Null until the submitter or the batch job itself records it. */
   readonly id: string | null;
   readonly isVoid: boolean;
-  readonly returns: Return | null;
+  readonly returns: RecallPolicy | null;
 }
 
 export interface Tickets {
@@ -58,7 +58,7 @@ export interface Situation {
  * What the caller requests in addition to the `due` nodes. The total is always capped at
  * `Situation.nodes`.
  */
-export interface Demand {
+export interface NodeDemand {
   /**
    * The minimum number of batch jobs. Set only on a user's behalf, because it also replaces slots
    * that were permanently abandoned.
@@ -75,7 +75,7 @@ export interface Demand {
 }
 
 /** What one caller has done and seen so far. */
-export interface Progress {
+export interface ReconcileProgress {
   /** The tickets that this caller has created. */
   readonly own: ReadonlySet<number>;
   /** The tickets of `own` that the batch system has accepted. */
@@ -91,11 +91,11 @@ export const MISSING_MS = 6_000;
  * How long to wait for a terminating batch job, which may still be requeued. Slurm's KillWait is 30
  * s.
  */
-export const ENDING_MS = 40_000;
+export const TERMINATING_WAIT_MS = 40_000;
 
 export interface Voiding {
   readonly ticket: OpenTicket;
-  readonly returns: Return | null;
+  readonly returns: RecallPolicy | null;
 }
 
 export interface Review {
@@ -106,7 +106,8 @@ export interface Review {
 
 type QueueState = BatchJob['state'] | 'stuck' | 'missing';
 
-export const validOf = ({ open }: Tickets): OpenTicket[] => open.filter(({ isVoid }) => !isVoid);
+export const validTicketsOf = ({ open }: Tickets): OpenTicket[] =>
+  open.filter(({ isVoid }) => !isVoid);
 
 /** The batch jobs whose ids are not recorded in any ticket. */
 const unnamedIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => {
@@ -118,11 +119,11 @@ const unnamedIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => 
  * Matches a ticket whose submit request got no response with its batch job, if there is exactly one
  * candidate of each.
  */
-export const identified = (
+export const matchUnconfirmedTicket = (
   queue: readonly BatchJob[],
   tickets: Tickets,
 ): { readonly ticket: OpenTicket; readonly id: string } | null => {
-  const [ticket, ...otherTickets] = validOf(tickets).filter(({ id }) => id === null);
+  const [ticket, ...otherTickets] = validTicketsOf(tickets).filter(({ id }) => id === null);
   const [job, ...otherJobs] = unnamedIn(queue, tickets);
   const isAmbiguous = otherTickets.length + otherJobs.length > 0;
   return ticket === undefined || job === undefined || isAmbiguous ? null : { ticket, id: job.id };
@@ -133,7 +134,7 @@ const stateFinder = (
   tickets: Tickets,
 ): ((ticket: OpenTicket) => QueueState) => {
   const jobs = new Map(queue.map((job) => [job.id, job]));
-  const withoutId = validOf(tickets).filter(({ id }) => id === null);
+  const withoutId = validTicketsOf(tickets).filter(({ id }) => id === null);
   const unnamed = unnamedIn(queue, tickets).filter(({ state }) => state !== 'ending');
   const areAllQueued = unnamed.length >= withoutId.length;
   return ({ id }) => {
@@ -146,21 +147,23 @@ const stateFinder = (
 /**
  * A replacement ticket without an id may never have reached the queue, so its node is still `due`.
  */
-export const returnOf = ({ returns, replaces, id }: OpenTicket): Return | null =>
+export const recallPolicyOf = ({ returns, replaces, id }: OpenTicket): RecallPolicy | null =>
   returns ?? (replaces > 0 && id === null ? 'due' : null);
 
 /** The order in which surplus batch jobs are dropped, so that the least work is lost. */
 const SURPLUS_ORDER: readonly QueueState[] = ['missing', 'stuck', 'waiting', 'ending', 'running'];
 
-export const review = (
+export const reviewTickets = (
   { tickets, nodes, options, isPaused }: Situation,
   queue: readonly BatchJob[],
-  demand: Demand,
-  progress: Progress,
+  demand: NodeDemand,
+  progress: ReconcileProgress,
 ): Review => {
   const stateOf = stateFinder(queue, tickets);
   const rank = (ticket: OpenTicket): number => SURPLUS_ORDER.indexOf(stateOf(ticket));
-  const valid = validOf(tickets).toSorted((a, b) => rank(a) - rank(b) || b.number - a.number);
+  const valid = validTicketsOf(tickets).toSorted(
+    (a, b) => rank(a) - rank(b) || b.number - a.number,
+  );
   const surplus = valid.splice(0, Math.max(0, valid.length - nodes));
   const voidings: Voiding[] = surplus.map((ticket) => ({ ticket, returns: 'idle' }));
   const isUnsure = (ticket: OpenTicket): boolean => ['missing', 'ending'].includes(stateOf(ticket));
@@ -180,12 +183,12 @@ export const review = (
     // An exiting master checks only its own slot's ticket, which it may have submitted earlier
     // without getting a response.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
-    const isOwed = isInCharge && returnOf(ticket) !== null;
+    const isOwed = isInCharge && recallPolicyOf(ticket) !== null;
     const matters = isOwn ? ticket.id === null : isShort || isOwed;
     if (isPaused || !matters || !isUnsure(ticket)) continue;
-    const timeoutMs = state === 'ending' ? ENDING_MS : MISSING_MS;
+    const timeoutMs = state === 'ending' ? TERMINATING_WAIT_MS : MISSING_MS;
     if (progress.doubtedMs(ticket.number) < timeoutMs) doubts.push(ticket.number);
-    else voidings.push({ ticket, returns: returnOf(ticket) });
+    else voidings.push({ ticket, returns: recallPolicyOf(ticket) });
   }
   return { voidings, doubts };
 };
@@ -195,7 +198,7 @@ export const review = (
  * exit by themselves.
  */
 export const toCancel = (queue: readonly BatchJob[], tickets: Tickets): string[] => {
-  const areAllNamed = validOf(tickets).every(({ id }) => id !== null);
+  const areAllNamed = validTicketsOf(tickets).every(({ id }) => id !== null);
   const strays = tickets.mayHaveStrays && areAllNamed ? unnamedIn(queue, tickets) : [];
   return [...queue.filter(({ id }) => tickets.voidIds.has(id)), ...strays]
     .filter(({ state }) => state === 'waiting')
@@ -205,17 +208,17 @@ export const toCancel = (queue: readonly BatchJob[], tickets: Tickets): string[]
 /** The ticket that the next batch job replaces, 'new' for a new slot, or null if none is needed. */
 export const nextSubmission = (
   { tickets, nodes, isPaused }: Situation,
-  { atLeast = 0, recalls = 0, leaving }: Demand,
-  { own, accepted, recalled }: Progress,
+  { atLeast = 0, recalls = 0, leaving }: NodeDemand,
+  { own, accepted, recalled }: ReconcileProgress,
 ): OpenTicket | 'new' | null => {
-  const valid = validOf(tickets).map(({ number }) => number);
+  const valid = validTicketsOf(tickets).map(({ number }) => number);
   if (isPaused || valid.length >= nodes) return null;
   // Batch jobs that this caller submitted count even if they have already ended, so that they are
   // not replaced again.
   const isShort = new Set([...valid, ...accepted]).size < Math.min(nodes, atLeast);
   const isOurs = ({ number }: OpenTicket): boolean =>
     leaving === undefined || number === leaving || own.has(number);
-  const returning = (kind: Return): OpenTicket | undefined =>
+  const returning = (kind: RecallPolicy): OpenTicket | undefined =>
     tickets.open.find((ticket) => ticket.isVoid && ticket.returns === kind && isOurs(ticket));
   const idle = isShort || recalled < recalls ? returning('idle') : undefined;
   const mayGrow = recalled < recalls && tickets.slots < nodes;

@@ -23,19 +23,19 @@ export interface Start {
  * - `idle`: the master exited because it had nothing to do, or because the job was paused.
  * - `recalled`: a new batch job has replaced the idle one (only in submissions without tickets).
  */
-export type Mark = 'began' | 'worked' | 'idle' | 'recalled';
+export type AllocationMark = 'began' | 'worked' | 'idle' | 'recalled';
 
-export const markName = ({ slot, number }: Start, mark: Mark | 'json'): string =>
+export const markName = ({ slot, number }: Start, mark: AllocationMark | 'json'): string =>
   `${slot}.${number}.${mark}`;
 
-const startsWith = (names: readonly string[], mark: Mark): Start[] =>
+const startsWith = (names: readonly string[], mark: AllocationMark): Start[] =>
   names.flatMap((name) => {
     const [slot = '', number = '', kind] = name.split('.');
     return kind === mark ? [{ slot, number: Number(number) }] : [];
   });
 
 /** The starts that released their node as idle and have no successor. */
-export const givenBack = (names: readonly string[]): Start[] => {
+export const releasedStarts = (names: readonly string[]): Start[] => {
   const known = new Set(names);
   const isOpen = (start: Start): boolean =>
     !known.has(markName(start, 'recalled')) &&
@@ -43,7 +43,7 @@ export const givenBack = (names: readonly string[]): Start[] => {
   return startsWith(names, 'idle').filter(isOpen);
 };
 
-export interface History {
+export interface SlotHistory {
   readonly starts: number;
   /**
    * The number of starts that ended with work remaining. If this is N, the next start is the Nth
@@ -54,8 +54,8 @@ export interface History {
   readonly fruitless: number;
 }
 
-export const historyOf = (names: readonly string[], slot: string): History => {
-  const numbers = (mark: Mark): number[] =>
+export const historyOf = (names: readonly string[], slot: string): SlotHistory => {
+  const numbers = (mark: AllocationMark): number[] =>
     startsWith(names, mark).flatMap((start) => (start.slot === slot ? [start.number] : []));
   const starts = Math.max(0, ...numbers('began'));
   const idle = numbers('idle');
@@ -74,7 +74,7 @@ const FRUITLESS_MIN = 3;
  * `maxInterruptions` is 0, it may need any number.
  */
 export const whyNoStart = (
-  { interrupted, fruitless }: History,
+  { interrupted, fruitless }: SlotHistory,
   {
     replacementsMax,
     maxInterruptions,
@@ -94,7 +94,7 @@ export const whyNoStart = (
  * - `interrupted`: a new allocation could continue the work.
  * - `unfit`: a new allocation would fail in the same way, but the other nodes continue.
  */
-export type Ending = 'job-ended' | 'idle' | 'interrupted' | 'unfit';
+export type AllocationOutcome = 'job-ended' | 'idle' | 'interrupted' | 'unfit';
 
 interface Outcome {
   readonly exitCode: number;
@@ -104,7 +104,7 @@ interface Outcome {
 }
 
 /** Errors that might not recur in a new allocation, in addition to those with exit status 75. */
-const PASSING: ReadonlySet<string> = new Set([
+const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
   'E_WORKERS',
   'E_STORE',
   'E_SHUTDOWN',
@@ -116,13 +116,16 @@ const PASSING: ReadonlySet<string> = new Set([
  * other interruption means that the whole job was stopped, for example by `--plateau`, and a
  * replacement would undo that stop.
  */
-export const endingOf = ({ exitCode, error, rank }: Outcome, wasToLeave: boolean): Ending => {
+export const classifyAllocationEnd = (
+  { exitCode, error, rank }: Outcome,
+  wasAskedToLeave: boolean,
+): AllocationOutcome => {
   if (error === null || ['E_FAILURES', 'E_FINDING', 'E_EXPORT'].includes(error.code))
     return 'job-ended';
   if (error.code.startsWith('E_EARLIER_')) return 'job-ended';
   if (exitCode === 0) return 'idle';
-  if (error.code === 'E_INTERRUPTED' && !wasToLeave) return 'job-ended';
+  if (error.code === 'E_INTERRUPTED' && !wasAskedToLeave) return 'job-ended';
   if (error.code === 'E_NO_SPACE') return 'unfit';
-  if (exitCode === 75 || PASSING.has(error.code)) return 'interrupted';
+  if (exitCode === 75 || TRANSIENT_ERRORS.has(error.code)) return 'interrupted';
   return rank !== null && endsJob(error.code) ? 'job-ended' : 'unfit';
 };

@@ -12,9 +12,9 @@ import { textOrEmpty } from '../../../host/process/small-file.ts';
 export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
 
 /** These variables add debug messages to a command's output. */
-const DISTURBING = /^SGE_(DEBUG_LEVEL|ND)$/;
+const DEBUG_VARIABLES = /^SGE_(DEBUG_LEVEL|ND)$/;
 /** These describe a running job. With -V, a batch job that is submitted from it would inherit them. */
-const OF_JOB = new RegExp(
+const JOB_VARIABLES = new RegExp(
   `^(PE|PE_HOSTFILE|CUDA_VISIBLE_DEVICES|SGE_(BINDING|HGR_.*|CKPT_.*)|${LIMIT_VARIABLE})$`,
 );
 
@@ -24,16 +24,19 @@ export const jobIdIn = (environment: Environment): string | undefined =>
     ? undefined
     : /^[0-9]+$/.exec(environment['JOB_ID'] ?? '')?.[0];
 
-export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
+export const gridEngineEnvironment = (environment: Environment): NodeJS.ProcessEnv => {
   const isInJob = jobIdIn(environment) !== undefined;
-  return withoutVariables(environment, DISTURBING, ...(isInJob ? [OF_JOB] : []));
+  return withoutVariables(environment, DEBUG_VARIABLES, ...(isInJob ? [JOB_VARIABLES] : []));
 };
 
-export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
-  runProgram(command, { environment: cleaned(exactEnvironment()), timeoutMs });
+export const runGridEngineCommand = (
+  command: readonly string[],
+  timeoutMs?: number,
+): Promise<string[]> =>
+  runProgram(command, { environment: gridEngineEnvironment(exactEnvironment()), timeoutMs });
 
 /** What a failed command has printed. qdel and qalter give their reasons on standard output. */
-export const linesOf = (error: unknown): readonly string[] => {
+export const stdoutLinesOf = (error: unknown): readonly string[] => {
   ignoreFailure(error);
   return isFlockstepError(error) ? (error.details.lines ?? []) : [];
 };
@@ -68,7 +71,7 @@ export const namedIn = (xml: string, tag: string): Map<string, string> =>
 
 /** Throws if the XML is incomplete, because a truncated listing would look like a shorter queue. */
 export const qstat = async (words: readonly string[]): Promise<string> => {
-  const xml = (await ask(['qstat', '-xml', ...words])).join('\n');
+  const xml = (await runGridEngineCommand(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
   throw batchError(
     `qstat gave a partial list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`,
@@ -79,7 +82,7 @@ export const qstat = async (words: readonly string[]): Promise<string> => {
  * Parses a time as in sge_types(1): seconds, or h:m:s where any part may be empty. Null for
  * INFINITY.
  */
-export const secondsOf = (text = ''): number | null => {
+export const parseGridEngineTime = (text = ''): number | null => {
   if (!/^([0-9]+(\.[0-9]*)?|([0-9]*:){2,3}[0-9]*)$/.test(text)) return null;
   const [seconds = 0, minutes = 0, hours = 0, days = 0] = text.split(':').map(Number).reverse();
   return ((days * 24 + hours) * 60 + minutes) * 60 + seconds;
@@ -89,7 +92,7 @@ export const secondsOf = (text = ''): number | null => {
  * Parses a size as in sge_types(1): k, m, g and t are powers of 1000, and K, M, G and T are powers
  * of 1024.
  */
-export const bytesOf = (text = ''): number | null => {
+export const parseGridEngineSize = (text = ''): number | null => {
   const [, number, unit = ''] = /^([0-9]+(?:\.[0-9]*)?)([kmgt]?)$/i.exec(text) ?? [];
   if (number === undefined) return null;
   const power = unit === '' ? 0 : 1 + 'kmgt'.indexOf(unit.toLowerCase());
@@ -111,8 +114,8 @@ export interface Complex {
  * Lists the site's resources, as described in complex(5). Newer Grid Engine releases append extra
  * columns.
  */
-export const complexes = async (): Promise<Complex[]> =>
-  (await ask(['qconf', '-sc'])).flatMap((line) => {
+export const listComplexes = async (): Promise<Complex[]> =>
+  (await runGridEngineCommand(['qconf', '-sc'])).flatMap((line) => {
     const [name = '', shortcut = '', type = '', relation, requestable, consumable, fallback] = line
       .trim()
       .split(/\s+/);

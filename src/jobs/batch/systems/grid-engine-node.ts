@@ -6,11 +6,16 @@
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import type { AllocationRequest } from '../batch-system.ts';
-import { refuseOption, valuesOf, type Option, type NodeRequest } from '../native-options.ts';
 import {
-  ask,
-  bytesOf,
-  complexes,
+  refuseOption,
+  lastOptionValues,
+  type NativeOption,
+  type NodeRequest,
+} from '../native-options.ts';
+import {
+  runGridEngineCommand,
+  parseGridEngineSize,
+  listComplexes,
   elementsIn,
   namedIn,
   qstat,
@@ -18,7 +23,7 @@ import {
   type Complex,
 } from './grid-engine-commands.ts';
 import { defaultRequests, resourcesIn } from './grid-engine-options.ts';
-import { userNamed } from '../program.ts';
+import { lookUpUserName } from '../program.ts';
 
 const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
 const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;
@@ -50,9 +55,9 @@ interface QueueChoice {
 /** An allocation request, combined with the site's configuration and the user's options. */
 interface Wanted {
   readonly request: AllocationRequest;
-  readonly options: readonly Option[];
+  readonly options: readonly NativeOption[];
   /** The user's own files of default options. */
-  readonly defaults: readonly Option[];
+  readonly defaults: readonly NativeOption[];
   /**
    * The site's resources. Each `fallback` is the value that a batch job gets if the command line
    * does not set it.
@@ -74,19 +79,23 @@ const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T
     throw error;
   });
 
-export const namesOf = (option: '-spl' | '-sprjl'): Promise<string[]> =>
-  orNone(ask(['qconf', option]), /no .* defined/, []);
+export const listQconfNames = (option: '-spl' | '-sprjl'): Promise<string[]> =>
+  orNone(runGridEngineCommand(['qconf', option]), /no .* defined/, []);
 
 const ruleOf = async (environment: string): Promise<string> =>
-  /^allocation_rule\s+(\S+)/m.exec((await ask(['qconf', '-sp', environment])).join('\n'))?.[1] ??
-  '';
+  /^allocation_rule\s+(\S+)/m.exec(
+    (await runGridEngineCommand(['qconf', '-sp', environment])).join('\n'),
+  )?.[1] ?? '';
 
-const typedValue = (options: readonly Option[], complex: Complex): string | undefined => {
+const typedValue = (options: readonly NativeOption[], complex: Complex): string | undefined => {
   const resources = resourcesIn(options);
   return resources.get(complex.name) ?? resources.get(complex.shortcut);
 };
 
-const resourceOption = (name: string, value: string | number): Option => ['-l', `${name}=${value}`];
+const resourceOption = (name: string, value: string | number): NativeOption => [
+  '-l',
+  `${name}=${value}`,
+];
 
 const isGpu = ({ name, type, per }: Complex): boolean =>
   GPU.test(name) && per !== null && /^(INT|DOUBLE|RSMAP)$/.test(type);
@@ -135,7 +144,7 @@ const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instan
   const needsGpu = wanted.gpus > 0 && typedGpu(wanted) === undefined;
   return instances.filter(
     (each) =>
-      (bytesOf(each.resources.get('mem_total')) ?? Infinity) >= memoryBytes &&
+      (parseGridEngineSize(each.resources.get('mem_total')) ?? Infinity) >= memoryBytes &&
       (!needsGpu || gpus.some((gpu) => offers(gpu, each))),
   );
 };
@@ -167,7 +176,7 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
 
 /** The first parallel environment that keeps all slots on one host, and has enough of them. */
 const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
-  const names = await namesOf('-spl');
+  const names = await listQconfNames('-spl');
   const usual = names.filter((name) => USUAL_ENVIRONMENT.test(name));
   for (const environment of new Set([...usual, ...names])) {
     if ((await ruleOf(environment)) !== '$pe_slots') continue;
@@ -219,7 +228,7 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
   const exclusive = wanted.site.find(
     (each) => each.isExclusive && instances.every((instance) => offers(each, instance)),
   );
-  const options: Option[] = [['-pe', environment, isFixed ? `${min}` : `${min}-${max}`]];
+  const options: NativeOption[] = [['-pe', environment, isFixed ? `${min}` : `${min}-${max}`]];
   if (exclusive !== undefined && typedValue(wanted.options, exclusive) === undefined)
     options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
@@ -230,7 +239,7 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
 
 const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   const { request, options, slots } = wanted;
-  const typed = valuesOf(options, '-pe');
+  const typed = lastOptionValues(options, '-pe');
   const instances = await plainInstances(typed === undefined ? wanted : { ...wanted, slots: 1 });
   if (typed !== undefined) return typedSlots(wanted, typed);
   const isWholeNode = (request.cpus ?? request.gpus) === undefined;
@@ -252,7 +261,7 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   };
 };
 
-const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
+const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] => {
   const { gpus, site } = wanted;
   if (gpus === 0) return [];
   const typed = typedGpu(wanted);
@@ -282,7 +291,9 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
 const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => {
   const { least, cpus = request.gpus, wantedMemoryBytes = least.memoryBytes } = request;
   const atOnce = cpus === undefined ? Math.floor(min / Math.max(1, least.cpus)) : 0;
-  const totals = instances.map(({ resources }) => bytesOf(resources.get('mem_total')) ?? Infinity);
+  const totals = instances.map(
+    ({ resources }) => parseGridEngineSize(resources.get('mem_total')) ?? Infinity,
+  );
   const wanted = Math.max(wantedMemoryBytes, atOnce * least.memoryBytes);
   return Math.max(least.memoryBytes, Math.min(wanted, HOST_SHARE_MAX * Math.min(...totals)));
 };
@@ -291,9 +302,9 @@ const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => 
  * Raises each consumable memory resource to the amount needed. If the site has none, requests a
  * host with enough total memory instead.
  */
-const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
+const memoryOptions = (wanted: Wanted, slots: Slots): NativeOption[] => {
   const { memoryBytes } = wanted.request.least;
-  const option = (name: string, bytes: number): Option =>
+  const option = (name: string, bytes: number): NativeOption =>
     resourceOption(name, `${Math.ceil(bytes / MIB)}M`);
   const counted = wanted.site.filter(
     (each) =>
@@ -304,7 +315,7 @@ const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
   return counted.flatMap((each) => {
     const shares = each.per === 'job' ? 1 : slots.min;
     const typed = typedValue(wanted.options, each);
-    const given = (bytesOf(typed ?? each.fallback) ?? Infinity) * shares;
+    const given = (parseGridEngineSize(typed ?? each.fallback) ?? Infinity) * shares;
     const isLimit = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
     const forNode = isLimit ? ADDRESS_SPACE_BYTES_MIN : 0;
     const bytes = Math.max(forNode, memoryToAsk(wanted, slots));
@@ -321,8 +332,8 @@ const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
 const wholeMemoryOptions = (
   wanted: Wanted,
   { isWhole, instances }: Slots,
-  asked: readonly Option[],
-): Option[] => {
+  asked: readonly NativeOption[],
+): NativeOption[] => {
   const options = [...wanted.defaults, ...wanted.options];
   const isTyped = wanted.site.some(
     (each) => MEMORY.test(each.name) && typedValue(options, each) !== undefined,
@@ -330,12 +341,12 @@ const wholeMemoryOptions = (
   // A host that is down reports no memory.
   const known = instances.filter(({ resources }) => resources.has('mem_total'));
   if (isWhole !== true || isTyped || known.length === 0) return [];
-  return wanted.site.flatMap(({ name, per, fallback }): Option[] => {
+  return wanted.site.flatMap(({ name, per, fallback }): NativeOption[] => {
     if (!MEMORY_LIMIT.test(name) || per === null) return [];
-    const given = bytesOf(resourcesIn(asked).get(name) ?? fallback) ?? Infinity;
+    const given = parseGridEngineSize(resourcesIn(asked).get(name) ?? fallback) ?? Infinity;
     const shares = known.map(
       ({ resources, slots }) =>
-        (bytesOf(resources.get('mem_total')) ?? 0) / (per === 'slot' ? slots : 1),
+        (parseGridEngineSize(resources.get('mem_total')) ?? 0) / (per === 'slot' ? slots : 1),
     );
     const mebibytes = Math.floor((HOST_SHARE_MAX * Math.min(...shares)) / MIB);
     return given > 0 && given < mebibytes * MIB ? [resourceOption(name, `${mebibytes}M`)] : [];
@@ -345,7 +356,7 @@ const wholeMemoryOptions = (
 /** `options` are the user's hard requests, which are left as they are. Throws E_USAGE if nothing fits. */
 export const nodeRequest = async (
   request: AllocationRequest,
-  options: readonly Option[],
+  options: readonly NativeOption[],
 ): Promise<NodeRequest> => {
   const { cpus, gpus, least } = request;
   const defaults = defaultRequests(options);
@@ -357,14 +368,14 @@ export const nodeRequest = async (
     request,
     options,
     defaults: defaults.user,
-    site: (await complexes()).filter(({ isRequestable }) => isRequestable).map(withDefault),
-    user: await userNamed(process.getuid?.() ?? 0),
+    site: (await listComplexes()).filter(({ isRequestable }) => isRequestable).map(withDefault),
+    user: await lookUpUserName(process.getuid?.() ?? 0),
     slots: cpus ?? Math.max(1, gpus ?? 0, least.cpus),
     gpus: gpus ?? least.gpus,
   };
   const slots = await slotsOf(wanted);
   // Without a reservation, smaller jobs can take each slot that becomes free.
-  const reservation: Option[] = slots.min > 1 ? [['-R', 'y']] : [];
+  const reservation: NativeOption[] = slots.min > 1 ? [['-R', 'y']] : [];
   const common = [...slots.options, ...reservation, ...gpuOptions(wanted, slots)];
   const needed = memoryOptions(wanted, slots);
   const raised = wholeMemoryOptions(wanted, slots, needed);

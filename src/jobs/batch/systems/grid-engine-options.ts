@@ -2,7 +2,13 @@
  * Parses and validates Grid Engine's qsub(1) options, both from the user and from a stored
  * submission.
  */
-import { grouped, refuseOption, valuesOf, type Option, groupedFor } from '../native-options.ts';
+import {
+  groupOptions,
+  refuseOption,
+  lastOptionValues,
+  type NativeOption,
+  parseNativeOptions,
+} from '../native-options.ts';
 import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
@@ -12,15 +18,15 @@ const WITH_SEVERAL_VALUES = /^-(binding|adds|mods|clears)$/;
  * Unsupported options: they create an array job, make qsub block or queue nothing, or replace the
  * script.
  */
-const UNFIT = /-(t|tc|verify|help|@|C|S|(sync|now|b)\s+[yYtT1]\w*|w\s+[vp])/;
+const UNSUPPORTED = /-(t|tc|verify|help|@|C|S|(sync|now|b)\s+[yYtT1]\w*|w\s+[vp])/;
 /** Options that are unsupported in a defaults file, because only -clear can override them. */
-const UNFIT_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
+const UNSUPPORTED_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
 
 /**
  * Checks the number of values. With too many or too few, qsub would mistake another argument for
  * the script.
  */
-const checkValues = ([name, ...values]: Option): void => {
+const checkValues = ([name, ...values]: NativeOption): void => {
   const wanted = WITHOUT_VALUE.test(name) ? 0 : name === '-pe' ? 2 : 1;
   if (values.length < wanted)
     refuseOption(
@@ -31,26 +37,26 @@ const checkValues = ([name, ...values]: Option): void => {
 };
 
 /** Throws E_USAGE. */
-export const typedOptions = (texts: readonly string[]): Option[] => {
-  const options = groupedFor("Grid Engine's qsub", texts);
+export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[] => {
+  const options = parseNativeOptions("Grid Engine's qsub", texts);
   for (const option of options) {
     checkValues(option);
-    if (new RegExp(`^${UNFIT.source}( |$)`).test(option.join(' ')))
+    if (new RegExp(`^${UNSUPPORTED.source}( |$)`).test(option.join(' ')))
       refuseOption(
         `${option.join(' ')} is not supported: submit queues its own script once for each of --nodes, and returns`,
       );
   }
-  const unfit = defaultOption('sge_request', UNFIT_DEFAULT);
-  if (unfit !== null && valuesOf(options, '-clear') === undefined)
+  const unsupported = defaultOption('sge_request', UNSUPPORTED_DEFAULT);
+  if (unsupported !== null && lastOptionValues(options, '-clear') === undefined)
     refuseOption(
-      `${unfit.option} in ${unfit.path} cannot be used with submit: ` +
+      `${unsupported.option} in ${unsupported.path} cannot be used with submit: ` +
         'remove it, or drop all defaults with --batch-option=-clear',
     );
   return options;
 };
 
 /** Removes -soft and the soft requests that follow it. */
-export const hardOptions = (options: readonly Option[]): Option[] => {
+export const hardOptions = (options: readonly NativeOption[]): NativeOption[] => {
   let isSoft = false;
   return options.filter(([name]) => {
     if (name === '-soft' || name === '-hard') isSoft = name === '-soft';
@@ -62,17 +68,19 @@ export const hardOptions = (options: readonly Option[]): Option[] => {
  * The hard requests that qsub adds to the user's options from the sge_request(5) files. Later ones
  * take precedence.
  */
-export const defaultRequests = (typed: readonly Option[]): { site: Option[]; user: Option[] } => {
-  const files = valuesOf(typed, '-clear') === undefined ? defaultFiles('sge_request') : [];
+export const defaultRequests = (
+  typed: readonly NativeOption[],
+): { site: NativeOption[]; user: NativeOption[] } => {
+  const files = lastOptionValues(typed, '-clear') === undefined ? defaultFiles('sge_request') : [];
   const [site = [], ...ofUser] = files.map(({ text }) =>
-    hardOptions(grouped(['-hard', ...(text.match(/[^\s"']+/g) ?? [])])),
+    hardOptions(groupOptions(['-hard', ...(text.match(/[^\s"']+/g) ?? [])])),
   );
   const user = ofUser.flat();
-  return { site: valuesOf(user, '-clear') === undefined ? site : [], user };
+  return { site: lastOptionValues(user, '-clear') === undefined ? site : [], user };
 };
 
 /** The values of -l, by the name or shortcut that was typed. */
-export const resourcesIn = (options: readonly Option[]): Map<string, string> =>
+export const resourcesIn = (options: readonly NativeOption[]): Map<string, string> =>
   new Map(
     options
       .flatMap(([name, list = '']) => (name === '-l' ? list.split(/[, ]+/) : []))

@@ -5,16 +5,16 @@
 import type { Environment } from '../../../base/records/environment.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { EnclosingJob } from '../batch-system.ts';
-import { askBlocking } from '../program.ts';
+import { runProgramSync } from '../program.ts';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  cleaned,
+  gridEngineEnvironment,
   elementsIn,
   jobIdIn,
   LIMIT_VARIABLE,
   namedIn,
-  secondsOf,
+  parseGridEngineTime,
   textIn,
 } from './grid-engine-commands.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
@@ -45,7 +45,7 @@ export const isKillAnnounced = (environment: Environment): boolean =>
  * The time since the job's config file was written, or 0 if unknown. Time limits start at that
  * point, so they include the site's prolog.
  */
-const sinceJobBeganMs = (environment: Environment): number => {
+const sinceJobStartMs = (environment: Environment): number => {
   const config = unlessFailing(() => statSync(spoolPath(environment, 'config')));
   return config === null ? 0 : Math.max(0, Date.now() - config.mtimeMs);
 };
@@ -71,9 +71,14 @@ const limitSeconds = (environment: Environment): number | null => {
   if (id === undefined || queue === undefined || spool === undefined) return null;
   const host = jobSetting(environment, 'host') ?? environment['HOSTNAME'] ?? '*';
   const words = ['-xml', '-r', '-F', 'h_rt,s_rt', '-q', `${queue}@${host}`, '-s', 'rs', '-u', '*'];
-  const answered = limitsIn(askBlocking(['qstat', ...words], cleaned(environment)).join('\n'), id);
+  const answered = limitsIn(
+    runProgramSync(['qstat', ...words], gridEngineEnvironment(environment)).join('\n'),
+    id,
+  );
   const texts = answered.length > 0 ? answered : [environment[LIMIT_VARIABLE]];
-  const limits = texts.map(secondsOf).filter((each): each is number => each !== null && each > 0);
+  const limits = texts
+    .map(parseGridEngineTime)
+    .filter((each): each is number => each !== null && each > 0);
   return limits.length === 0 ? null : Math.min(...limits);
 };
 
@@ -81,14 +86,14 @@ const limitSeconds = (environment: Environment): number | null => {
 const timeLeftMs = (environment: Environment, elapsedMs = (): number => 0): number | null => {
   const seconds = limitSeconds(environment);
   if (seconds === null) return null;
-  return 1000 * seconds - Math.max(elapsedMs(), sinceJobBeganMs(environment));
+  return 1000 * seconds - Math.max(elapsedMs(), sinceJobStartMs(environment));
 };
 
 /** sge_execd counts whole seconds, and may start its timer just before writing the job's files. */
 const LIMIT_TOLERANCE_MS = 2_000;
 
 /** Whether the signal just received was caused by a time limit rather than by qdel. */
-export const isTimeUp = (environment: Environment): boolean =>
+export const isGridEngineTimeUp = (environment: Environment): boolean =>
   isPastSoftLimit(environment) ||
   (isKillAnnounced(environment) && (timeLeftMs(environment) ?? Infinity) < LIMIT_TOLERANCE_MS);
 
@@ -98,5 +103,5 @@ export const gridEngineJob: EnclosingJob<'Grid Engine'> = {
   submitProgram: 'qsub',
   timeLeftMs: (environment, { elapsedMs }) => timeLeftMs(environment, () => elapsedMs('JOB_ID')),
   warnsByUsr1: isPastSoftLimit,
-  isTimeUp,
+  isTimeUp: isGridEngineTimeUp,
 };

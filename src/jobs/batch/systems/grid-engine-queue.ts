@@ -1,23 +1,23 @@
 /** Reads Grid Engine's queue, and detects batch jobs that can never start. */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJob, type BatchJobs, type Wait } from '../batch-system.ts';
+import { SUSPENDED, type BatchJob, type BatchJobs, type QueueWait } from '../batch-system.ts';
 import {
-  ask,
-  complexes,
+  runGridEngineCommand,
+  listComplexes,
   elementsIn,
-  linesOf,
+  stdoutLinesOf,
   namedIn,
   qstat,
   requireUnfilteredQstat,
   textIn,
 } from './grid-engine-commands.ts';
-import { userNamed, reasonText } from '../program.ts';
+import { lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
 /** A name must begin with a letter or an underscore (sge_types(1)). `plainName` undoes this. */
 export const nativeName = (name: string): string => name.replace(/^(?=_*[0-9.-])/, '_');
 const plainName = (name: string): string => name.replace(/^_(?=_*[0-9.-])/, '');
 
-export interface Listed {
+export interface QstatEntry {
   readonly id: string;
   readonly name: string;
   /** The letters of qstat(1), such as `hqw` or `dr`. */
@@ -26,9 +26,11 @@ export interface Listed {
 }
 
 /** Lists the user's batch jobs. -u and -s are passed explicitly to override any default options. */
-export const listed = async ({ user }: Pick<BatchJobs, 'user'>): Promise<Listed[]> => {
+export const listGridEngineJobs = async ({
+  user,
+}: Pick<BatchJobs, 'user'>): Promise<QstatEntry[]> => {
   requireUnfilteredQstat();
-  const list = await qstat(['-r', '-s', 'prs', '-u', await userNamed(user)]);
+  const list = await qstat(['-r', '-s', 'prs', '-u', await lookUpUserName(user)]);
   const jobs = elementsIn(list, 'job_list').map((xml) => ({
     id: textIn(xml, 'JB_job_number'),
     name: plainName(textIn(xml, 'JB_name')),
@@ -39,17 +41,17 @@ export const listed = async ({ user }: Pick<BatchJobs, 'user'>): Promise<Listed[
   return [...new Map(jobs.map((job) => [job.id, job])).values()];
 };
 
-export const stateOf = ({ letters }: Listed): BatchJob['state'] =>
+export const gridEngineStateOf = ({ letters }: QstatEntry): BatchJob['state'] =>
   letters.includes('d') ? 'ending' : /[qw]/.test(letters) ? 'waiting' : 'running';
 
-const inError = async (id: string): Promise<Wait> => {
-  const lines = await ask(['qstat', '-j', id]).catch(onFailure([]));
+const inError = async (id: string): Promise<QueueWait> => {
+  const lines = await runGridEngineCommand(['qstat', '-j', id]).catch(onFailure([]));
   const [, cause] =
     /^error reason\s+\d+:\s+(?:[\d/-]+ [\d:.]+ \[[\d:]+\]: )?(?:error: )?(.*)$/m.exec(
       lines.join('\n'),
     ) ?? [];
   return {
-    reason: reasonText(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
+    reason: sanitizeQueueReason(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
     isStuck: true,
     remedy: 'Fix the cause, and submit again or clear the error with `qmod -cj`.',
   };
@@ -63,11 +65,11 @@ const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket
  * cluster with all queues enabled. It has no load values, so it rejects every job that requests
  * one, such as mem_free. Such jobs are never reported as stuck.
  */
-const verified = async ({ id, xml }: Listed): Promise<Wait> => {
+const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> => {
   const unknown = { reason: 'waiting for the scheduler', isStuck: false };
-  const lines = await ask(['qalter', '-w', 'v', id]).catch(linesOf);
+  const lines = await runGridEngineCommand(['qalter', '-w', 'v', id]).catch(stdoutLinesOf);
   if (!lines.some((line) => line.includes('no suitable queues'))) return unknown;
-  const site = await complexes().catch(onFailure([]));
+  const site = await listComplexes().catch(onFailure([]));
   const isKnown = (name: string): boolean =>
     STATIC.test(name) ||
     (!/^(mem|virtual|swap)_free$/.test(name) &&
@@ -77,7 +79,7 @@ const verified = async ({ id, xml }: Listed): Promise<Wait> => {
     .map((line) => /^Job \d+ (?:\(.*?\) )?(.*)$/.exec(line)?.[1])
     .findLast(Boolean);
   return {
-    reason: reasonText(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
+    reason: sanitizeQueueReason(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
     isStuck: true,
     remedy:
       'Submit again with another --partition, or with less --time, --cpus or --gpus. ' +
@@ -90,36 +92,46 @@ const verified = async ({ id, xml }: Listed): Promise<Wait> => {
  * blocks a parallel job.
  */
 export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean> => {
-  const job = (await listed(jobs)).find((each) => each.id === id);
-  return job !== undefined && stateOf(job) === 'waiting' && (await verified(job)).isStuck;
+  const job = (await listGridEngineJobs(jobs)).find((each) => each.id === id);
+  return (
+    job !== undefined &&
+    gridEngineStateOf(job) === 'waiting' &&
+    (await verifySchedulable(job)).isStuck
+  );
 };
 
 /** A hold caused by a dependency is released automatically, so it needs no remedy. */
-const held = ({ xml }: Listed): Wait => ({
+const held = ({ xml }: QstatEntry): QueueWait => ({
   reason: 'held',
   isStuck: false,
   ...(xml.includes('<predecessor_jobs') ? {} : { remedy: 'Release them with qrls.' }),
 });
 
 /** A cache key for a job's resource request, so that identical requests are verified only once. */
-const requestOf = ({ xml }: Listed): string =>
+const requestOf = ({ xml }: QstatEntry): string =>
   JSON.stringify(['hard_request', 'requested_pe'].map((tag) => [...namedIn(xml, tag)])) +
   elementsIn(xml, 'hard_req_queue').join();
 
-export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
-  const verdicts = new Map<string, Wait>();
-  const whyWaiting = async (job: Listed): Promise<Wait> => {
-    const isSuspended = stateOf(job) === 'running' && /[sST]/.test(job.letters);
-    if (stateOf(job) !== 'waiting') return { reason: isSuspended ? SUSPENDED : '', isStuck: false };
+export const readGridEngineQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+  const waits = new Map<string, QueueWait>();
+  const whyWaiting = async (job: QstatEntry): Promise<QueueWait> => {
+    const isSuspended = gridEngineStateOf(job) === 'running' && /[sST]/.test(job.letters);
+    if (gridEngineStateOf(job) !== 'waiting')
+      return { reason: isSuspended ? SUSPENDED : '', isStuck: false };
     const isInError = job.letters.includes('E');
     if (!isInError && job.letters.includes('h')) return held(job);
     const key = isInError ? 'error' : requestOf(job);
-    const verdict = verdicts.get(key) ?? (await (isInError ? inError(job.id) : verified(job)));
-    verdicts.set(key, verdict);
-    return verdict;
+    const wait = waits.get(key) ?? (await (isInError ? inError(job.id) : verifySchedulable(job)));
+    waits.set(key, wait);
+    return wait;
   };
   const found: BatchJob[] = [];
-  for (const job of (await listed(jobs)).filter(({ name }) => name === jobs.name))
-    found.push({ id: job.id, state: stateOf(job), ...(await whyWaiting(job)), startsAt: '' });
+  for (const job of (await listGridEngineJobs(jobs)).filter(({ name }) => name === jobs.name))
+    found.push({
+      id: job.id,
+      state: gridEngineStateOf(job),
+      ...(await whyWaiting(job)),
+      startsAt: '',
+    });
   return found;
 };

@@ -9,29 +9,34 @@ import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type { BatchJobs, BatchSystem, Requeue, SubmitOptions } from '../batch-system.ts';
+import type { BatchJobs, BatchSystem, Requeue, BatchSubmitOptions } from '../batch-system.ts';
 import { batchError, REQUEST_TIMEOUT_MS, runSubmit } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import {
-  ask,
+  runGridEngineCommand,
   jobIdIn,
   LIMIT_VARIABLE,
-  linesOf,
+  stdoutLinesOf,
   requireUnfilteredQstat,
-  secondsOf,
-  cleaned,
+  parseGridEngineTime,
+  gridEngineEnvironment,
 } from './grid-engine-commands.ts';
-import { namesOf, nodeRequest } from './grid-engine-node.ts';
-import { grouped, valuesOf, type Option } from '../native-options.ts';
-import { hardOptions, resourcesIn, typedOptions } from './grid-engine-options.ts';
-import { isKillAnnounced, isTimeUp, jobSetting, gridEngineJob } from './grid-engine-own-job.ts';
+import { listQconfNames, nodeRequest } from './grid-engine-node.ts';
+import { groupOptions, lastOptionValues, type NativeOption } from '../native-options.ts';
+import { hardOptions, resourcesIn, parseGridEngineOptions } from './grid-engine-options.ts';
+import {
+  isKillAnnounced,
+  isGridEngineTimeUp,
+  jobSetting,
+  gridEngineJob,
+} from './grid-engine-own-job.ts';
 import {
   fitsNoQueue,
-  listed,
+  listGridEngineJobs,
   nativeName,
-  queue,
-  stateOf,
-  type Listed,
+  readGridEngineQueue,
+  gridEngineStateOf,
+  type QstatEntry,
 } from './grid-engine-queue.ts';
 
 /** sge_shepherd(8) puts a job that ends with this status back into the queue. */
@@ -42,7 +47,7 @@ const REQUEUE_STATUS = 99;
  * does. The script opens its own log, because if Grid Engine fails to open a log, the job stays in
  * the queue forever in state Eqw.
  */
-const FIXED: readonly Option[] = [
+const FIXED: readonly NativeOption[] = [
   ['-S', '/bin/bash'],
   ['-C', ''],
   ['-b', 'n'],
@@ -59,37 +64,41 @@ const FIXED: readonly Option[] = [
  * -A only labels the accounting record. Fair share and access depend on the project, so also pass
  * -P if a project of that name exists.
  */
-const accountOptions = async (account: string | undefined): Promise<Option[]> => {
+const accountOptions = async (account: string | undefined): Promise<NativeOption[]> => {
   if (account === undefined) return [];
-  const isProject = (await namesOf('-sprjl')).includes(account);
+  const isProject = (await listQconfNames('-sprjl')).includes(account);
   return (isProject ? ['-A', '-P'] : ['-A']).map((name) => [name, account]);
 };
 
-const timeOptions = (timeMs: number | undefined, hard: readonly Option[]): Option[] => {
+const timeOptions = (timeMs: number | undefined, hard: readonly NativeOption[]): NativeOption[] => {
   const typed = resourcesIn(hard);
   const seconds = timeMs === undefined || typed.has('h_rt') ? null : Math.ceil(timeMs / 1000);
-  const limits = [seconds, secondsOf(typed.get('h_rt')), secondsOf(typed.get('s_rt'))];
+  const limits = [
+    seconds,
+    parseGridEngineTime(typed.get('h_rt')),
+    parseGridEngineTime(typed.get('s_rt')),
+  ];
   const limit = Math.min(...limits.map((each) => each ?? Infinity));
-  const options: Option[] = seconds === null ? [] : [['-l', `h_rt=${seconds}`]];
+  const options: NativeOption[] = seconds === null ? [] : [['-l', `h_rt=${seconds}`]];
   return limit === Infinity ? options : [...options, ['-v', `${LIMIT_VARIABLE}=${limit}`]];
 };
 
 const plan: BatchSystem['plan'] = async (request) => {
-  const typed = typedOptions(request.more);
+  const typed = parseGridEngineOptions(request.more);
   const hard = hardOptions(typed);
   requireUnfilteredQstat();
   const node = await nodeRequest(request, hard);
-  const has = (name: string): boolean => valuesOf(typed, name) !== undefined;
+  const has = (name: string): boolean => lastOptionValues(typed, name) !== undefined;
   const directory = workingDirectory();
   // Grid Engine expands variables in -wd, so use / if the path has special characters. The script
   // changes directory anyway.
-  const start: Option = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
-  const own: Option[] = [
+  const start: NativeOption = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
+  const own: NativeOption[] = [
     ...FIXED,
     ...(has('-cwd') ? [] : [start]),
     ...(await accountOptions(request.account)),
   ].filter(([name]) => !has(name));
-  const optionsWith = (ofNode: readonly Option[]): string[] =>
+  const optionsWith = (ofNode: readonly NativeOption[]): string[] =>
     [
       ...(has('-clear') ? [['-clear']] : []),
       // A defaults file may have left -soft in effect.
@@ -103,7 +112,7 @@ const plan: BatchSystem['plan'] = async (request) => {
   return {
     options: optionsWith(node.options),
     ...(node.fallback && { fallbacks: [optionsWith(node.fallback)] }),
-    name: valuesOf(typed, '-N')?.[0] ?? null,
+    name: lastOptionValues(typed, '-N')?.[0] ?? null,
     scriptOpensLog: !has('-o'),
     notice: node.notice,
   };
@@ -114,7 +123,7 @@ const plan: BatchSystem['plan'] = async (request) => {
  * slot.
  */
 const roomOf: BatchSystem['roomOf'] = (options) => {
-  const [, slots = '1'] = valuesOf(grouped(options), '-pe') ?? [];
+  const [, slots = '1'] = lastOptionValues(groupOptions(options), '-pe') ?? [];
   const most = /(?:^|-)([0-9]+)$/.exec(slots)?.[1];
   return most === undefined ? {} : { cpus: Number(most) };
 };
@@ -125,9 +134,9 @@ const FIRST_START = /^-(a|h|hold_jid)$/;
 const submitCommand = (
   { name, options }: BatchJobs,
   script: string,
-  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+  { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
-  const kept = grouped(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const kept = groupOptions(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
   const awaited = [
     ...kept.flatMap(([each, list = '']) => (each === '-hold_jid' ? [list] : [])),
     ...after,
@@ -149,7 +158,7 @@ const REFUSAL_STATUSES: readonly unknown[] = [1, 25];
 
 const submit: BatchSystem['submit'] = (jobs, script, options) =>
   runSubmit(submitCommand(jobs, script, options), options.environment, {
-    environmentFor: cleaned,
+    environmentFor: gridEngineEnvironment,
     isRefusal: ({ details: { status, stderr = '', isTimedOut = false } }) =>
       REFUSAL_STATUSES.includes(status) && !isTimedOut && !UNANSWERED.test(stderr),
     idIn: (lines) => {
@@ -169,18 +178,20 @@ const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in del
 
 const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
   if (ids.length === 0) return;
-  await ask(['qdel', ...ids], REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
-    const lines = linesOf(error).filter((line) => line.trim() !== '');
-    if (lines.length === 0) throw error;
-    const failures = lines.filter((line) => !IS_CANCELLED.test(line));
-    if (failures.length > 0) throw batchError(`qdel: ${failures.join('; ')}`);
-  });
+  await runGridEngineCommand(['qdel', ...ids], REQUEST_TIMEOUT_MS).catch(
+    (error: FlockstepError) => {
+      const lines = stdoutLinesOf(error).filter((line) => line.trim() !== '');
+      if (lines.length === 0) throw error;
+      const failures = lines.filter((line) => !IS_CANCELLED.test(line));
+      if (failures.length > 0) throw batchError(`qdel: ${failures.join('; ')}`);
+    },
+  );
 };
 
 const ownId = (): string | undefined => jobIdIn(process.env);
 
-const ownEntry = async (jobs: BatchJobs): Promise<Listed | undefined> =>
-  (await listed(jobs)).find(({ id }) => id === ownId());
+const ownEntry = async (jobs: BatchJobs): Promise<QstatEntry | undefined> =>
+  (await listGridEngineJobs(jobs)).find(({ id }) => id === ownId());
 
 /** h_rt and qdel send the same signals, but only qdel gives the job the state `d`. */
 const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
@@ -189,7 +200,7 @@ const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   } catch (error) {
     if (!/(no|neither) submit/.test(messageOf(error))) throw error;
     // This host may not run qstat, so attribute a KILL announced before the time limit to qdel.
-    return isKillAnnounced(process.env) && !isTimeUp(process.env);
+    return isKillAnnounced(process.env) && !isGridEngineTimeUp(process.env);
   }
 };
 
@@ -198,7 +209,7 @@ const isRequeueForbidden = async (): Promise<boolean> => {
   if (setting !== undefined) return setting !== '0';
   // If this host may not run qconf, it cannot submit a successor either, so assume that requeueing
   // is allowed.
-  const lines = await ask(['qconf', '-sconf']).catch(onFailure([]));
+  const lines = await runGridEngineCommand(['qconf', '-sconf']).catch(onFailure([]));
   return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
 };
 
@@ -207,7 +218,7 @@ const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
     return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;
   // After h_rt the exit status is ignored. After `qmod -rj` the job is back in the queue already.
   const own = await ownEntry(jobs);
-  return own !== undefined && stateOf(own) === 'waiting' ? 'requeued' : 'forbidden';
+  return own !== undefined && gridEngineStateOf(own) === 'waiting' ? 'requeued' : 'forbidden';
 };
 
 /**
@@ -246,10 +257,10 @@ export const gridEngine: BatchSystem<'Grid Engine'> = {
   submit,
   refusalKind,
   exceedsMemoryLimit: fitsNoQueue,
-  queue,
+  queue: readGridEngineQueue,
   queueOfUser: async (jobs) =>
-    (await listed(jobs))
-      .filter((job) => stateOf(job) !== 'ending')
+    (await listGridEngineJobs(jobs))
+      .filter((job) => gridEngineStateOf(job) !== 'ending')
       .map(({ id, name }) => ({ id, name })),
   cancel,
   ownId,

@@ -10,13 +10,13 @@ const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FO
  * Sets LSB_NTRIES=1. Otherwise commands keep retrying while the server is down, as does bsub when a
  * job limit is reached.
  */
-export const environmentFor = (environment: Environment): NodeJS.ProcessEnv => ({
+export const lsfEnvironment = (environment: Environment): NodeJS.ProcessEnv => ({
   ...withoutVariables(environment, CHANGES_ANSWERS),
   LSB_NTRIES: '1',
 });
 
-export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
-  runProgram(command, { environment: environmentFor(exactEnvironment()), timeoutMs });
+export const runLsfCommand = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
+  runProgram(command, { environment: lsfEnvironment(exactEnvironment()), timeoutMs });
 
 /**
  * Extracts a limit from the output of bjobs or bqueues, which print a line of headings above a line

@@ -5,8 +5,8 @@
  */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { plural } from '../../../base/strings/words.ts';
-import { valuesOf, type Option, type NodeRequest } from '../native-options.ts';
-import { ask, limitIn } from './lsf-commands.ts';
+import { lastOptionValues, type NativeOption, type NodeRequest } from '../native-options.ts';
+import { runLsfCommand, limitIn } from './lsf-commands.ts';
 
 interface Queue {
   readonly allowsExclusive: boolean;
@@ -22,7 +22,8 @@ interface Queue {
  */
 const OUT_OF_USE = /^(closed_Adm|closed_LIM|unavail|unreach)$/;
 
-const answerTo = (command: string[]): Promise<string[]> => ask(command).catch(onFailure([]));
+const answerTo = (command: string[]): Promise<string[]> =>
+  runLsfCommand(command).catch(onFailure([]));
 
 const wordsOf = (text: string | undefined): string[] => text?.match(/\S+/g) ?? [];
 
@@ -73,7 +74,7 @@ const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
 /** The slots that one user can have on each host. Hosts without a limit are left out. */
 const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
   // Without -X, which volclava lacks, LSF may show a group of hosts as one.
-  const expanded = await ask(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
+  const expanded = await runLsfCommand(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
   const lines = expanded ?? (await answerTo(['bhosts', '-w', ...hosts]));
   const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
   return lines
@@ -85,16 +86,16 @@ const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
 
 /** `options` may name the queue and the hosts. A host must have at least `least` slots. */
 export const wholeNode = async (
-  options: readonly Option[],
+  options: readonly NativeOption[],
   least: number,
 ): Promise<NodeRequest> => {
-  const queue = await firstQueue(valuesOf(options, '-q')?.[0]);
-  const chosen = hostsIn(valuesOf(options, '-m')?.[0]);
+  const queue = await firstQueue(lastOptionValues(options, '-q')?.[0]);
+  const chosen = hostsIn(lastOptionValues(options, '-m')?.[0]);
   const slots = (await slotsOf(chosen.length > 0 ? chosen : (queue?.hosts ?? [])))
     .map((count) => Math.min(count, queue?.slotsMax ?? Infinity))
     .filter((count) => count >= least)
     .toSorted((a, b) => a - b);
-  const exclusive: Option[] = queue?.allowsExclusive === true ? [['-x']] : [];
+  const exclusive: NativeOption[] = queue?.allowsExclusive === true ? [['-x']] : [];
   if (slots.length === 0)
     return {
       options: [['-n', `${least}`]],

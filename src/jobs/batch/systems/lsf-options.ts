@@ -4,14 +4,14 @@
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { plural, shellWords, sizeText } from '../../../base/strings/words.ts';
-import type { BatchJobs, SubmitOptions, BatchSystem } from '../batch-system.ts';
+import type { BatchJobs, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
 import {
-  grouped,
+  groupOptions,
   refuseOption,
-  shortageIn,
-  valuesOf,
-  groupedFor,
-  type Option,
+  describeResourceShortage,
+  lastOptionValues,
+  parseNativeOptions,
+  type NativeOption,
   type NodeRequest,
 } from '../native-options.ts';
 import { wholeNode } from './lsf-node.ts';
@@ -21,7 +21,7 @@ const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
  * Unsupported options: they make bsub block or queue nothing, replace the script, or create a
  * multi-host job.
  */
-const UNFIT = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
+const UNSUPPORTED = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
 const ONE_HOST = 'span[hosts=1]';
 /** These delay the first start only. */
 const FIRST_START = /^-(b|H|w|ti)$/;
@@ -30,7 +30,7 @@ const FIRST_START = /^-(b|H|w|ti)$/;
  * Rejects unsupported options and wrong numbers of values. With too many or too few values, bsub
  * would mistake another argument for the command.
  */
-const checkOption = ([name, ...values]: Option): void => {
+const checkOption = ([name, ...values]: NativeOption): void => {
   const [value = ''] = values;
   const isArray = name === '-J' && value.includes('[');
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
@@ -38,7 +38,7 @@ const checkOption = ([name, ...values]: Option): void => {
     refuseOption(
       '-t is not supported: a batch job that it ends would be replaced; `flockstep stop` ends the job',
     );
-  if (UNFIT.test(name) || isArray || maySpread)
+  if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(
       `${[name, ...values].join(' ')} is not supported: ` +
         'submit creates one batch job on one host for each of --nodes, and returns',
@@ -52,7 +52,7 @@ const checkOption = ([name, ...values]: Option): void => {
 /**
  * Adds span[hosts=1]. Some versions of bsub accept only one -R, so it is appended to the user's -R.
  */
-const onOneHost = (options: readonly Option[]): Option[] => {
+const onOneHost = (options: readonly NativeOption[]): NativeOption[] => {
   const requirements = options.filter(([name]) => name === '-R');
   if (requirements.some(([, text = '']) => /span *\[/.test(text))) return [...options];
   const last = requirements.at(-1);
@@ -61,35 +61,38 @@ const onOneHost = (options: readonly Option[]): Option[] => {
 };
 
 /** Omits memory, because its unit, and whether it is counted per slot, depend on the site. */
-export const roomOf = (words: readonly string[]): Partial<Resources> => {
-  const options = grouped(words);
-  const cpus = /([0-9]+)$/.exec(valuesOf(options, '-n')?.[0] ?? '')?.[1];
-  const gpus = /\bnum=([0-9]+)\/host/.exec(valuesOf(options, '-gpu')?.[0] ?? '')?.[1];
+export const lsfResourcesOf = (words: readonly string[]): Partial<Resources> => {
+  const options = groupOptions(words);
+  const cpus = /([0-9]+)$/.exec(lastOptionValues(options, '-n')?.[0] ?? '')?.[1];
+  const gpus = /\bnum=([0-9]+)\/host/.exec(lastOptionValues(options, '-gpu')?.[0] ?? '')?.[1];
   return { ...(cpus && { cpus: Number(cpus) }), ...(gpus && { gpus: Number(gpus) }) };
 };
 
-const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): string | undefined =>
+const memoryNotice = (
+  bytes: number | undefined,
+  typed: readonly NativeOption[],
+): string | undefined =>
   bytes === undefined ||
   typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
     : `warning: a batch job needs at least ${sizeText(bytes)} of memory, which is not requested because LSF sites ` +
       'count it differently; pass -M or -R rusage[mem=…] in --batch-option';
 
-const optional = (name: string, value: string | number | undefined): Option[] =>
+const optional = (name: string, value: string | number | undefined): NativeOption[] =>
   value === undefined ? [] : [[name, `${value}`]];
 
-export const plan: BatchSystem['plan'] = async (request) => {
+export const planLsfAllocation: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition, account, least, cpus = request.gpus } = request;
   const { gpus = least.gpus } = request;
-  const typed = groupedFor('bsub', request.more);
+  const typed = parseNativeOptions('bsub', request.more);
   for (const option of typed) checkOption(option);
-  const shortage = shortageIn(roomOf(typed.flat()), least);
+  const shortage = describeResourceShortage(lsfResourcesOf(typed.flat()), least);
   if (shortage !== null) refuseOption(shortage);
   const has = (...names: string[]): boolean => typed.some(([name]) => names.includes(name));
-  const withDefaults = (given: readonly Option[], defaults: readonly Option[]): Option[] => [
-    ...defaults.filter(([name]) => !has(name)),
-    ...given,
-  ];
+  const withDefaults = (
+    given: readonly NativeOption[],
+    defaults: readonly NativeOption[],
+  ): NativeOption[] => [...defaults.filter(([name]) => !has(name)), ...given];
   const scriptOpensLog = !has('-o', '-oo');
   const options = withDefaults(typed, [
     ...(has('-rn') ? [] : [['-r'] as const]),
@@ -116,7 +119,7 @@ export const plan: BatchSystem['plan'] = async (request) => {
     options: onOneHost(withDefaults(options, node.options))
       .filter(([name]) => name !== '-J')
       .flat(),
-    name: valuesOf(typed, '-J')?.[0] ?? null,
+    name: lastOptionValues(typed, '-J')?.[0] ?? null,
     scriptOpensLog,
     ...(notice === '' ? {} : { notice }),
   };
@@ -131,12 +134,12 @@ const commandOf = (words: readonly string[]): string[] => {
   return line === words.join(' ') ? [...words] : [line];
 };
 
-export const submitCommand = (
+export const lsfSubmitCommand = (
   { name, options, identity = 'IDENTITY' }: BatchJobs,
   script: string,
-  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+  { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
-  const kept = grouped(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const kept = groupOptions(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
   const conditions = [
     ...kept.flatMap(([each, text]) => (each === '-w' ? [`(${text})`] : [])),
     ...after.map((id) => `ended(${id})`),

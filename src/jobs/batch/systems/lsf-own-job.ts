@@ -7,8 +7,8 @@
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { BatchSystem, EnclosingJob } from '../batch-system.ts';
-import { askBlocking } from '../program.ts';
-import { ask, environmentFor, limitIn } from './lsf-commands.ts';
+import { runProgramSync } from '../program.ts';
+import { runLsfCommand, lsfEnvironment, limitIn } from './lsf-commands.ts';
 
 /**
  * The timeout for bhist. Both bhist and a bsub must finish between TERM and KILL, which are 10 s
@@ -17,19 +17,21 @@ import { ask, environmentFor, limitIn } from './lsf-commands.ts';
 const ENDING_TIMEOUT_MS = 4_000;
 const DAY_MS = 86_400_000;
 
-export const ownId = (): string | undefined => process.env['LSB_JOBID'];
+export const ownLsfJobId = (): string | undefined => process.env['LSB_JOBID'];
 
 /**
  * Checks the job's history for a bkill. bkill, brequeue, preemption and memory limits all send the
  * same signals, and bjobs shows no difference until the job has ended. If the history is
  * unavailable, INT is attributed to bkill unless a limit warning preceded it.
  */
-export const isCancelled: BatchSystem['isCancelled'] = async (_jobs, signals = new Set()) => {
+export const isLsfJobCancelled: BatchSystem['isCancelled'] = async (_jobs, signals = new Set()) => {
   if (!signals.has('SIGINT') && !signals.has('SIGTERM')) return false;
-  const lines = await ask(['bhist', '-l', ownId() ?? ''], ENDING_TIMEOUT_MS).catch(onFailure([]));
+  const lines = await runLsfCommand(['bhist', '-l', ownLsfJobId() ?? ''], ENDING_TIMEOUT_MS).catch(
+    onFailure([]),
+  );
   // bhist wraps and indents lines at arbitrary points, so remove all whitespace.
   const history = lines.join('').replaceAll(/\s/g, '');
-  if (!history.includes(`Job<${ownId()}>`)) return [...signals][0] === 'SIGINT';
+  if (!history.includes(`Job<${ownLsfJobId()}>`)) return [...signals][0] === 'SIGINT';
   const requests = [...history.matchAll(/Signal<(KILL|REQUEUE)\w*>requestedby/g)];
   return requests.at(-1)?.[1] === 'KILL';
 };
@@ -65,7 +67,10 @@ const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
 const timeLeftMs: EnclosingJob['timeLeftMs'] = (environment, { nowUnixMs, elapsedMs }) => {
   const job = jobIn(environment);
   if (job === null) return null;
-  const lines = askBlocking(['bjobs', '-UF', job], { ...environmentFor(environment), TZ: 'UTC0' });
+  const lines = runProgramSync(['bjobs', '-UF', job], {
+    ...lsfEnvironment(environment),
+    TZ: 'UTC0',
+  });
   const [, minutes] = /^([0-9.]+) min/.exec(limitIn(lines, /RUNLIMIT/)) ?? [];
   if (minutes === undefined) return null;
   return (

@@ -1,9 +1,9 @@
 /** Lists and cancels LSF batch jobs. */
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJobs, type BatchSystem, type Wait } from '../batch-system.ts';
-import { ask } from './lsf-commands.ts';
-import { batchError, REQUEST_TIMEOUT_MS, userNamed, reasonText } from '../program.ts';
+import { SUSPENDED, type BatchJobs, type BatchSystem, type QueueWait } from '../batch-system.ts';
+import { runLsfCommand } from './lsf-commands.ts';
+import { batchError, REQUEST_TIMEOUT_MS, lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
 /** ZOMBI is a job that was cancelled while its host did not answer. */
 const ENDED = /^(DONE|EXIT|ZOMBI)$/;
@@ -14,7 +14,7 @@ const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
  * job).
  */
 const askAbout = (command: string[], absent: RegExp, timeoutMs?: number): Promise<string[]> =>
-  ask(command, timeoutMs).catch((error: FlockstepError) => {
+  runLsfCommand(command, timeoutMs).catch((error: FlockstepError) => {
     const { status = null, lines = [], stderr = '' } = error.details;
     const causes = stderr.split('\n').filter((line) => line.trim() !== '');
     const isAbsence = causes.length > 0 && causes.every((line) => absent.test(line));
@@ -26,7 +26,7 @@ const bjobs = (words: readonly string[]): Promise<string[]> =>
   askAbout(['bjobs', ...words], /^(Job <.*> is not found|No .*job found)/);
 
 const ofUser = async ({ user }: BatchJobs): Promise<string[]> =>
-  user === process.getuid?.() ? [] : ['-u', await userNamed(user)];
+  user === process.getuid?.() ? [] : ['-u', await lookUpUserName(user)];
 
 interface Listed {
   readonly id: string;
@@ -34,7 +34,7 @@ interface Listed {
   readonly name: string;
 }
 
-const listed = async (filter: readonly string[]): Promise<Listed[]> =>
+const listJobs = async (filter: readonly string[]): Promise<Listed[]> =>
   (await bjobs(['-o', 'jobid stat job_name', ...filter])).flatMap((line) => {
     const [, id, status = '', name = ''] = /^([0-9]+) +([A-Z]+) +(.*?) *$/.exec(line) ?? [];
     return id === undefined || ENDED.test(status) ? [] : [{ id, status, name }];
@@ -54,8 +54,8 @@ const reasonsOf = async (filter: readonly string[]): Promise<Map<string, string>
   return new Map(reasons);
 };
 
-const waitOf = (reasons: string): Wait => {
-  const reason = reasonText(reasons);
+const waitOf = (reasons: string): QueueWait => {
+  const reason = sanitizeQueueReason(reasons);
   return /invalid or never satisfied/.test(reasons)
     ? { reason, isStuck: true, remedy: 'Submit again without that dependency.' }
     : { reason, isStuck: false };
@@ -64,14 +64,14 @@ const waitOf = (reasons: string): Wait => {
 /** With SECURE_JOB_INFO_LEVEL from 2 to 4, LSF may silently omit other users' jobs. */
 const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
-  const lines = await ask(['bparams', '-a']).catch(onFailure([]));
+  const lines = await runLsfCommand(['bparams', '-a']).catch(onFailure([]));
   if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
   throw batchError('LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)');
 };
 
-export const queue: BatchSystem['queue'] = async (jobs) => {
+export const readLsfQueue: BatchSystem['queue'] = async (jobs) => {
   const filter = [...(await ofUser(jobs)), '-J', jobs.name];
-  const live = await listed(filter);
+  const live = await listJobs(filter);
   if (live.length === 0) await requireVisible(jobs);
   const isAnyWaiting = live.some(({ status }) => WAITING.test(status));
   const reasons = isAnyWaiting ? await reasonsOf(filter).catch(onFailure(null)) : null;
@@ -83,12 +83,12 @@ export const queue: BatchSystem['queue'] = async (jobs) => {
   });
 };
 
-export const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
-  (await listed(await ofUser(jobs))).map(({ id, name }) => ({ id, name }));
+export const readLsfUserQueue: BatchSystem['queueOfUser'] = async (jobs) =>
+  (await listJobs(await ofUser(jobs))).map(({ id, name }) => ({ id, name }));
 
 const IS_CANCELLED = /already finished|No matching job found|Operation is in progress/;
 
-export const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
+export const cancelLsfJobs: BatchSystem['cancel'] = async (_jobs, ids) => {
   // Without an id, bkill would choose a job by itself.
   if (ids.length > 0) await askAbout(['bkill', ...ids], IS_CANCELLED, REQUEST_TIMEOUT_MS);
 };

@@ -11,10 +11,10 @@ import { locateHere } from '../../../host/process/locate-program.ts';
 import type { BatchSystem } from '../batch-system.ts';
 import { runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
-import { environmentFor } from './lsf-commands.ts';
-import { plan, roomOf, submitCommand } from './lsf-options.ts';
-import { isCancelled, lsfJob, ownId } from './lsf-own-job.ts';
-import { cancel, queue, queueOfUser } from './lsf-queue.ts';
+import { lsfEnvironment } from './lsf-commands.ts';
+import { planLsfAllocation, lsfResourcesOf, lsfSubmitCommand } from './lsf-options.ts';
+import { isLsfJobCancelled, lsfJob, ownLsfJobId } from './lsf-own-job.ts';
+import { cancelLsfJobs, readLsfQueue, readLsfUserQueue } from './lsf-queue.ts';
 
 /**
  * bsub passes its environment to the new job. These variables describe the current job, and LSF
@@ -42,8 +42,8 @@ const isRefusal = (error: FlockstepError): boolean => {
 };
 
 const submit: BatchSystem['submit'] = (jobs, script, options) =>
-  runSubmit(submitCommand(jobs, script, options), options.environment, {
-    environmentFor: (inherited) => withoutVariables(environmentFor(inherited), NOT_EXPORTED),
+  runSubmit(lsfSubmitCommand(jobs, script, options), options.environment, {
+    environmentFor: (inherited) => withoutVariables(lsfEnvironment(inherited), NOT_EXPORTED),
     isRefusal,
     idIn: (lines) => /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n'))?.[1],
   }).catch((error: FlockstepError) => {
@@ -75,15 +75,15 @@ export const lsf: BatchSystem<'LSF'> = {
   excludeHostAdvice: String.raw`--batch-option="-R \"select[hname!='HOST']\""`,
   // The wrappers that come with Slurm have no bqueues.
   isInstalled: () => ['bsub', 'bjobs', 'bqueues'].every((name) => locateHere(name).file !== null),
-  plan,
-  roomOf,
-  submitCommand,
+  plan: planLsfAllocation,
+  roomOf: lsfResourcesOf,
+  submitCommand: lsfSubmitCommand,
   submit,
   refusalKind,
-  queue,
-  queueOfUser,
-  cancel,
-  ownId,
-  isCancelled,
+  queue: readLsfQueue,
+  queueOfUser: readLsfUserQueue,
+  cancel: cancelLsfJobs,
+  ownId: ownLsfJobId,
+  isCancelled: isLsfJobCancelled,
   requeue: () => Promise.resolve('forbidden'),
 };

@@ -4,7 +4,7 @@ import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { runProgram } from '../program.ts';
 
-export type Attributes = ReadonlyMap<string, string>;
+export type PbsAttributes = ReadonlyMap<string, string>;
 
 /** The server that the user's variables choose (pbs_loadconf.c). */
 export const serverIn = (environment: Environment): string | undefined =>
@@ -14,25 +14,25 @@ export const serverIn = (environment: Environment): string | undefined =>
  * A job submitted to the default server must keep using it, so drop any server variables that the
  * current shell sets.
  */
-export const environmentFor = (
+export const pbsEnvironment = (
   server: string | undefined,
   environment: Environment = exactEnvironment(),
 ): NodeJS.ProcessEnv =>
   server === undefined ? withoutVariables(environment, /^PBS_(DEFAULT|SERVER)$/) : environment;
 
-export const ask = (
+export const runPbsCommand = (
   command: readonly string[],
   server: string | undefined,
   timeoutMs?: number,
-): Promise<string[]> => runProgram(command, { environment: environmentFor(server), timeoutMs });
+): Promise<string[]> => runProgram(command, { environment: pbsEnvironment(server), timeoutMs });
 
 /**
  * The objects in the output of `qstat -f -w` or `pbsnodes -a`, by their names. With -w, qstat prints
  * each attribute on one line, whatever its value holds (prt_attr in qstat.c). A limit has a line for each
  * user, group or project, and these are joined with commas.
  */
-export const objectsIn = (lines: readonly string[]): Map<string, Attributes> => {
-  const objects = new Map<string, Attributes>();
+export const parsePbsObjects = (lines: readonly string[]): Map<string, PbsAttributes> => {
+  const objects = new Map<string, PbsAttributes>();
   let attributes = new Map<string, string>();
   for (const line of lines) {
     const [, name] = /^(?:Job Id: |Server: |Queue: )?(\S+)$/.exec(line) ?? [];
@@ -60,22 +60,22 @@ export const liveJobs = async (
   ids: readonly string[],
   server: string | undefined,
   timeoutMs?: number,
-): Promise<Map<string, Attributes>> => {
+): Promise<Map<string, PbsAttributes>> => {
   if (ids.length === 0) return new Map();
   const command = ['qstat', '-f', '-w', ...ids.map((id) => addressOf(id, server))];
-  const lines = await ask(command, server, timeoutMs).catch((error: FlockstepError) => {
+  const lines = await runPbsCommand(command, server, timeoutMs).catch((error: FlockstepError) => {
     // The exit status reflects only the last failure, so check every error line too.
     const { status, lines: printed, stderr } = error.details;
     const causes = String(stderr).match(/^qstat: .*/gm) ?? [];
     if (!ENDED_STATUSES.has(status) || !causes.every((cause) => ENDED.test(cause))) throw error;
     return printed ?? [];
   });
-  const isLive = (job: Attributes): boolean => /^[^FX]$/.test(job.get('job_state') ?? '');
-  return new Map([...objectsIn(lines)].filter(([, job]) => isLive(job)));
+  const isLive = (job: PbsAttributes): boolean => /^[^FX]$/.test(job.get('job_state') ?? '');
+  return new Map([...parsePbsObjects(lines)].filter(([, job]) => isLive(job)));
 };
 
 /** Reads [[hours:]minutes:]seconds[.fraction]. */
-export const secondsIn = (text: string | undefined): number | null =>
+export const parsePbsTime = (text: string | undefined): number | null =>
   text !== undefined && /^(\d+:){0,2}\d+(\.\d*)?$/.test(text)
     ? text.split(':').reduce((sum, part) => sum * 60 + Math.floor(Number(part)), 0)
     : null;

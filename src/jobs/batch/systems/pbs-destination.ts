@@ -1,6 +1,6 @@
 /** Finds the hosts and resource limits that apply to a job in a PBS queue. */
 import { userInfo } from 'node:os';
-import { ask, objectsIn, type Attributes } from './pbs-commands.ts';
+import { runPbsCommand, parsePbsObjects, type PbsAttributes } from './pbs-commands.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface Destination {
@@ -8,9 +8,9 @@ export interface Destination {
    * The queue's hosts. Empty if the server does not list them. Without -v, pbsnodes sums the vnodes
    * of each host.
    */
-  readonly hosts: readonly Attributes[];
+  readonly hosts: readonly PbsAttributes[];
   /** All of the server's hosts, including those of other queues. */
-  readonly allHosts: readonly Attributes[];
+  readonly allHosts: readonly PbsAttributes[];
   /**
    * Returns the per-job limits on a resource such as `mem`, as one list for each queue that might
    * run the job.
@@ -18,7 +18,7 @@ export interface Destination {
   readonly limitsOn: (resource: string) => string[][];
 }
 
-type Objects = ReadonlyMap<string, Attributes>;
+type Objects = ReadonlyMap<string, PbsAttributes>;
 
 /** The execution queues that a queue routes to. */
 const routesOf = (name: string, queues: Objects): string[] => {
@@ -33,14 +33,14 @@ const routesOf = (name: string, queues: Objects): string[] => {
  * Whether the host matches the chunk's string and boolean resources. Some sites tie hosts to queues
  * through a custom resource, such as `Qlist`, in default_chunk.
  */
-const offers = (host: Attributes, chunk: Attributes): boolean =>
+const offers = (host: PbsAttributes, chunk: PbsAttributes): boolean =>
   [...chunk].every(([resource, value]) => {
     const offered = host.get(`resources_available.${resource}`)?.toLowerCase().split(',');
     const isName = /^(?!false$|[tfyn]$)[a-z]/i.test(value);
     return !isName || offered?.includes(value.toLowerCase()) === true;
   });
 
-const defaultChunkOf = (queue: Attributes = new Map()): [string, string][] =>
+const defaultChunkOf = (queue: PbsAttributes = new Map()): [string, string][] =>
   [...queue].flatMap(([key, value]): [string, string][] => {
     const [, resource] = /^default_chunk\.(.+)/.exec(key) ?? [];
     return resource === undefined ? [] : [[resource, value]];
@@ -63,11 +63,11 @@ const amountsFor = (user: string, limits: string): string[] => {
 export const destinationOf = async (
   server: string | undefined,
   named: string,
-  given: Attributes,
+  given: PbsAttributes,
 ): Promise<Destination> => {
   const list = async (command: string[], ofServer: string[]): Promise<Objects> =>
-    objectsIn(
-      await ask([...command, ...(server === undefined ? [] : ofServer)], server).catch(
+    parsePbsObjects(
+      await runPbsCommand([...command, ...(server === undefined ? [] : ofServer)], server).catch(
         onFailure([]),
       ),
     );

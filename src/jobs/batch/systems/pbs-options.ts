@@ -4,10 +4,10 @@
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type { BatchJobs, SubmitOptions, BatchSystem } from '../batch-system.ts';
+import type { BatchJobs, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
 import { refuseOption, wordsIn } from '../native-options.ts';
-import { ask, secondsIn, serverIn } from './pbs-commands.ts';
-import { chunkIn, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
+import { runPbsCommand, parsePbsTime, serverIn } from './pbs-commands.ts';
+import { parseChunk, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
 import { batchError } from '../program.ts';
 
 /**
@@ -73,7 +73,7 @@ const walltimeText = (seconds: number): string =>
  * on standard output.
  */
 const refuseTorque = async (): Promise<void> => {
-  const lines = await ask(['qsub', '--version'], undefined).catch(onFailure(null));
+  const lines = await runPbsCommand(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
   throw batchError(
     'this qsub is not from OpenPBS or PBS Professional; ' +
@@ -87,7 +87,7 @@ const distinct = (options: readonly string[]): string[] => {
   return [...new Map(options.map((each) => [nameOf(each), each])).values()];
 };
 
-export const plan: BatchSystem['plan'] = async (request) => {
+export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition = '', account, gpus, cpus = gpus } = request;
   const more = request.more.flatMap(optionsIn);
   for (const option of more.filter((each) => REFUSED.test(each)))
@@ -98,7 +98,7 @@ export const plan: BatchSystem['plan'] = async (request) => {
   const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');
   const server = named || serverIn(process.env);
   const given = new Map([
-    ...chunkIn(valueOf(more, '-lselect=') ?? '1'),
+    ...parseChunk(valueOf(more, '-lselect=') ?? '1'),
     ...more.filter((each) => OF_CHUNK.test(each)).map((each) => pairOf(each.slice(2))),
   ]);
   const isShared = /(^|:)shared(:|$)/.test(valueOf(more, '-lplace=') ?? '');
@@ -132,8 +132,8 @@ export const plan: BatchSystem['plan'] = async (request) => {
   return { options, fallbacks, name, scriptOpensLog, cluster: server };
 };
 
-export const roomOf = (options: readonly string[]): Partial<Resources> => {
-  const room = roomIn(chunkIn(valueOf(options, '-lselect=') ?? '1'));
+export const pbsResourcesOf = (options: readonly string[]): Partial<Resources> => {
+  const room = roomIn(parseChunk(valueOf(options, '-lselect=') ?? '1'));
   const isWholeNode = valueOf(options, `-v${VARIABLES.wholeNode}=`) !== undefined;
   if (!isWholeNode) return { gpus: 0, ...room };
   return Object.fromEntries(Object.entries(room).filter(([resource]) => resource !== 'cpus'));
@@ -143,13 +143,13 @@ export const roomOf = (options: readonly string[]): Partial<Resources> => {
 export const variablesSetBy = (options: readonly string[]): string[] =>
   valuesOf(options, '-v').flatMap((each) => /^([^=]+)=/.exec(each)?.[1] ?? []);
 
-export const submitCommand = (
+export const pbsSubmitCommand = (
   { name, options }: BatchJobs,
   script: string,
-  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+  { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
   const kept = isReplacement ? options.filter((each) => !FIRST_START.test(each)) : options;
-  const walltime = secondsIn(valueOf(kept, '-lwalltime='));
+  const walltime = parsePbsTime(valueOf(kept, '-lwalltime='));
   // qsub takes only the last -v and the last list of dependencies.
   const variables = [
     ...valuesOf(kept, '-v'),

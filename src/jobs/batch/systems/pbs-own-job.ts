@@ -1,13 +1,13 @@
 /** Queries about the PBS batch job that this master runs in. */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { askBlocking, runProgram } from '../program.ts';
+import { runProgramSync, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchJobs, EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
-import { liveJobs, objectsIn, secondsIn, type Attributes } from './pbs-commands.ts';
+import type { BatchJobs, EnclosingJob, JobClock, Requeue, TermContext } from '../batch-system.ts';
+import { liveJobs, parsePbsObjects, parsePbsTime, type PbsAttributes } from './pbs-commands.ts';
 import { VARIABLES } from './pbs-options.ts';
-import { deleterOf, isRerun, stateOf } from './pbs-queue.ts';
+import { deleterOf, isRerun, pbsStateOf } from './pbs-queue.ts';
 import { processState } from '../../../host/process/process-table.ts';
 
 /**
@@ -20,10 +20,10 @@ const POLL_MS_MAX = 120_000;
 /** How long to allow for the job's other processes to react to the same signal. */
 const SIGNAL_SPREAD_MS = 200;
 
-export const ownId = (): string | undefined => process.env['PBS_JOBID'];
+export const ownPbsJobId = (): string | undefined => process.env['PBS_JOBID'];
 
-const ownJob = async ({ cluster }: BatchJobs): Promise<Attributes | undefined> => {
-  const [job] = (await liveJobs([ownId() ?? ''], cluster, ENDING_TIMEOUT_MS)).values();
+const ownJob = async ({ cluster }: BatchJobs): Promise<PbsAttributes | undefined> => {
+  const [job] = (await liveJobs([ownPbsJobId() ?? ''], cluster, ENDING_TIMEOUT_MS)).values();
   return job;
 };
 
@@ -31,7 +31,7 @@ const ownJob = async ({ cluster }: BatchJobs): Promise<Attributes | undefined> =
  * Deletion by the scheduler is a preemption, not a cancellation. A job that is no longer listed was
  * forcibly deleted.
  */
-export const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
+export const isPbsJobCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   const job = await ownJob(jobs);
   return job === undefined || /^(?!Scheduler@)./i.test(deleterOf(job) ?? '');
 };
@@ -41,9 +41,9 @@ export const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
  * scheduler has already requeued the job, which sends it TERM. If the query fails, a successor is
  * submitted, which at worst finds nothing to do.
  */
-export const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
+export const checkPbsRequeue = async (jobs: BatchJobs): Promise<Requeue> => {
   const job = await ownJob(jobs).catch(onFailure(undefined));
-  const returns = job !== undefined && (isRerun(job) || stateOf(job) === 'waiting');
+  const returns = job !== undefined && (isRerun(job) || pbsStateOf(job) === 'waiting');
   return returns ? 'requeued' : 'forbidden';
 };
 
@@ -52,8 +52,8 @@ const qstatOf = (environment: Environment): string => {
   const path = environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf';
   const settings = unlessFailing(() => readFileSync(path, 'utf8'));
   if (settings === null) return 'qstat';
-  const folder = environment['PBS_EXEC'] ?? /^PBS_EXEC=(.+)$/m.exec(settings)?.[1];
-  return folder === undefined ? 'qstat' : `${folder}/bin/qstat`;
+  const directory = environment['PBS_EXEC'] ?? /^PBS_EXEC=(.+)$/m.exec(settings)?.[1];
+  return directory === undefined ? 'qstat' : `${directory}/bin/qstat`;
 };
 
 /** A real job also has PBS_JOBCOOKIE, set by pbs_mom, so ignore a job id that was set by hand. */
@@ -67,12 +67,12 @@ const queryOf = (environment: Environment): string[] => [
   environment['PBS_JOBID'] ?? '',
 ];
 
-const jobIn = (lines: readonly string[]): Attributes | undefined =>
-  [...objectsIn(lines).values()][0];
+const jobIn = (lines: readonly string[]): PbsAttributes | undefined =>
+  [...parsePbsObjects(lines).values()][0];
 
 /** The wall time that the job has used, as far as the server knows. */
-const usedMsOf = (job: Attributes | undefined): number => {
-  const measuredMs = 1000 * (secondsIn(job?.get('resources_used.walltime')) ?? 0);
+const usedMsOf = (job: PbsAttributes | undefined): number => {
+  const measuredMs = 1000 * (parsePbsTime(job?.get('resources_used.walltime')) ?? 0);
   const sinceStartMs = Date.now() - Date.parse(`${job?.get('stime') ?? 'unknown'} UTC`) || 0;
   // Cap the estimate, because the time since the start overstates the usage if the job was
   // suspended or the clocks differ.
@@ -83,10 +83,10 @@ const usedMsOf = (job: Attributes | undefined): number => {
  * Returns null under Torque, whose qstat is incompatible. Torque sets PBS_WALLTIME, which
  * jobs/site/job-end.ts reads instead.
  */
-export const timeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
+export const pbsTimeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
   if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;
-  const job = jobIn(askBlocking(queryOf(environment), { ...environment, TZ: 'UTC0' }));
-  const limit = secondsIn(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
+  const job = jobIn(runProgramSync(queryOf(environment), { ...environment, TZ: 'UTC0' }));
+  const limit = parsePbsTime(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
   return limit === null ? null : 1000 * limit - Math.max(elapsedMs('PBS_JOBID'), usedMsOf(job));
 };
 
@@ -103,21 +103,24 @@ const hasSessionEnded = (): boolean => {
  * KILL follows after 10 s by default. Commands run in their own sessions and get no signal from
  * PBS, so the master terminates them immediately.
  */
-export const isEnding = async (environment: Environment, { signal }: Term): Promise<boolean> => {
+export const isPbsJobEnding = async (
+  environment: Environment,
+  { signal }: TermContext,
+): Promise<boolean> => {
   if (!isInJob(environment)) return false;
   await sleep(SIGNAL_SPREAD_MS);
   if (hasSessionEnded()) return true;
   const options = { environment: { ...environment, TZ: 'UTC0' }, timeoutMs: ENDING_TIMEOUT_MS };
   const answer = runProgram(queryOf(environment), { ...options, stop: signal });
   const job = jobIn(await answer.catch(onFailure([])));
-  const limitMs = 1000 * (secondsIn(job?.get('Resource_List.walltime')) ?? Infinity);
-  return job !== undefined && (stateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
+  const limitMs = 1000 * (parsePbsTime(job?.get('Resource_List.walltime')) ?? Infinity);
+  return job !== undefined && (pbsStateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
 };
 
 export const pbsJob: EnclosingJob<'PBS'> = {
   name: 'PBS',
   flagValue: 'pbs',
   submitProgram: 'qsub',
-  timeLeftMs,
-  isEnding,
+  timeLeftMs: pbsTimeLeftMs,
+  isEnding: isPbsJobEnding,
 };

@@ -8,39 +8,46 @@ import {
   type BatchJob,
   type BatchJobs,
   type BatchSystem,
-  type Wait,
+  type QueueWait,
 } from '../batch-system.ts';
-import { addressOf, ask, liveJobs, objectsIn, type Attributes } from './pbs-commands.ts';
-import { batchError, REQUEST_TIMEOUT_MS, userNamed, reasonText } from '../program.ts';
+import {
+  addressOf,
+  runPbsCommand,
+  liveJobs,
+  parsePbsObjects,
+  type PbsAttributes,
+} from './pbs-commands.ts';
+import { batchError, REQUEST_TIMEOUT_MS, lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
 export const JOB_ID = /^[0-9]+(\.[\w.-]+)?$/;
 /** JOB_SUBSTATE_RERUN to JOB_SUBSTATE_RERUN3 in job.h. */
 const RERUN_SUBSTATE = /^6[0-3]$/;
 
-export const isRerun = (job: Attributes): boolean => RERUN_SUBSTATE.test(job.get('substate') ?? '');
+export const isRerun = (job: PbsAttributes): boolean =>
+  RERUN_SUBSTATE.test(job.get('substate') ?? '');
 
 /** After qdel, a job stays in state R until its processes end. Only its comment changes (req_delete.c). */
-export const deleterOf = (job: Attributes): string | undefined =>
+export const deleterOf = (job: PbsAttributes): string | undefined =>
   / and terminated by (\S+)$/.exec(job.get('comment') ?? '')?.[1];
 
-export const stateOf = (job: Attributes): BatchJob['state'] => {
+export const pbsStateOf = (job: PbsAttributes): BatchJob['state'] => {
   const letter = job.get('job_state') ?? '';
   if (/^[QHWTM]$/.test(letter)) return 'waiting';
   return letter === 'E' || isRerun(job) || deleterOf(job) !== undefined ? 'ending' : 'running';
 };
 
 /** The batch jobs that must start or end before this one. */
-const awaitedBy = (job: Attributes): string[] =>
+const dependenciesOf = (job: PbsAttributes): string[] =>
   (job.get('depend') ?? '')
     .split(',')
     .filter((each) => each.startsWith('after'))
     .flatMap((each) => each.match(/(?<=:)[0-9]+(\[\d*\])?\.[^:@\\]+/g) ?? []);
 
-const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
+const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait => {
   const comment = job.get('comment') ?? '';
   const letter = job.get('job_state');
   const holds = job.get('Hold_Types') ?? '';
-  const awaited = awaitedBy(job);
+  const awaited = dependenciesOf(job);
   if (letter === 'W') return { reason: 'its start time has not come', isStuck: false };
   if (letter !== 'H')
     return {
@@ -73,24 +80,29 @@ const localTimeIn = (text: string | undefined): string => {
 
 const select = async ({ cluster }: BatchJobs, filter: readonly string[]): Promise<string[]> => {
   const server = cluster === undefined ? [] : ['-q', `@${cluster}`];
-  const lines = await ask(['qselect', ...filter, ...server], cluster);
+  const lines = await runPbsCommand(['qselect', ...filter, ...server], cluster);
   return lines.filter((line) => JOB_ID.test(line));
 };
 
 /** Without query_other_jobs, the server leaves out the jobs of others and reports no error. */
 const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
-  const lines = await ask(['qstat', '-B', '-f', '-w', ...(cluster ? [cluster] : [])], cluster);
-  const [server] = objectsIn(lines).values();
+  const lines = await runPbsCommand(
+    ['qstat', '-B', '-f', '-w', ...(cluster ? [cluster] : [])],
+    cluster,
+  );
+  const [server] = parsePbsObjects(lines).values();
   if (server?.get('query_other_jobs') === 'True') return;
   throw batchError('PBS shows batch jobs only to their owner (query_other_jobs)');
 };
 
-export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+export const readPbsQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
   const ids = await select(jobs, ['-N', jobs.name]);
   if (ids.length === 0) await requireVisible(jobs);
   const live = await liveJobs(ids, jobs.cluster);
-  const others = [...new Set([...live.values()].flatMap(awaitedBy))].filter((id) => !live.has(id));
+  const others = [...new Set([...live.values()].flatMap(dependenciesOf))].filter(
+    (id) => !live.has(id),
+  );
   // No server is passed, because each id includes its server's name.
   const liveOthers = await liveJobs(others, undefined).catch(onFailure(null));
   // A dependency may have ended since the first query and released its dependents, so query them
@@ -99,37 +111,37 @@ export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
   const now = hasEnded ? await liveJobs([...live.keys()], jobs.cluster) : live;
   const isLive = (id: string): boolean => !others.includes(id) || liveOthers?.has(id) !== false;
   return [...now].map(([id, job]) => {
-    const state = stateOf(job);
+    const state = pbsStateOf(job);
     const isSuspended = state === 'running' && /^[SU]$/.test(job.get('job_state') ?? '');
     if (state !== 'waiting')
       return { id, state, reason: isSuspended ? SUSPENDED : '', isStuck: false, startsAt: '' };
     const wait = waitOf(job, isLive);
-    const reason = reasonText(wait.reason.trim());
+    const reason = sanitizeQueueReason(wait.reason.trim());
     const startsAt = localTimeIn(job.get('estimated.start_time') ?? job.get('Execution_Time'));
     return { id, state, ...wait, reason, startsAt };
   });
 };
 
-export const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) => {
-  const user = await userNamed(jobs.user);
+export const readPbsUserQueue: BatchSystem['queueOfUser'] = async (jobs) => {
+  const user = await lookUpUserName(jobs.user);
   const live = await liveJobs(await select(jobs, ['-u', user]), jobs.cluster);
   return [...live].map(([id, job]) => ({ id, name: job.get('Job_Name') ?? '' }));
 };
 
-export const cancel: BatchSystem['cancel'] = async ({ cluster }, ids) => {
+export const cancelPbsJobs: BatchSystem['cancel'] = async ({ cluster }, ids) => {
   let left = ids;
   // A job whose node does not answer can only be deleted by force.
   for (const force of [[], ['-W', 'force']]) {
     if (left.length === 0) return;
     const command = ['qdel', ...force, ...left.map((id) => addressOf(id, cluster))];
     try {
-      await ask(command, cluster, REQUEST_TIMEOUT_MS);
+      await runPbsCommand(command, cluster, REQUEST_TIMEOUT_MS);
       return;
     } catch (error) {
       ignoreFailure(error);
       // qdel also fails for a job that has ended, and then may not mention the others.
       const live = [...(await liveJobs(left, cluster))];
-      left = live.filter(([, job]) => stateOf(job) !== 'ending').map(([id]) => id);
+      left = live.filter(([, job]) => pbsStateOf(job) !== 'ending').map(([id]) => id);
       if (left.length > 0 && force.length > 0) throw error;
     }
   }

@@ -1,8 +1,8 @@
 /** The chunk of a PBS job: the resources that it gets on its one host. See pbs_resources(7B). */
 import { RESOURCES, type Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationRequest } from '../batch-system.ts';
-import { refuseOption, shortageIn } from '../native-options.ts';
-import type { Attributes } from './pbs-commands.ts';
+import { refuseOption, describeResourceShortage } from '../native-options.ts';
+import type { PbsAttributes } from './pbs-commands.ts';
 import { destinationOf } from './pbs-destination.ts';
 import { batchError } from '../program.ts';
 
@@ -25,7 +25,7 @@ export const pairOf = (text: string): [string, string] => {
 };
 
 /** Reads the value of `-l select`. Throws E_USAGE unless it is one chunk. */
-export const chunkIn = (select: string): Map<string, string> => {
+export const parseChunk = (select: string): Map<string, string> => {
   const parts = select.replace(/^0*1(:|$)/, '').split(':');
   if (select.includes('+') || /^\d+$/.test(parts[0] ?? ''))
     refuseOption(`select=${select} is not supported: each batch job has one chunk; use --nodes`);
@@ -43,7 +43,7 @@ export const roomIn = (chunk: Chunk): Partial<Resources> =>
     }),
   );
 
-const sizeOf = (host: Attributes): Resources => {
+const sizeOf = (host: PbsAttributes): Resources => {
   const has = (name: string): number => amountIn(host.get(`resources_available.${name}`)) ?? 0;
   return { cpus: has(NAMES.cpus), memoryBytes: has(NAMES.memoryBytes), gpus: has(NAMES.gpus) };
 };
@@ -58,7 +58,7 @@ const extreme = (
 /**
  * Rejects a chunk that fits no host. PBS would leave it queued forever, as if the hosts were busy.
  */
-const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never => {
+const rejectOversizedChunk = (hosts: readonly Resources[], needs: Resources): never => {
   const largest = Object.fromEntries(
     RESOURCES.map((each) => [each, extreme(hosts, each, Math.max)]),
   );
@@ -103,7 +103,7 @@ export const chunksFor = async (
 ): Promise<[Chunk, ...Chunk[]]> => {
   const { least, gpus, cpus = gpus, wantedMemoryBytes = least.memoryBytes } = request;
   const room = roomIn(given);
-  const shortage = shortageIn(room, least);
+  const shortage = describeResourceShortage(room, least);
   if (shortage !== null) refuseOption(shortage);
   const needs = {
     cpus: Math.max(1, least.cpus, cpus ?? 0),
@@ -114,14 +114,16 @@ export const chunksFor = async (
   const destination = await destinationOf(server, queue, given);
   // A hook of the site may choose another queue for a job that is too large for the default one.
   const mayMove =
-    queue === '' && destination.hosts.every((host) => shortageIn(sizeOf(host), needs) !== null);
+    queue === '' &&
+    destination.hosts.every((host) => describeResourceShortage(sizeOf(host), needs) !== null);
   const hosts = (mayMove ? destination.allHosts : destination.hosts)
     .map(sizeOf)
     .filter((host) => host.cpus > 0);
-  const fitting = hosts.filter((host) => shortageIn(host, needs) === null);
+  const fitting = hosts.filter((host) => describeResourceShortage(host, needs) === null);
   // A chunk that the user specified is not rejected, because it may be meant for hosts that the
   // server does not list yet.
-  if (hosts.length > 0 && fitting.length === 0 && given.size === 0) refuseUnfitting(hosts, needs);
+  if (hosts.length > 0 && fitting.length === 0 && given.size === 0)
+    rejectOversizedChunk(hosts, needs);
   const ofWholeNode = (resource: keyof Resources): number => {
     const limits = destination
       .limitsOn(NAMES[resource])

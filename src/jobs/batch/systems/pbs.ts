@@ -10,10 +10,16 @@ import type { BatchJobs, BatchSystem } from '../batch-system.ts';
 import { asRefusal, runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
-import { environmentFor, liveJobs } from './pbs-commands.ts';
-import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
-import { isCancelled, ownId, requeue, pbsJob } from './pbs-own-job.ts';
-import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
+import { pbsEnvironment, liveJobs } from './pbs-commands.ts';
+import {
+  planPbsAllocation,
+  pbsResourcesOf,
+  pbsSubmitCommand,
+  VARIABLES,
+  variablesSetBy,
+} from './pbs-options.ts';
+import { isPbsJobCancelled, ownPbsJobId, checkPbsRequeue, pbsJob } from './pbs-own-job.ts';
+import { cancelPbsJobs, JOB_ID, readPbsQueue, readPbsUserQueue } from './pbs-queue.ts';
 
 /** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
 const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$/;
@@ -28,7 +34,7 @@ const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessE
     RESTARTS_VARIABLE,
     ...variablesSetBy(jobs.options),
   ]);
-  const kept = Object.entries(environmentFor(jobs.cluster, environment)).filter(
+  const kept = Object.entries(pbsEnvironment(jobs.cluster, environment)).filter(
     ([name]) => !NOT_EXPORTED.test(name) && !set.has(name),
   );
   const threads = environment['OMP_NUM_THREADS'];
@@ -54,23 +60,23 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
  * unknown job, and then delete it.
  */
 const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promise<string[]> => {
-  const others = ids.filter((id) => id !== ownId());
+  const others = ids.filter((id) => id !== ownPbsJobId());
   const live = await liveJobs(others, cluster).catch((error: FlockstepError) => {
     throw asRefusal(error);
   });
-  return ids.filter((id) => id === ownId() || live.has(id));
+  return ids.filter((id) => id === ownPbsJobId() || live.has(id));
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const after = await stillLive(jobs, options.after ?? []);
-  return runSubmit(submitCommand(jobs, script, { ...options, after }), options.environment, {
+  return runSubmit(pbsSubmitCommand(jobs, script, { ...options, after }), options.environment, {
     environmentFor: (inherited) => exportedFor(jobs, inherited),
     isRefusal,
     idIn: (lines) => lines.findLast((line) => JOB_ID.test(line)),
   });
 };
 
-/** NCPUS decides the number of workers (jobs/site/processors.ts). */
+/** NCPUS decides the number of workers (jobs/site/cpus.ts). */
 const PREAMBLE = `# PBS has started a login shell, and has set OMP_NUM_THREADS to the processors of the batch job.
 export PATH="\${PBS_O_PATH:-$PATH}" OMP_NUM_THREADS="\${${VARIABLES.threads}:-}"
 [ -n "$OMP_NUM_THREADS" ] || unset OMP_NUM_THREADS
@@ -95,15 +101,15 @@ export const pbs: BatchSystem<'PBS'> = {
   // Grid Engine has no pbsnodes, and the wrappers that come with Slurm have no qselect.
   isInstalled: () =>
     ['qsub', 'qselect', 'pbsnodes'].every((name) => locateHere(name).file !== null),
-  plan,
-  roomOf,
-  submitCommand,
+  plan: planPbsAllocation,
+  roomOf: pbsResourcesOf,
+  submitCommand: pbsSubmitCommand,
   submit,
   refusalKind,
-  queue,
-  queueOfUser,
-  cancel,
-  ownId,
-  isCancelled,
-  requeue,
+  queue: readPbsQueue,
+  queueOfUser: readPbsUserQueue,
+  cancel: cancelPbsJobs,
+  ownId: ownPbsJobId,
+  isCancelled: isPbsJobCancelled,
+  requeue: checkPbsRequeue,
 };

@@ -11,33 +11,45 @@ import { runProgram } from '../program.ts';
  * Variables that would choose another cluster, filter or reformat an answer, change the exit status,
  * split the log, or make sbatch wait or submit an array.
  */
-const DISTURBING = [
+const INTERFERING_VARIABLES = [
   /^S(QUEUE|CANCEL|CONTROL|INFO)_/,
   /^SLURM_(CLUSTERS|TIME_FORMAT|EXIT_ERROR)$/,
   /^SBATCH_(CLUSTERS|DEBUG|ERROR|WAIT|ARRAY_INX)$/,
 ];
 /** Variables that describe a running job. A batch job submitted from it would inherit them. */
-const OF_JOB = /^SLURMD?_(?!CONF|JWT$)/;
+const JOB_VARIABLES = /^SLURMD?_(?!CONF|JWT$)/;
 
-export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
+export const slurmEnvironment = (environment: Environment): NodeJS.ProcessEnv => {
   const isInJob = environment['SLURM_JOB_ID'] !== undefined;
-  return withoutVariables(environment, ...DISTURBING, ...(isInJob ? [OF_JOB] : []));
+  return withoutVariables(
+    environment,
+    ...INTERFERING_VARIABLES,
+    ...(isInJob ? [JOB_VARIABLES] : []),
+  );
 };
 
 /** If no cluster is given, the command uses this host's cluster. */
 export const onCluster = (cluster: string | undefined): string[] =>
   cluster === undefined ? [] : [`--clusters=${cluster}`];
 
-export const isSeveral = (cluster = ''): boolean => cluster === 'all' || cluster.includes(',');
+export const isMultiCluster = (cluster = ''): boolean => cluster === 'all' || cluster.includes(',');
 
-export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
-  runProgram(command, { environment: cleaned(exactEnvironment()), timeoutMs });
+export const runSlurmCommand = (
+  command: readonly string[],
+  timeoutMs?: number,
+): Promise<string[]> =>
+  runProgram(command, { environment: slurmEnvironment(exactEnvironment()), timeoutMs });
 
 /** Runs `scontrol show`, which prints one line per object. Empty if it fails. */
-export const show = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>
-  ask(['scontrol', ...onCluster(cluster), '--all', '--oneliner', 'show', ...what]).catch(
-    onFailure([]),
-  );
+export const scontrolShow = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>
+  runSlurmCommand([
+    'scontrol',
+    ...onCluster(cluster),
+    '--all',
+    '--oneliner',
+    'show',
+    ...what,
+  ]).catch(onFailure([]));
 
 export const fieldIn = (line: string, name: string): string | undefined =>
   new RegExp(`(?:^| )${name}=(\\S+)`).exec(line)?.[1];
@@ -47,7 +59,7 @@ export const settingOf = async (
   name: string,
   cluster: string | undefined,
 ): Promise<string[] | null> => {
-  const lines = await ask(['scontrol', ...onCluster(cluster), 'show', 'config']);
+  const lines = await runSlurmCommand(['scontrol', ...onCluster(cluster), 'show', 'config']);
   const [, value] = lines.map((line) => line.split(/ *= */)).find(([key]) => key === name) ?? [];
   return value?.trim().split(',') ?? null;
 };
@@ -65,7 +77,7 @@ export interface NodeGroup {
 }
 
 /** Reads the six forms of a time limit in sbatch(1). Null for any other text, such as "infinite". */
-export const minutesIn = (text: string): number | null => {
+export const parseSlurmMinutes = (text: string): number | null => {
   const [, days, clock] = /^(?:(\d+)-)?(\d+(?::\d+){0,2})$/.exec(text) ?? [];
   if (clock === undefined) return null;
   const parts = clock.split(':').map(Number);
@@ -77,12 +89,14 @@ export const minutesIn = (text: string): number | null => {
 /** Returns an empty list if sinfo fails, because the information is optional for all callers. */
 export const nodeGroups = async (cluster: string | undefined): Promise<NodeGroup[]> => {
   const words = ['--noheader', '--all', '--exact', '--format=%P|%a|%l|%c|%m|%N'];
-  const lines = await ask(['sinfo', ...onCluster(cluster), ...words]).catch(onFailure([]));
+  const lines = await runSlurmCommand(['sinfo', ...onCluster(cluster), ...words]).catch(
+    onFailure([]),
+  );
   return lines.flatMap((line) => {
     const [, partition, star, state, time = '', cpus, megabytes, hosts = ''] =
       /^(.+?)(\*?)\|(\w+)\|(.*)\|(\d+)\|(\d+)\|(\S+)$/.exec(line) ?? [];
     if (partition === undefined) return [];
-    const limits = { minutesMax: minutesIn(time) ?? Infinity, cpus: Number(cpus) };
+    const limits = { minutesMax: parseSlurmMinutes(time) ?? Infinity, cpus: Number(cpus) };
     const facts = { partition, isDefault: star === '*', isUp: state === 'up', hosts };
     return [{ ...facts, ...limits, megabytes: Number(megabytes) }];
   });

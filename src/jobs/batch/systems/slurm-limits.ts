@@ -4,7 +4,7 @@
  * the same pending reason as for a job that is merely waiting for others to finish
  * (_qos_job_runnable_post_select in acct_policy.c).
  */
-import { fieldIn, nodeGroups, show } from './slurm-commands.ts';
+import { fieldIn, nodeGroups, scontrolShow } from './slurm-commands.ts';
 
 const LIMITS = ['GrpTRES', 'MaxTRESPJ', 'MaxTRESPN', 'MaxTRESPU', 'MaxTRESPA'];
 
@@ -43,7 +43,7 @@ const requestOf = async (
 /** For each partition of the batch job, the names of the QOS that apply there. */
 const qosNamesOf = async (job: string, cluster: string | undefined): Promise<string[][]> => {
   const partitions = fieldIn(job, 'Partition')?.split(',') ?? [];
-  return (await show(cluster, 'partition'))
+  return (await scontrolShow(cluster, 'partition'))
     .filter((line) => partitions.includes(fieldIn(line, 'PartitionName') ?? ''))
     .map((line) => [fieldIn(job, 'QOS') ?? [], fieldIn(line, 'QoS') ?? []].flat());
 };
@@ -56,7 +56,7 @@ export const exceededResources = async (
   number: string,
   cluster: string | undefined,
 ): Promise<string[]> => {
-  const [job = ''] = await show(cluster, 'job', number);
+  const [job = ''] = await scontrolShow(cluster, 'job', number);
   if (fieldIn(job, 'JobState') !== 'PENDING') return [];
   if (fieldIn(job, 'Reason') === 'MaxMemPerLimit') return ['mem'];
   // A site without accounting has no QOS.
@@ -64,7 +64,7 @@ export const exceededResources = async (
   const qosNames = await qosNamesOf(job, cluster);
   if (qosNames.length === 0) return [];
   const filter = [`accounts=${fieldIn(job, 'Account')}`, `qos=${qosNames.flat().join()}`];
-  const records = await show(cluster, 'assoc_mgr', 'flags=assoc,qos', ...filter);
+  const records = await scontrolShow(cluster, 'assoc_mgr', 'flags=assoc,qos', ...filter);
   const associations = records.filter(
     (line) =>
       fieldIn(line, 'Account') === fieldIn(job, 'Account') &&

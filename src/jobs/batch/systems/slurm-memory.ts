@@ -4,8 +4,14 @@
  * all the memory when nodes differ in size.
  */
 import type { AllocationRequest } from '../batch-system.ts';
-import { fieldIn, isSeveral, nodeGroups, show, type NodeGroup } from './slurm-commands.ts';
-import { isWholeNode, valueIn } from './slurm-options.ts';
+import {
+  fieldIn,
+  isMultiCluster,
+  nodeGroups,
+  scontrolShow,
+  type NodeGroup,
+} from './slurm-commands.ts';
+import { isWholeNode, sbatchOptionValue } from './slurm-options.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -28,9 +34,9 @@ const withLimits = async (
 ): Promise<LimitedGroup[]> => {
   if (groups.length === 0) return [];
   const [partitions, site, nodes] = await Promise.all([
-    show(cluster, 'partition'),
-    show(cluster, 'config'),
-    show(cluster, 'node', groups.map(firstHostOf).join()),
+    scontrolShow(cluster, 'partition'),
+    scontrolShow(cluster, 'config'),
+    scontrolShow(cluster, 'node', groups.map(firstHostOf).join()),
   ]);
   return groups.map((group) => {
     const own = partitions.filter((line) => line.startsWith(`PartitionName=${group.partition} `));
@@ -55,22 +61,20 @@ const exactly = (megabytes: number): string[] => [`--mem=${megabytes}M`];
  */
 const largestAmount = (groups: readonly LimitedGroup[], needed: number): string[][] => {
   const perNode = Math.min(...groups.map((group) => group.allowedMegabytes));
-  const perProcessor = Math.floor(
+  const perCpu = Math.floor(
     Math.min(...groups.map((group) => group.allowedMegabytes / group.cpus)),
   );
   const total = (on: (group: LimitedGroup) => number): number =>
     groups.reduce((sum, group) => sum + on(group), 0);
-  const byProcessors = total(({ cpus }) => cpus * perProcessor);
+  const byCpus = total(({ cpus }) => cpus * perCpu);
   const byNodes = groups.length * perNode;
   if (
     needed === 0 &&
-    total(({ defaultMegabytes = 0 }) => defaultMegabytes) >= Math.max(byNodes, byProcessors)
+    total(({ defaultMegabytes = 0 }) => defaultMegabytes) >= Math.max(byNodes, byCpus)
   )
     return [];
-  const isEnough = groups.every(({ cpus }) => cpus * perProcessor >= needed);
-  return [
-    isEnough && byProcessors > byNodes ? [`--mem-per-cpu=${perProcessor}M`] : exactly(perNode),
-  ];
+  const isEnough = groups.every(({ cpus }) => cpus * perCpu >= needed);
+  return [isEnough && byCpus > byNodes ? [`--mem-per-cpu=${perCpu}M`] : exactly(perNode)];
 };
 
 /**
@@ -88,7 +92,7 @@ const forAllMemory = (
   if (usable.some((group) => group.allowedMegabytes < group.megabytes)) return byNumber;
   const small = usable.filter((group) => !fitting.includes(group)).map(({ hosts }) => hosts);
   if (small.length === 0) return [['--mem=0'], ...byNumber];
-  const excluded = valueIn(options, 'exclude');
+  const excluded = sbatchOptionValue(options, 'exclude');
   // A value with a slash is a file, and not a list.
   if (excluded?.includes('/')) return byNumber;
   const hosts = [...new Set([excluded ?? [], small].flat())];
@@ -107,10 +111,12 @@ export const memoryRequests = async (
   const needed = Math.ceil(least.memoryBytes / MEGABYTE);
   const wanted = Math.ceil(wantedMemoryBytes / MEGABYTE);
   if (needed === 0 && !isWholeNode(options)) return [];
-  const groups = isSeveral(cluster) ? [] : await nodeGroups(cluster);
+  const groups = isMultiCluster(cluster) ? [] : await nodeGroups(cluster);
   // RealMemory defaults to 1. A site that leaves it unconfigured rejects every memory request.
   if (groups.length > 0 && groups.every(({ megabytes }) => megabytes === 1)) return [];
-  const named = (valueIn(options, 'partition') ?? process.env['SBATCH_PARTITION'])?.split(',');
+  const named = (sbatchOptionValue(options, 'partition') ?? process.env['SBATCH_PARTITION'])?.split(
+    ',',
+  );
   const chosen = groups.filter((group) => named?.includes(group.partition) ?? group.isDefault);
   const usable = await withLimits(chosen, cluster);
   if (usable.length === 0) return needed === 0 ? [['--mem=0'], []] : [exactly(wanted)];

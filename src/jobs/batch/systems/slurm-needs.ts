@@ -5,9 +5,14 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
-import { refuseOption, shortageIn } from '../native-options.ts';
+import { refuseOption, describeResourceShortage } from '../native-options.ts';
 import { memoryRequests } from './slurm-memory.ts';
-import { isWholeNode, optionOf, valueIn, without } from './slurm-options.ts';
+import {
+  isWholeNode,
+  parseSbatchOption,
+  sbatchOptionValue,
+  withoutOptions,
+} from './slurm-options.ts';
 
 const MEMORY_OPTIONS = ['mem', 'mem-per-cpu', 'mem-per-gpu'];
 /** With these options, the number of CPUs depends on the node. */
@@ -24,14 +29,15 @@ const VARIABLES = {
 };
 
 const has = (options: readonly string[], names: readonly string[]): boolean =>
-  options.some((word) => names.includes(optionOf(word).name));
+  options.some((word) => names.includes(parseSbatchOption(word).name));
 
 /** Undefined if the option is absent or 0, or if sbatch will refuse its value. */
 const countIn = (options: readonly string[], name: string): number | undefined =>
-  Number(valueIn(options, name)) || undefined;
+  Number(sbatchOptionValue(options, name)) || undefined;
 
 const bytesIn = (options: readonly string[], name: string): number | undefined => {
-  const [, number, unit = 'M'] = /^(\d+)([KMGT])?B?$/i.exec(valueIn(options, name) ?? '') ?? [];
+  const [, number, unit = 'M'] =
+    /^(\d+)([KMGT])?B?$/i.exec(sbatchOptionValue(options, name) ?? '') ?? [];
   return Number(number) * 1024 ** ('KMGT'.indexOf(unit.toUpperCase()) + 1) || undefined;
 };
 
@@ -57,7 +63,8 @@ const sumOf = (entries: readonly string[] = []): number | undefined =>
   undefined;
 
 const gpusAsked = (options: readonly string[]): number | undefined => {
-  const listOf = (name: string): string[] | undefined => valueIn(options, name)?.split(',');
+  const listOf = (name: string): string[] | undefined =>
+    sbatchOptionValue(options, name)?.split(',');
   const perTask = sumOf(listOf('gpus-per-task'));
   return (
     sumOf(listOf('gpus')) ??
@@ -67,7 +74,7 @@ const gpusAsked = (options: readonly string[]): number | undefined => {
   );
 };
 
-export const roomOf = (options: readonly string[]): Partial<Resources> => {
+export const slurmResourcesOf = (options: readonly string[]): Partial<Resources> => {
   const cpus = cpusIn(options);
   // A batch job that has the node to itself gets all its GPUs.
   const gpus = isWholeNode(options) ? undefined : gpusAsked(options);
@@ -93,21 +100,21 @@ const optionsOfVariables = (options: readonly string[]): Map<string, string> =>
 
 const roomAsked = (options: readonly string[]): Partial<Resources> => {
   const gpus = gpusAsked(options);
-  return { ...roomOf(options), ...(gpus && { gpus }) };
+  return { ...slurmResourcesOf(options), ...(gpus && { gpus }) };
 };
 
 const refuseShortage = (options: readonly string[], least: Resources): void => {
-  const shortage = shortageIn(roomAsked(options), least);
+  const shortage = describeResourceShortage(roomAsked(options), least);
   if (shortage !== null) refuseOption(shortage);
   for (const [variable, option] of optionsOfVariables(options)) {
-    const text = shortageIn(roomAsked([option, ...options]), least);
+    const text = describeResourceShortage(roomAsked([option, ...options]), least);
     if (text !== null) refuseUsage(`${variable}: ${text}`);
   }
 };
 
-const forProcessors = (options: readonly string[], least: Resources): string[] => {
-  const perProcessor = bytesIn(options, 'mem-per-cpu') ?? Infinity;
-  const count = Math.max(least.cpus, Math.ceil(least.memoryBytes / perProcessor));
+const forCpus = (options: readonly string[], least: Resources): string[] => {
+  const perCpu = bytesIn(options, 'mem-per-cpu') ?? Infinity;
+  const count = Math.max(least.cpus, Math.ceil(least.memoryBytes / perCpu));
   return count > cpusAsked(options) ? [`--mincpus=${count}`] : [];
 };
 
@@ -116,11 +123,11 @@ const forProcessors = (options: readonly string[], least: Resources): string[] =
  * this off, for sites that do not manage GPUs.
  */
 const forGpus = (options: readonly string[], count: number): string[] => {
-  const gres = valueIn(options, 'gres');
+  const gres = sbatchOptionValue(options, 'gres');
   const isStated =
     gpusAsked(options) !== undefined ||
     has(options, ['gpus-per-socket']) ||
-    valueIn(options, 'tres-per-task')?.includes('gpu') === true;
+    sbatchOptionValue(options, 'tres-per-task')?.includes('gpu') === true;
   if (count === 0 || isStated || gres === 'none') return [];
   return [`--gres=${gres === undefined ? '' : `${gres},`}gpu:${count}`];
 };
@@ -137,14 +144,13 @@ export const withNeeds = async (
   const withGpus = [...options, ...forGpus(options, request.gpus ?? 0)];
   refuseShortage(withGpus, least);
   const all = [...optionsOfVariables(withGpus).values(), ...withGpus];
-  const added = [
-    ...withGpus.slice(options.length),
-    ...forProcessors(all, least),
-    ...forGpus(all, gpus),
-  ];
+  const added = [...withGpus.slice(options.length), ...forCpus(all, least), ...forGpus(all, gpus)];
   const withMemory = (memory: readonly string[]): string[] => {
     const more = [...added, ...memory];
-    return [...without(options, ...more.map((word) => optionOf(word).name)), ...more];
+    return [
+      ...withoutOptions(options, ...more.map((word) => parseSbatchOption(word).name)),
+      ...more,
+    ];
   };
   const [first = [], ...others] = has(all, MEMORY_OPTIONS)
     ? []

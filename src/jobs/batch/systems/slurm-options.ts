@@ -53,14 +53,14 @@ const KNOWN: Readonly<Record<string, readonly [shortest: string, letter?: string
 /** A letter that takes no value, with more letters after it. */
 const GROUP = /^-([hHOQsvVW])([A-Za-z].*)$/s;
 
-export interface Option {
+export interface SbatchOption {
   /** The full name of a known option, and otherwise empty. */
   readonly name: string;
   readonly value: string;
 }
 
 /** Parses one element of the result of `splitSbatchOptions`. */
-export const optionOf = (word: string): Option => {
+export const parseSbatchOption = (word: string): SbatchOption => {
   const [, long, letter, value = ''] = /^(?:--([^=]+)=?|-(.))(.*)$/s.exec(word) ?? [];
   const [name = ''] =
     Object.entries(KNOWN).find(([full, [shortest, own]]) =>
@@ -72,14 +72,14 @@ export const optionOf = (word: string): Option => {
 };
 
 /** The value of the last such option, which is the one that sbatch uses. */
-export const valueIn = (options: readonly string[], name: string): string | undefined =>
-  options.map(optionOf).findLast((option) => option.name === name)?.value;
+export const sbatchOptionValue = (options: readonly string[], name: string): string | undefined =>
+  options.map(parseSbatchOption).findLast((option) => option.name === name)?.value;
 
-export const without = (options: readonly string[], ...names: readonly string[]): string[] =>
-  options.filter((word) => !names.includes(optionOf(word).name));
+export const withoutOptions = (options: readonly string[], ...names: readonly string[]): string[] =>
+  options.filter((word) => !names.includes(parseSbatchOption(word).name));
 
 export const isWholeNode = (options: readonly string[]): boolean =>
-  valueIn(options, 'exclusive') === '';
+  sbatchOptionValue(options, 'exclusive') === '';
 
 const ungrouped = (word: string): string[] => {
   const [, first, rest] = GROUP.exec(word) ?? [];
@@ -90,7 +90,7 @@ const ungrouped = (word: string): string[] => {
  * Splits a string into options. Each is joined with its value into one argument, so that sbatch
  * cannot mistake a value for the script.
  */
-export const optionsIn = (text: string): string[] => {
+export const splitSbatchOptions = (text: string): string[] => {
   const options: string[] = [];
   for (const word of wordsIn(text)) {
     const last = options.at(-1) ?? '';

@@ -6,16 +6,16 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { askBlocking, runProgram, REQUEST_TIMEOUT_MS } from '../program.ts';
-import type { EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
-import { ask, cleaned } from './slurm-commands.ts';
+import { runProgramSync, runProgram, REQUEST_TIMEOUT_MS } from '../program.ts';
+import type { EnclosingJob, JobClock, Requeue, TermContext } from '../batch-system.ts';
+import { runSlurmCommand, slurmEnvironment } from './slurm-commands.ts';
 
 /**
  * Slurm ends a job with CONT, TERM, and then KILL after KillWait (30 s by default). Commands may
  * get no signal from Slurm, so the master terminates them after this delay. Commands that finish
  * within it do not have to run again.
  */
-export const ENDING_MS = 10_000;
+export const SLURM_TERM_GRACE_MS = 10_000;
 /**
  * Shorter than SLURM_TERM_GRACE_MS, so that the query finishes before the commands must be
  * terminated.
@@ -31,7 +31,7 @@ const MEGABYTE = 2 ** 20;
 const ownNumber = (): string => process.env['SLURM_JOB_ID'] ?? '';
 
 const ownFields = async (): Promise<(name: string) => string> => {
-  const [line = ''] = await ask(['scontrol', '--oneliner', 'show', 'job', ownNumber()]);
+  const [line = ''] = await runSlurmCommand(['scontrol', '--oneliner', 'show', 'job', ownNumber()]);
   return (name) => new RegExp(` ${name}=(\\S*)`).exec(line)?.[1] ?? '';
 };
 
@@ -45,16 +45,16 @@ const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, onF
  * Slurm shows every terminating job as COMPLETING, so other fields are needed to distinguish the
  * causes.
  */
-export const isCancelled = async (): Promise<boolean> => {
+export const isSlurmJobCancelled = async (): Promise<boolean> => {
   const field = await ownFields();
   const isRequeued = Number(field('Restarts')) > Number(process.env['SLURM_RESTART_COUNT'] ?? 0);
   const isCompleting = /^(COMPLETING|CANCELLED)$/.test(field('JobState'));
   return isCompleting && !hasPreemptTime(field) && !isRequeued && field('Reason') !== 'TimeLimit';
 };
 
-export const requeue = async (): Promise<Requeue> => {
+export const requeueSlurmJob = async (): Promise<Requeue> => {
   try {
-    await ask(['scontrol', 'requeue', ownNumber()], REQUEST_TIMEOUT_MS);
+    await runSlurmCommand(['scontrol', 'requeue', ownNumber()], REQUEST_TIMEOUT_MS);
     return 'requeued';
   } catch (error) {
     ignoreFailure(error);
@@ -95,7 +95,7 @@ const askTimeLeftMs = (environment: Environment): number | null => {
   const isOfSlurm =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
   if (!isOfSlurm || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
-  const answer = askBlocking(queryOf(environment), cleaned(environment));
+  const answer = runProgramSync(queryOf(environment), slurmEnvironment(environment));
   const { state, left = '' } = ownJobIn(answer, environment);
   const parts = /^(?:(\d+)-)?(?:(\d+):)?(\d+):(\d+)$/.exec(left);
   if (state !== 'RUNNING' || parts === null) return null;
@@ -104,7 +104,10 @@ const askTimeLeftMs = (environment: Environment): number | null => {
 };
 
 /** Slurm has set SLURM_JOB_END_TIME since 23.02. */
-export const timeLeftMs = (environment: Environment, { nowUnixMs }: JobClock): number | null => {
+export const slurmTimeLeftMs = (
+  environment: Environment,
+  { nowUnixMs }: JobClock,
+): number | null => {
   const { SLURM_JOB_ID: id, SLURM_JOB_END_TIME: end = '' } = environment;
   if (id === undefined) return null;
   return /^[1-9][0-9]{0,10}$/.test(end)
@@ -118,9 +121,9 @@ const megabytes = (text = ''): number | null =>
 export const memoryBytes = (environment: Environment): number | null => {
   if (environment['SLURM_JOB_ID'] === undefined) return null;
   const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
-  const perProcessor = megabytes(environment['SLURM_MEM_PER_CPU']);
-  const processors = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
-  return ofNode ?? (perProcessor && perProcessor * processors);
+  const perCpu = megabytes(environment['SLURM_MEM_PER_CPU']);
+  const cpus = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
+  return ofNode ?? (perCpu && perCpu * cpus);
 };
 
 /** A job is SIGNALING while its CONT is being delivered (job_signal in job_mgr.c). */
@@ -147,7 +150,7 @@ const isInSlurmStep = (environment: Environment): boolean =>
  */
 const isStillRunning = async (environment: Environment, signal: AbortSignal): Promise<boolean> => {
   const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
-  const options = { environment: cleaned(environment), timeoutMs: OWN_JOB_TIMEOUT_MS };
+  const options = { environment: slurmEnvironment(environment), timeoutMs: OWN_JOB_TIMEOUT_MS };
   const answer = isInSlurmStep(environment)
     ? await runProgram(queryOf(environment), { ...options, stop: signal }).catch(onFailure([]))
     : [];
@@ -157,17 +160,23 @@ const isStillRunning = async (environment: Environment, signal: AbortSignal): Pr
 };
 
 /** Slurm sends CONT before each TERM, and a user's `kill` does not. */
-const isFromSlurm = async (environment: Environment, term: Term): Promise<boolean> => {
+const isFromSlurm = async (environment: Environment, term: TermContext): Promise<boolean> => {
   if (environment['SLURM_JOB_ID'] === undefined) return false;
   if (!term.hasContinued() && isInSlurmStep(environment))
     await sleep(TERM_TO_CONT_MS, undefined, { ref: false });
   return term.hasContinued() && !term.signal.aborted;
 };
 
-export const isEnding = async (environment: Environment, term: Term): Promise<boolean> =>
+export const isSlurmJobEnding = async (
+  environment: Environment,
+  term: TermContext,
+): Promise<boolean> =>
   (await isFromSlurm(environment, term)) && !(await isStillRunning(environment, term.signal));
 
-export const isEarlyWarning = async (environment: Environment, term: Term): Promise<boolean> =>
+export const isEarlyWarning = async (
+  environment: Environment,
+  term: TermContext,
+): Promise<boolean> =>
   (await isFromSlurm(environment, term)) &&
   (await isStillRunning(environment, term.signal)) &&
   !(await isPreempted());
@@ -176,9 +185,9 @@ export const slurmJob: EnclosingJob<'Slurm'> = {
   name: 'Slurm',
   flagValue: 'slurm',
   submitProgram: 'sbatch',
-  timeLeftMs,
+  timeLeftMs: slurmTimeLeftMs,
   memoryBytes,
-  isEnding,
-  endingMs: ENDING_MS,
+  isEnding: isSlurmJobEnding,
+  endingMs: SLURM_TERM_GRACE_MS,
   isEarlyWarning,
 };

@@ -8,28 +8,33 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption } from '../native-options.ts';
 import { withNeeds } from './slurm-needs.ts';
-import { optionOf, optionsIn, valueIn, without } from './slurm-options.ts';
+import {
+  parseSbatchOption,
+  splitSbatchOptions,
+  sbatchOptionValue,
+  withoutOptions,
+} from './slurm-options.ts';
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
   [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job for each of --nodes, and returns'],
   [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
   [/^uid$/, 'submit follows only the batch jobs of its own user'],
 ];
-const PROCESSORS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
+const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
 
 /** The order of precedence in sbatch is --clusters, SLURM_CLUSTERS, SBATCH_CLUSTERS. */
 export const chosenCluster = (options: readonly string[]): string | undefined => {
   const { SLURM_CLUSTERS: general, SBATCH_CLUSTERS: own } = process.env;
   // Slurm keeps the names of clusters in lower case.
-  return (valueIn(options, 'clusters') || general || own || undefined)?.toLowerCase();
+  return (sbatchOptionValue(options, 'clusters') || general || own || undefined)?.toLowerCase();
 };
 
-export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+export const planSlurmAllocation = async (request: AllocationRequest): Promise<AllocationPlan> => {
   const { timeMs, partition, account, gpus, least, logs } = request;
   const { cpus = gpus && Math.max(gpus, least.cpus) } = request;
-  const more = request.more.flatMap(optionsIn);
+  const more = request.more.flatMap(splitSbatchOptions);
   for (const word of more) {
-    const [, why] = REFUSED.find(([names]) => names.test(optionOf(word).name)) ?? [];
+    const [, why] = REFUSED.find(([names]) => names.test(parseSbatchOption(word).name)) ?? [];
     if (why !== undefined) refuseOption(`${word} is not supported: ${why}`);
   }
   const cluster = chosenCluster(more);
@@ -47,7 +52,7 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
     'open-mode': 'append',
   };
   const isWholeNode =
-    cpus === undefined && !more.some((word) => PROCESSORS.test(optionOf(word).name));
+    cpus === undefined && !more.some((word) => CPU_OPTIONS.test(parseSbatchOption(word).name));
   const options = [
     '--nodes=1',
     '--requeue',
@@ -56,11 +61,11 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
       value === undefined ? [] : [`--${name}=${value}`],
     ),
     // With --quiet, sbatch would not print the id.
-    ...without(more, 'job-name', 'clusters', 'quiet'),
+    ...withoutOptions(more, 'job-name', 'clusters', 'quiet'),
   ];
   return {
     ...(await withNeeds(options, request, cluster)),
-    name: valueIn(more, 'job-name') ?? null,
+    name: sbatchOptionValue(more, 'job-name') ?? null,
     ...(cluster === undefined ? {} : { cluster }),
     scriptOpensLog,
   };

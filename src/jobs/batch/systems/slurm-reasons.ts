@@ -4,7 +4,13 @@
  * controller's free-form text (state_desc in slurmctld).
  */
 import type { BatchJob } from '../batch-system.ts';
-import { fieldIn, minutesIn, nodeGroups, settingOf, show } from './slurm-commands.ts';
+import {
+  fieldIn,
+  parseSlurmMinutes,
+  nodeGroups,
+  settingOf,
+  scontrolShow,
+} from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -93,9 +99,9 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   ],
 ];
 
-export type Outlook = Pick<BatchJob, 'isStuck' | 'remedy'>;
+export type PendingDiagnosis = Pick<BatchJob, 'isStuck' | 'remedy'>;
 
-export interface Waiting {
+export interface PendingSlurmJob {
   readonly reason: string;
   /** Separated by commas. */
   readonly partitions: string;
@@ -109,12 +115,12 @@ export interface Waiting {
  * of them.
  */
 const fitsNoPartition = async (
-  { partitions, cluster, number }: Waiting,
+  { partitions, cluster, number }: PendingSlurmJob,
   kind: Kind,
 ): Promise<boolean> => {
-  const [line = ''] = await show(cluster, 'job', number);
+  const [line = ''] = await scontrolShow(cluster, 'job', number);
   const field = (name: string): string => fieldIn(line, name) ?? '';
-  const minutes = minutesIn(field('TimeMin')) ?? minutesIn(field('TimeLimit')) ?? 0;
+  const minutes = parseSlurmMinutes(field('TimeMin')) ?? parseSlurmMinutes(field('TimeLimit')) ?? 0;
   const cpus = Math.max(...['NumCPUs', 'MinCPUsNode'].map((name) => Number(field(name)) || 0));
   const groups = await nodeGroups(cluster);
   return partitions.split(',').every((name) => {
@@ -128,7 +134,7 @@ const fitsNoPartition = async (
  * Whether the site enforces accounts. If it does not, some Slurm releases still show InvalidAccount
  * until the backfill scheduler starts the job.
  */
-const checksAccounts = async ({ cluster }: Waiting): Promise<boolean> => {
+const checksAccounts = async ({ cluster }: PendingSlurmJob): Promise<boolean> => {
   const enforced = await settingOf('AccountingStorageEnforce', cluster).catch(
     onFailure<string[]>([]),
   );
@@ -139,7 +145,10 @@ const checksAccounts = async ({ cluster }: Waiting): Promise<boolean> => {
 const SHARED_LIMIT =
   /^(QOSMax|Max|QOSGrp|AssocGrp)(Cpu|Mem|Memory|Node|GRES|Billing)(PerUser|PerAccount)?(Limit)?$/;
 
-const underSharedLimit = async ({ number, cluster }: Waiting): Promise<Outlook> => {
+const underSharedLimit = async ({
+  number,
+  cluster,
+}: PendingSlurmJob): Promise<PendingDiagnosis> => {
   const [resource] = await exceededResources(number, cluster);
   if (resource === undefined) return { isStuck: false };
   return {
@@ -148,7 +157,7 @@ const underSharedLimit = async ({ number, cluster }: Waiting): Promise<Outlook> 
   };
 };
 
-export const outlookOf = async (waiting: Waiting): Promise<Outlook> => {
+export const diagnosePendingJob = async (waiting: PendingSlurmJob): Promise<PendingDiagnosis> => {
   const { reason, partitions } = waiting;
   if (SHARED_LIMIT.test(reason)) return underSharedLimit(waiting);
   const [, kind, remedy = ''] = REASONS.find(([pattern]) => pattern.test(reason)) ?? [];

@@ -13,17 +13,23 @@ import {
   type BatchJob,
   type BatchJobs,
   type BatchSystem,
-  type SubmitOptions,
+  type BatchSubmitOptions,
 } from '../batch-system.ts';
-import { batchError, REQUEST_TIMEOUT_MS, runSubmit, reasonText } from '../program.ts';
+import { batchError, REQUEST_TIMEOUT_MS, runSubmit, sanitizeQueueReason } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
-import { ask, isSeveral, onCluster, settingOf, cleaned } from './slurm-commands.ts';
+import {
+  runSlurmCommand,
+  isMultiCluster,
+  onCluster,
+  settingOf,
+  slurmEnvironment,
+} from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
-import { roomOf } from './slurm-needs.ts';
-import { valueIn, without } from './slurm-options.ts';
-import { isCancelled, requeue, slurmJob } from './slurm-own-job.ts';
-import { chosenCluster, plan } from './slurm-plan.ts';
-import { outlookOf, type Outlook } from './slurm-reasons.ts';
+import { slurmResourcesOf } from './slurm-needs.ts';
+import { sbatchOptionValue, withoutOptions } from './slurm-options.ts';
+import { isSlurmJobCancelled, requeueSlurmJob, slurmJob } from './slurm-own-job.ts';
+import { chosenCluster, planSlurmAllocation } from './slurm-plan.ts';
+import { diagnosePendingJob, type PendingDiagnosis } from './slurm-reasons.ts';
 
 const OUTPUT = '--output=';
 /**
@@ -51,7 +57,7 @@ const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined 
   schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
 
 const idOf = (jobs: BatchJobs, { number, cluster }: JobAddress): string =>
-  isSeveral(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
+  isMultiCluster(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
 
 const addressOf = (jobs: BatchJobs, id: string): JobAddress => {
   const [, number = id, cluster = clusterOf(jobs)] = /^(\d+)\.(.+)$/.exec(id) ?? [];
@@ -72,11 +78,11 @@ const numbersByCluster = (
 const submitCommand = (
   jobs: BatchJobs,
   script: string,
-  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+  { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
   const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
-  const kept = without(jobs.options, 'clusters', ...firstStartOnly);
-  const typed = valueIn(kept, 'dependency');
+  const kept = withoutOptions(jobs.options, 'clusters', ...firstStartOnly);
+  const typed = sbatchOptionValue(kept, 'dependency');
   // Slurm accepts only one dependency list, and it cannot be extended if it uses `?` (any of) or is
   // a bare job id.
   const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
@@ -88,7 +94,9 @@ const submitCommand = (
     '--parsable',
     `--job-name=${jobs.name}`,
     ...onCluster(awaited?.[0] ?? clusterOf(jobs)),
-    ...(conditions ? [`--dependency=${conditions.join()}`, ...without(kept, 'dependency')] : kept),
+    ...(conditions
+      ? [`--dependency=${conditions.join()}`, ...withoutOptions(kept, 'dependency')]
+      : kept),
     script,
     ticket,
   ];
@@ -147,7 +155,7 @@ const cancelOn = async (
   // --name avoids cancelling an unrelated job with the same number, which can exist on another
   // cluster or after Slurm loses its state.
   const command = ['scancel', '--quiet', ...onCluster(cluster), `--name=${name}`, ...numbers];
-  await ask(command, REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
+  await runSlurmCommand(command, REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
     // With a filter, scancel silently exits with status 1 if any job has already ended, but still
     // cancels the rest.
     const { status, stderr } = error.details;
@@ -163,14 +171,14 @@ const rowsOf = async (
   const chosen = clusterOf(jobs);
   // Without --all, jobs in hidden partitions are left out.
   const filter = ['--all', `--user=${jobs.user}`, ...onCluster(chosen), ...words];
-  if (!isSeveral(chosen))
-    return (await ask(['squeue', '--noheader', ...filter])).map((line) => ({
+  if (!isMultiCluster(chosen))
+    return (await runSlurmCommand(['squeue', '--noheader', ...filter])).map((line) => ({
       line,
       cluster: chosen,
     }));
   // Keep the headers, because they are the only place where squeue prints the cluster.
   let cluster: string | undefined;
-  const rows = (await ask(['squeue', ...filter])).map((line) => {
+  const rows = (await runSlurmCommand(['squeue', ...filter])).map((line) => {
     cluster = /^CLUSTER: ([\w.-]{1,40})$/.exec(line)?.[1]?.toLowerCase() ?? cluster;
     return { line, cluster };
   });
@@ -201,7 +209,7 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): P
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
-  const sbatch = { environmentFor: cleaned, isRefusal, idIn: addressIn };
+  const sbatch = { environmentFor: slurmEnvironment, isRefusal, idIn: addressIn };
   const address = await runSubmit(
     submitCommand(jobs, script, options),
     options.environment,
@@ -237,17 +245,18 @@ const checkVisible = async (
 
 const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
   const rows = await rowsOf(jobs, [`--name=${jobs.name}`, '--format=%A|%T|%P|%S|%r']);
-  const outlooks = new Map<string, Outlook>();
+  const outlooks = new Map<string, PendingDiagnosis>();
   const found: BatchJob[] = [];
   for (const { line, cluster } of rows) {
     const [number = '', word = '', partitions = '', start = '', ...rest] = line.split('|');
     if (!/^[0-9]{1,20}$/.test(number)) continue;
     const state = STATES[word] ?? 'running';
     const whileRunning = word === 'SUSPENDED' || word === 'STOPPED' ? SUSPENDED : '';
-    const reason = state === 'waiting' ? reasonText(rest.join('|')) : whileRunning;
+    const reason = state === 'waiting' ? sanitizeQueueReason(rest.join('|')) : whileRunning;
     const startsAt = state === 'waiting' && /^[0-9T:-]{19}$/.test(start) ? start : '';
     const key = [cluster, partitions, reason].join('|');
-    const outlook = outlooks.get(key) ?? (await outlookOf({ reason, partitions, cluster, number }));
+    const outlook =
+      outlooks.get(key) ?? (await diagnosePendingJob({ reason, partitions, cluster, number }));
     outlooks.set(key, outlook);
     found.push({ id: idOf(jobs, { number, cluster }), state, reason, ...outlook, startsAt });
   }
@@ -300,8 +309,8 @@ export const slurm: BatchSystem<'Slurm'> = {
   excludeHostAdvice: '--batch-option=--exclude=HOST',
   loginVariables: ['SLURM_JWT'],
   isInstalled: () => locateHere('sbatch').file !== null,
-  plan,
-  roomOf,
+  plan: planSlurmAllocation,
+  roomOf: slurmResourcesOf,
   submitCommand,
   submit,
   refusalKind,
@@ -317,6 +326,6 @@ export const slurm: BatchSystem<'Slurm'> = {
     for (const [cluster, numbers] of numbersByCluster(jobs, ids))
       await cancelOn(jobs, cluster, numbers);
   },
-  isCancelled,
-  requeue,
+  isCancelled: isSlurmJobCancelled,
+  requeue: requeueSlurmJob,
 };

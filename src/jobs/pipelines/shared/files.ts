@@ -15,7 +15,7 @@ import {
 } from '../../../host/fs/file-stamp.ts';
 import { statAsync } from '../../../host/fs/input-calls.ts';
 import { listEntryNames, yieldIfDue } from '../../../host/fs/listing.ts';
-import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
+import { readConcurrently } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/paths/path-states.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
@@ -159,7 +159,7 @@ export const firstChanged = async (
       ? file.name
       : null;
   };
-  for await (const name of overlapping(files, { read })) return name;
+  for await (const name of readConcurrently(files, { read })) return name;
   return null;
 };
 

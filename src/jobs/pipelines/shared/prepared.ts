@@ -16,7 +16,7 @@ import { realRandom } from '../../../host/process/random.ts';
 import { StageLayout } from '../../../base/records/output-layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { awaitVisible, InputDirectories } from '../input-directory.ts';
-import { readList, type StepStorage } from '../lists.ts';
+import { readStepList, type StepStorage } from '../lists.ts';
 import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
@@ -24,8 +24,8 @@ import { NOT_RUN } from '../../../base/ports/store.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { Refusal } from '../input-files.ts';
 
-const LOOK_MS = 100;
-const PAUSE_PER_LOOK = 9;
+const CHECK_INTERVAL_MS_MIN = 100;
+const PAUSE_PER_CHECK = 9;
 
 interface Prepared {
   readonly name: string;
@@ -48,9 +48,9 @@ export class PreparedShared {
   private prepared: Promise<readonly Prepared[]> | null = null;
   private tag: string | null = null;
   private damage: string | null = null;
-  private nextLook: Promise<string | null> | null = null;
-  private lastLook: Promise<unknown> = Promise.resolve();
-  private lookDueAtMs = 0;
+  private nextCheck: Promise<string | null> | null = null;
+  private lastCheck: Promise<unknown> = Promise.resolve();
+  private checkDueAtMs = 0;
   private isClosed = false;
 
   constructor(shared: readonly Shared[], run: Run) {
@@ -68,7 +68,7 @@ export class PreparedShared {
       return {
         shared: Object.fromEntries(all.map(({ name, path }) => [name, path])),
         edited: all.flatMap(({ edited = [] }) => edited),
-        findDamage: () => (this.nextLook ??= this.lookWhenDue(all)),
+        findDamage: () => (this.nextCheck ??= this.checkWhenDue(all)),
       };
     } catch (error) {
       if (error instanceof Refusal) return { refusal: `${NOT_RUN}${error.message}` };
@@ -84,20 +84,21 @@ export class PreparedShared {
     return removeGradually(this.root).catch(ignoreFailure);
   }
 
-  private async lookWhenDue(all: readonly Prepared[]): Promise<string | null> {
-    await this.lastLook;
-    await sleep(Math.max(0, this.lookDueAtMs - performance.now()));
-    this.nextLook = null;
+  private async checkWhenDue(all: readonly Prepared[]): Promise<string | null> {
+    await this.lastCheck;
+    await sleep(Math.max(0, this.checkDueAtMs - performance.now()));
+    this.nextCheck = null;
     const look = this.look(all);
-    this.lastLook = look.catch(handledElsewhere);
+    this.lastCheck = look.catch(handledElsewhere);
     return look;
   }
 
   private async look(all: readonly Prepared[]): Promise<string | null> {
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     for (const each of all) this.damage ??= await each.look();
     const nowMs = performance.now();
-    this.lookDueAtMs = nowMs + Math.max(LOOK_MS, PAUSE_PER_LOOK * (nowMs - beganMs));
+    this.checkDueAtMs =
+      nowMs + Math.max(CHECK_INTERVAL_MS_MIN, PAUSE_PER_CHECK * (nowMs - startedMs));
     return this.damage;
   }
 
@@ -120,13 +121,15 @@ export class PreparedShared {
 
   private async ofPath({ name, given, path }: Shared, list: string): Promise<Prepared> {
     const files = [
-      ...(await awaitVisible(`the list of ${given}`, () => readList<SharedFile>(this.run, list))),
+      ...(await awaitVisible(`the list of ${given}`, () =>
+        readStepList<SharedFile>(this.run, list),
+      )),
     ];
-    let looks = 0;
+    let checks = 0;
     const look = async (): Promise<string | null> => {
       // The second check runs just after the first command, so use it to detect programs that add
       // files, such as an index.
-      const added = (looks += 1) === 2 ? await firstAdded(path, files) : null;
+      const added = (checks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(
           `${escapeRawBytes(join(given, added))} (${withText(name)}) was added during the run, ` +

@@ -8,7 +8,7 @@
  */
 import { hash } from 'node:crypto';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
-import { followed, isCoordination } from '../../reader/locate.ts';
+import { resolveFinalLink, isCoordination } from '../../reader/locate.ts';
 import {
   mayBeStep,
   readStepIn,
@@ -21,12 +21,12 @@ import { layout } from '../../../base/records/layout.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { latestView } from '../../../coordinator/members/stored-view.ts';
-import { goesOn } from '../activity.ts';
+import { isJobActive } from '../activity.ts';
 import { EarlierResults, type Conclusion } from '../earlier-results.ts';
-import { follow, type ScanContext } from '../following.ts';
-import { itemOfGroup, referencesOf, type Match } from '../items.ts';
-import { readList, storeList, type StepStorage } from '../lists.ts';
-import { distinct, isUnfinished, problem } from '../problems.ts';
+import { followUpstreamJobs, type ScanContext } from '../following.ts';
+import { itemOfGroup, referencesOf, type MatchedResults } from '../items.ts';
+import { readStepList, storeList, type StepStorage } from '../lists.ts';
+import { distinctProblems, isUnfinished, problem } from '../problems.ts';
 import { recordOf, type Shared } from '../step.ts';
 import { digestOfShared, readShared, type SharedFile } from './files.ts';
 import { WITH_TAG_DIGITS } from '../../../base/records/items/item.ts';
@@ -100,7 +100,7 @@ const earlierVersion = async (
   { directory: root }: ScanContext,
 ): Promise<{ digest: string; files: () => Promise<SharedFile[]> } | null> => {
   if (!isCoordination(root)) return null;
-  const directory = openCoordinationForReading(followed(root));
+  const directory = openCoordinationForReading(resolveFinalLink(root));
   const view = mayBeStep(directory)
     ? await latestView({ directory, clock: new RealClock() })
     : null;
@@ -114,7 +114,7 @@ const earlierVersion = async (
     if (digest === undefined || list === undefined) continue;
     return {
       digest,
-      files: async () => [...((await readList<SharedFile>({ directory, epoch }, list)) ?? [])],
+      files: async () => [...((await readStepList<SharedFile>({ directory, epoch }, list)) ?? [])],
     };
   }
   return null;
@@ -138,10 +138,10 @@ const versionOfJob = async (
   { problems, missing }: Conclusion,
   storage: StepStorage | null,
 ): Promise<Version | null> => {
-  if (results.activity !== null && goesOn(results.activity)) return FUTURE;
+  if (results.activity !== null && isJobActive(results.activity)) return FUTURE;
   if (missing.length > 0 || isUnfinished(problems)) return null;
   const matches = [...results.keys].flatMap((key) =>
-    results.rowsOf(key).map((row): Match => [row]),
+    results.rowsOf(key).map((row): MatchedResults => [row]),
   );
   const [only] = matches;
   if (only !== undefined && matches.length === 1) {
@@ -156,7 +156,7 @@ const versionOfJob = async (
 const findVersions = async (context: ScanContext): Promise<Required<SharedVersions> | null> => {
   const { step, storage, persist, share, warn } = context;
   const earlier = step.shared.map(({ job }) => job && new EarlierResults(job, 'origin', warn));
-  const polls = follow(
+  const polls = followUpstreamJobs(
     earlier.filter((each) => each !== null),
     context,
   );
@@ -181,7 +181,7 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
     if (version === undefined)
       problems.push(problem('failed', `no item can run without {${name}}`));
   const read = conclusions.map((each) => each.read);
-  return { with: versions, end: { read, problems: distinct(problems) } };
+  return { with: versions, end: { read, problems: distinctProblems(problems) } };
 };
 
 /** Null until a master has stored the versions and they are visible on this host. */
@@ -190,8 +190,8 @@ export const storedVersions = (
   selection: number,
 ): Promise<SharedVersions | null> => {
   // List each ancestor directory to invalidate this client's negative lookup cache.
-  for (const folder of [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection)])
-    directory.listFresh(folder);
+  for (const parent of [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection)])
+    directory.listFresh(parent);
   return readStepIn(directory, layout.sharedVersions(epoch, selection));
 };
 

@@ -1,9 +1,13 @@
 /** Reconstructs an exploration's bugs by reading its whole coverage log. */
 import { entriesOf } from '../../../runner/explore/log.ts';
-import { isFixed, signalGroupOf, type Group } from '../../../runner/explore/rules/bug-table.ts';
+import {
+  isFixed,
+  signalGroupOf,
+  type FindingGroup,
+} from '../../../runner/explore/rules/bug-table.ts';
 import type { BugState } from '../../../base/records/exploration/bugs.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { FoundInputs, type FoundInput } from './campaign.ts';
+import { FindingInputs, type FindingInput } from './campaign.ts';
 import type { JobReader } from '../open.ts';
 
 export interface Bug extends Pick<BugState, 'kind' | 'type' | 'frames' | 'isCheck'> {
@@ -29,9 +33,9 @@ export interface Bug extends Pick<BugState, 'kind' | 'type' | 'frames' | 'isChec
    */
   readonly lines?: readonly number[];
   /** Oldest first. Never empty. */
-  readonly inputs: readonly FoundInput[];
+  readonly inputs: readonly FindingInput[];
   /** The smallest input that still triggers the bug or, if none does, the smallest overall. */
-  readonly smallest: FoundInput;
+  readonly smallest: FindingInput;
 }
 
 /**
@@ -51,12 +55,12 @@ export interface Bugs {
 
 interface Collected {
   readonly foundAt: number;
-  readonly inputs: Set<FoundInput>;
+  readonly inputs: Set<FindingInput>;
   /**
    * The fallback classification, by signal, for findings stored in format 4, which has no bug
    * states.
    */
-  readonly bySignal: Group;
+  readonly bySignal: FindingGroup;
 }
 
 const bugOf = (
@@ -69,7 +73,7 @@ const bugOf = (
   if (inputs.length === 0) return [];
   const showing = inputs.filter(({ bug, fixedAt }) => bug === id && fixedAt === null);
   const isGone = state === undefined ? showing.length === 0 : state.kept === 0;
-  const isMended = isGone && (state === undefined || isFixed(state, states));
+  const wasFixed = isGone && (state === undefined || isFixed(state, states));
   const { kind, type, frames, isCheck } = state ?? bySignal;
   const bug = {
     id,
@@ -79,8 +83,8 @@ const bugOf = (
     ...(isCheck && { isCheck }),
     count: inputs.length + (state?.discarded ?? 0),
     foundAt,
-    fixedAt: isMended ? inputs.reduce((last, each) => Math.max(last, each.fixedAt ?? 0), 0) : null,
-    movedTo: isGone && !isMended ? (state?.movedTo ?? []) : [],
+    fixedAt: wasFixed ? inputs.reduce((last, each) => Math.max(last, each.fixedAt ?? 0), 0) : null,
+    movedTo: isGone && !wasFixed ? (state?.movedTo ?? []) : [],
     lines: state?.lines ?? [],
     inputs,
     smallest: (showing.length > 0 ? showing : inputs).reduce((a, b) => (b.bytes < a.bytes ? b : a)),
@@ -89,7 +93,7 @@ const bugOf = (
 };
 
 export const bugsOf = async ({ ports, view }: Pick<JobReader, 'ports' | 'view'>): Promise<Bugs> => {
-  const found = new FoundInputs();
+  const found = new FindingInputs();
   const collected = new Map<string, Collected>();
   const states = new Map<string, BugState>();
   let build: CoverageBuild | null = null;

@@ -2,14 +2,14 @@
 import { entriesOf } from '../../../runner/explore/log.ts';
 import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts';
 import {
-  folderOf,
+  keptInputDirectory,
   NO_TOTALS,
   reportKeyOf,
   type KeptInput,
 } from '../../../base/records/exploration/entry.ts';
 import type { JobReader } from '../open.ts';
 
-export interface FoundInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' | 'source'> {
+export interface FindingInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' | 'source'> {
   /** SHA-256 of the content. */
   readonly item: string;
   readonly kind: 'crash' | 'hang';
@@ -36,21 +36,21 @@ export interface FoundInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' 
 /**
  * Accumulates findings from coverage log entries. An input that is found again is listed only once.
  */
-export class FoundInputs {
+export class FindingInputs {
   /** The inputs by their paths, oldest first. */
-  readonly all = new Map<string, FoundInput>();
+  readonly all = new Map<string, FindingInput>();
 
   /** Returns the finding that `input` adds or updates, or null. */
-  add(input: KeptInput, at: number): FoundInput | null {
+  add(input: KeptInput, at: number): FindingInput | null {
     const { content: item, name, bytes, parent, source, finding } = input;
-    for (const folder of ['crashes', 'hangs']) {
-      const earlier = this.all.get(`${folder}/${item}`);
+    for (const directory of ['crashes', 'hangs']) {
+      const earlier = this.all.get(`${directory}/${item}`);
       if (earlier !== undefined)
         earlier.fixedAt = finding === undefined ? (earlier.fixedAt ?? at) : null;
     }
     if (finding?.signature === undefined) return null;
     const { kind, signal = null, signature } = finding;
-    const path = `${folderOf(input)}/${item}`;
+    const path = `${keptInputDirectory(input)}/${item}`;
     const report = reportKeyOf(input);
     const latest = {
       reportPath: report && `${report.folder}/${report.name}`,
@@ -66,8 +66,8 @@ export class FoundInputs {
 }
 
 /** Oldest first. */
-export const findingsOf = async ({ ports, view }: JobReader): Promise<FoundInput[]> => {
-  const found = new FoundInputs();
+export const findingsOf = async ({ ports, view }: JobReader): Promise<FindingInput[]> => {
+  const found = new FindingInputs();
   for await (const { inputs, at } of entriesOf(ports, view.epoch))
     for (const input of inputs) found.add(input, at);
   return [...found.all.values()];

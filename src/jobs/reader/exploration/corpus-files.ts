@@ -4,11 +4,11 @@
  * the other.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import type { KeptFiles } from '../../../runner/explore/audit.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
-import { faultOfContent } from '../../store/damage.ts';
+import { verifyContent } from '../../store/damage.ts';
 
 const NO_COPY = 'no run recreates it, so restore it from a backup';
 
@@ -16,23 +16,23 @@ const NO_COPY = 'no run recreates it, so restore it from a backup';
 export const auditKeptFiles = async (
   output: RealDirectory,
   kept: KeptFiles,
-): Promise<Finding[]> => {
-  const findings: Finding[] = [];
+): Promise<InspectionFinding[]> => {
+  const findings: InspectionFinding[] = [];
   for (const [sha256, copies] of kept) {
-    const faults = new Map<string, string | null>();
+    const problems = new Map<string, string | null>();
     for (const path of [outputLayout.file(sha256), ...copies])
-      faults.set(path, await faultOfContent(output.hostPath(path), sha256));
-    const whole = [...faults.keys()].find((path) => faults.get(path) === null);
-    for (const [path, fault] of faults) {
-      if (fault === null) continue;
+      problems.set(path, await verifyContent(output.hostPath(path), sha256));
+    const intact = [...problems.keys()].find((path) => problems.get(path) === null);
+    for (const [path, problem] of problems) {
+      if (problem === null) continue;
       const to = output.hostPath(path);
       // `install` also creates the directory, and replaces the file instead of writing through a
       // hard link.
       const remedy =
-        whole === undefined
+        intact === undefined
           ? NO_COPY
-          : `restore it: ${shellWords(['install', '-D', '-m', '644', output.hostPath(whole), to])}`;
-      findings.push({ path, text: `${fault}; ${remedy}` });
+          : `restore it: ${shellWords(['install', '-D', '-m', '644', output.hostPath(intact), to])}`;
+      findings.push({ path, text: `${problem}; ${remedy}` });
     }
   }
   return findings;
@@ -42,14 +42,14 @@ export const auditKeptFiles = async (
  * A retired job has no coverage log, so each file in corpus/, crashes/ and hangs/ is checked
  * against the digest in its name.
  */
-export const auditRetiredCopies = async (output: RealDirectory): Promise<Finding[]> => {
-  const findings: Finding[] = [];
-  for (const folder of ['corpus', 'crashes', 'hangs'])
-    for (const name of output.listFresh(folder) ?? []) {
-      const path = `${folder}/${name}`;
+export const auditRetiredCopies = async (output: RealDirectory): Promise<InspectionFinding[]> => {
+  const findings: InspectionFinding[] = [];
+  for (const directory of ['corpus', 'crashes', 'hangs'])
+    for (const name of output.listFresh(directory) ?? []) {
+      const path = `${directory}/${name}`;
       if (!/^[0-9a-f]{64}$/.test(name)) continue;
-      const fault = await faultOfContent(output.hostPath(path), name);
-      if (fault !== null) findings.push({ path, text: `${fault}; ${NO_COPY}` });
+      const problem = await verifyContent(output.hostPath(path), name);
+      if (problem !== null) findings.push({ path, text: `${problem}; ${NO_COPY}` });
     }
   return findings;
 };

@@ -20,7 +20,7 @@ export const missingPathsOf = ({ argv, sanitizerArgv, directory }: CoverageBuild
  * resolved at the same position relative to the new output directory, and replaced if something
  * exists there.
  */
-export const buildBeside = (build: CoverageBuild, output: string): CoverageBuild => {
+export const relocateBuild = (build: CoverageBuild, output: string): CoverageBuild => {
   const { argv, sanitizerArgv, directory, variables, output: former } = build;
   if (former === undefined) return build;
   const moved = (path: string): string => {

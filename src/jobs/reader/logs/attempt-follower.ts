@@ -10,7 +10,7 @@ import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
-import { entryOf, headOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
+import { entryOf, executionEntryOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
 import { LogTail } from './log-tail.ts';
 
 /**
@@ -23,7 +23,7 @@ const WRITE_MS = 3_000;
 
 export type FollowedEntry = LogEntry & { readonly isContinued?: true };
 
-export interface Moment {
+export interface ItemObservation {
   readonly nowMs: number;
   readonly state: Pick<ItemState, 'phase' | 'grants' | 'owner'>;
   /** The IDs of the masters that are alive. */
@@ -81,7 +81,7 @@ export class AttemptFollower {
   }
 
   /** Yields the new entries. `moment` must have been captured before this call. */
-  *read(moment: Moment): Iterable<FollowedEntry> {
+  *read(moment: ItemObservation): Iterable<FollowedEntry> {
     this.search(moment);
     const attempts = [...this.attempts.values()].sort((a, b) => a.token - b.token);
     for (const attempt of attempts) {
@@ -117,7 +117,7 @@ export class AttemptFollower {
    * Finds the start records of new attempts. Scans all logs only if a token's holder is unknown,
    * because of a ledger snapshot or a cancellation.
    */
-  private search({ state, alive }: Moment): void {
+  private search({ state, alive }: ItemObservation): void {
     const isFirst = this.grants === null;
     if (['leased', 'committing', 'done'].includes(state.phase))
       this.attemptOf(state.grants, `${state.owner}.ndjson`).hasRun ||= state.phase !== 'leased';
@@ -149,7 +149,10 @@ export class AttemptFollower {
         };
   }
 
-  private isOverdue(attempt: Attempt, { nowMs, state, alive, isStopped }: Moment): boolean {
+  private isOverdue(
+    attempt: Attempt,
+    { nowMs, state, alive, isStopped }: ItemObservation,
+  ): boolean {
     // A token higher than the ledger's belongs to an attempt that started after the ledger was
     // read.
     const isHeld = attempt.token > state.grants || state.phase === 'leased';
@@ -181,7 +184,7 @@ export class AttemptFollower {
     if (attempt === null) yield { kind: 'unfinished' };
     this.current = attempt;
     if (attempt?.started === undefined) return;
-    const head = headOf(attempt.file, attempt.started.record);
+    const head = executionEntryOf(attempt.file, attempt.started.record);
     yield attempt.isShown === true ? { ...head, isContinued: true } : head;
     attempt.isShown = true;
   }

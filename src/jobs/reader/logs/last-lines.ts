@@ -25,8 +25,8 @@ import { fieldsOf } from '../results/fields.ts';
 import type { ResultField } from '../results/item-result.ts';
 import { readResultFile } from '../../store/published.ts';
 import { readTables } from '../../store/table-index.ts';
-import { isWholeStream } from '../../store/damage.ts';
-import { readKeptLines, type KeptLine } from '../../store/freed.ts';
+import { isStreamIntact } from '../../store/damage.ts';
+import { readRetainedLines, type RetainedLine } from '../../store/freed.ts';
 import { attemptKey } from '../../store/short-keys.ts';
 
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
@@ -93,7 +93,7 @@ export class LastLines {
   private readonly readsFields: boolean;
   /** The stream file that was most recently verified as intact, to avoid checking it again. */
   private checked: ContentName | undefined;
-  private kept: Map<string, KeptLine> | undefined;
+  private kept: Map<string, RetainedLine> | undefined;
 
   private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
     const end = endOf(join(this.root, outputLayout.file(sha256)), bytesMax);
@@ -136,7 +136,7 @@ export class LastLines {
    * Returns the last line to preserve before `gc` frees the file that holds a long stdout.
    * Undefined if there is no such file.
    */
-  toKeep(result: Result): KeptLine | undefined {
+  toKeep(result: Result): RetainedLine | undefined {
     const { file } = result.stdout;
     if (file === undefined || !this.isWhole(result, file)) return undefined;
     const uncut = this.uncutOf(result);
@@ -150,13 +150,15 @@ export class LastLines {
   }
 
   private isWhole(result: Result, file: ContentName): boolean {
-    if (file !== this.checked && !isWholeStream(this.root, result, file)) return false;
+    if (file !== this.checked && !isStreamIntact(this.root, result, file)) return false;
     this.checked = file;
     return true;
   }
 
-  private keptOf(result: Result): KeptLine {
-    const kept = (this.kept ??= readKeptLines(openForReading(this.root))).get(attemptKey(result));
+  private keptOf(result: Result): RetainedLine {
+    const kept = (this.kept ??= readRetainedLines(openForReading(this.root))).get(
+      attemptKey(result),
+    );
     this.hasMissedFile ||= kept === undefined;
     return kept ?? ['', null];
   }

@@ -24,7 +24,7 @@ import {
   type ParsedIndex,
 } from '../../../base/records/log-index.ts';
 import { readingProgress } from '../../../base/async/reading-progress.ts';
-import { sortedNames } from '../../../host/fs/read.ts';
+import { listSortedNames } from '../../../host/fs/read.ts';
 
 type StartRecord = Extract<LogRecord, { kind: 'start' }>;
 type EndRecord = Extract<LogRecord, { kind: 'end' }>;
@@ -169,12 +169,12 @@ const sizeOf = (path: string): number => withStoreError('read', path, () => stat
  * Indexes are searched twice, first for an item's name and then for its key. They are cached up to
  * this total size.
  */
-const KEPT_INDEX_BYTES_MAX = 32 * 1024 * 1024;
+const CACHED_INDEX_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
 export class IndexedLogs {
   private readonly logs: string;
-  private readonly keptLines = new Map<string, readonly Line[]>();
+  private readonly cachedLines = new Map<string, readonly Line[]>();
   private readBytes = 0;
   /** The parsed indexes for the most recently requested item. */
   private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
@@ -185,7 +185,7 @@ export class IndexedLogs {
 
   private read(query: IndexQuery): Map<string, ParsedIndex> {
     const indexOf = (path: string): ParsedIndex =>
-      readIndex(path, query, this.keptLines.get(path) ?? this.linesOfIndex(path));
+      readIndex(path, query, this.cachedLines.get(path) ?? this.linesOfIndex(path));
     return new Map(listLogs(this.logs).map((file) => [file, indexOf(`${this.logs}/${file}`)]));
   }
 
@@ -193,10 +193,10 @@ export class IndexedLogs {
     const kept: Line[] = [];
     for (const line of readLines(indexPathOf(logPath), WHOLE)) {
       this.readBytes += line.bytes;
-      if (this.readBytes <= KEPT_INDEX_BYTES_MAX) kept.push(line);
+      if (this.readBytes <= CACHED_INDEX_BYTES_MAX) kept.push(line);
       yield line;
     }
-    if (this.readBytes <= KEPT_INDEX_BYTES_MAX) this.keptLines.set(logPath, kept);
+    if (this.readBytes <= CACHED_INDEX_BYTES_MAX) this.cachedLines.set(logPath, kept);
   }
 
   private indexesOf(item: string): ReadonlyMap<string, ParsedIndex> {
@@ -278,7 +278,7 @@ const byItemAndToken = (found: Execution[]): Execution[] =>
     a.item < b.item ? -1 : a.item > b.item ? 1 : a.token - b.token,
   );
 
-export const headOf = (file: string, start: StartRecord): LogEntry => {
+export const executionEntryOf = (file: string, start: StartRecord): LogEntry => {
   const { schema: _schema, kind: _kind, ...execution } = start;
   return { kind: 'execution', incarnation: incarnationOf(file), ...execution };
 };
@@ -305,7 +305,7 @@ function* readExecution(
   descriptor: number | undefined,
 ): Iterable<LogEntry> {
   const { item, token } = start;
-  yield headOf(file, start);
+  yield executionEntryOf(file, start);
   for (const { text } of readLines(`${logs}/${file}`, rangesFrom(ranges, offset), descriptor)) {
     // Most lines belong to other items, and searching is cheaper than parsing.
     if (text === null || !text.includes(item)) continue;
@@ -326,7 +326,7 @@ export const parseRecord = (text: string | null): LogRecord | string => {
 };
 
 export const listLogs = (path: string): string[] =>
-  sortedNames(path).filter((name) => name.endsWith('.ndjson'));
+  listSortedNames(path).filter((name) => name.endsWith('.ndjson'));
 
 const openLog = (path: string): number =>
   withStoreError('open', path, () => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));

@@ -7,9 +7,9 @@ import { keyOfName, type Publications } from '../../../runner/ledger/selection/p
 import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
-import type { Entry } from './sorted-rows.ts';
+import type { RowEntry } from './sorted-rows.ts';
 
-export interface Marks {
+export interface RowMarks {
   /** The items whose input file has a newer version. */
   readonly superseded: readonly string[];
   /**
@@ -61,7 +61,7 @@ interface NamedFile extends Pick<
   readonly watchedNs: bigint;
 }
 
-const namedFileOf = ({ row, selection, watchedNs }: Entry): NamedFile => ({
+const namedFileOf = ({ row, selection, watchedNs }: RowEntry): NamedFile => ({
   item: row.item,
   name: row.name ?? '',
   origin: row.origin,
@@ -167,10 +167,10 @@ export class DuplicateNames {
    * duplicates.
    */
   marks(
-    entries: Iterable<Entry>,
+    entries: Iterable<RowEntry>,
     roots: Sources['roots'],
     republished: Publications,
-  ): Marks & { readonly awaiting: readonly Awaiting[] } {
+  ): RowMarks & { readonly awaiting: readonly Awaiting[] } {
     const sorted = Float64Array.from(this.#digests).sort();
     const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
     const files: NamedFile[] = [];

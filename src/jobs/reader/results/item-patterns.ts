@@ -7,7 +7,7 @@ import { closestWord } from '../../../base/strings/closest.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
 import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
-import { findAmong, refuseAmbiguous, type Searchable } from './item-query.ts';
+import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
 
 /** As in a shell's `case`, `*` also matches slashes and leading dots. */
 const globExpression = (glob: string): RegExp | null => {
@@ -34,7 +34,7 @@ export const itemsMatching = <T extends Searchable & InputFacts>(
 ): T[] => {
   const exact = findAmong(items, query).map(({ state }) => state);
   const identities = [...new Set(exact.flatMap((each) => inputIdentity(each) ?? []))];
-  if (identities.length > 1) refuseAmbiguous(`--only ${shellLine([query])}`, identities);
+  if (identities.length > 1) rejectAmbiguousQuery(`--only ${shellLine([query])}`, identities);
   const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
   if (glob === null) return exact;
   const matching = (partOf: (name: string) => string): T[] =>

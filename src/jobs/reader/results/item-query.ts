@@ -68,7 +68,7 @@ const MATCHERS: readonly Matcher[] = [
 ];
 
 /** Whether the query matches this item in any way, regardless of precedence. */
-export const fitsQuery = (query: string, item: string, known: Searchable): boolean =>
+export const matchesQuery = (query: string, item: string, known: Searchable): boolean =>
   MATCHERS.some((matches) => matches(query, item, known));
 
 /**
@@ -112,7 +112,8 @@ export const findItems = (states: readonly ShardState[], query: string): readonl
   const fitting: [string, ItemState][] = [];
   for (const shard of states)
     for (const [item, state] of candidatesIn(shard, query))
-      if (state.phase !== 'withdrawn' && fitsQuery(query, item, state)) fitting.push([item, state]);
+      if (state.phase !== 'withdrawn' && matchesQuery(query, item, state))
+        fitting.push([item, state]);
   return findAmong(fitting, query);
 };
 
@@ -125,7 +126,7 @@ export const findResults = (
 ): readonly FoundItem<ItemResult>[] => {
   const fitting: [string, ItemResult][] = [];
   for (const result of results)
-    if (fitsQuery(query, result.item, result)) fitting.push([result.item, result]);
+    if (matchesQuery(query, result.item, result)) fitting.push([result.item, result]);
   const found = findAmong(fitting, query);
   const preferred = [
     found.filter(({ state }) => state.current),
@@ -137,7 +138,7 @@ export const findResults = (
 const NAMES_SHOWN = 3;
 
 /** `names` has one entry for each item that matches the quoted query. */
-export function refuseAmbiguous(quoted: string, names: readonly string[]): never {
+export function rejectAmbiguousQuery(quoted: string, names: readonly string[]): never {
   const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
   refuseUsage(
     `${names.length} items match ${quoted}: ${shown}${names.length > NAMES_SHOWN ? ' …' : ''}`,

@@ -1,6 +1,6 @@
 /** The public types of `readResults`: its options, and the outcome of one item. */
 import type { Parameters } from '../../../base/records/items/item.ts';
-import type { Measured } from './measures.ts';
+import type { MeasuredUsage } from './measures.ts';
 
 /** One value of the JSON object that a command printed as its last line. */
 export interface ResultField {
@@ -16,7 +16,7 @@ export interface ResultField {
 }
 
 /** The outcome of one item. `readResults` yields it. */
-export interface ItemResult extends Measured {
+export interface ItemResult extends MeasuredUsage {
   /**
    * The item's key, under which its result is published. '' if the job is submitted and has not
    * listed its inputs yet.

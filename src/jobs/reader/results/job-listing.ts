@@ -18,7 +18,7 @@ import { readJob } from '../../../runner/ledger/selection/job-record.ts';
 import { readRepublished } from '../../../runner/ledger/selection/published-names.ts';
 import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
 import {
-  hasEnded,
+  isFinishedState,
   type EndedItem,
   type ItemChange,
 } from '../../../runner/ledger/shard/follower.ts';
@@ -30,11 +30,11 @@ import { readCorrectedValues, type CorrectedValues } from '../corrected-values.t
 import type { ResultsDirs } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult, ResultsOptions } from './item-result.ts';
-import { Listing, ListingBuilder } from './listing.ts';
+import { ResultListing, ListingBuilder } from './listing.ts';
 import { mayShareName } from './duplicate-names.ts';
-import { endedResult, resultOf, ResultRows } from './rows.ts';
+import { endedResult, buildResultRow, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
-import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
+import { MENTIONS_MAX } from '../../../runner/ledger/finished-items.ts';
 import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
 import { AWAITS_RERUN, RERUN_FAILED, retainedEndings, type RetainedState } from './retained.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
@@ -231,7 +231,7 @@ class Reading {
     const add = (choose: Choice): void => {
       for (const shard of states)
         for (const [item, state] of choose(shard.items)) {
-          if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
+          if (isFinishedState(state) || state.phase === 'withdrawn' || added.has(item)) continue;
           if (this.#isListedAsRetained(item, state)) continue;
           if (!unfinished) added.add(item);
           if (hasBegun(state) || shard.items.lastResult(item) !== undefined)
@@ -240,7 +240,11 @@ class Reading {
           const host = state.phase === 'leased' ? hosts?.get(state.owner) : undefined;
           const status = host === undefined ? 'waiting' : 'running';
           const { selection } = shard;
-          this.#add(shard, resultOf(item, { status, host, path: null, state, selection }), state);
+          this.#add(
+            shard,
+            buildResultRow(item, { status, host, path: null, state, selection }),
+            state,
+          );
           noteItem('reading the job', builder.count);
         }
     };
@@ -274,7 +278,10 @@ const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Read
   return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);
 };
 
-export const listingOfJob = async (job: JobReader, options: ListOptions): Promise<Listing> => {
+export const listingOfJob = async (
+  job: JobReader,
+  options: ListOptions,
+): Promise<ResultListing> => {
   const { output, fields = false, unfinished = false, mentioning } = options;
   const { roots } = await readSources(job.ports, job.view.epoch);
   const outline = outlineOf(output);
@@ -304,7 +311,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const { builder, rows, states } = reading;
   const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
   const { parts } = builder.finish(fields, roots, republished, listsRetained(options));
-  const listing = new Listing({
+  const listing = new ResultListing({
     ...parts,
     ...(digests && { digests }),
     lacksOpen: !unfinished && states.length > 0,

@@ -4,23 +4,33 @@
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
-import { DuplicateNames, type Marks } from './duplicate-names.ts';
+import { DuplicateNames, type RowMarks } from './duplicate-names.ts';
 import { Sampler, samplesOf } from './samples.ts';
-import { keyed, mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
+import {
+  keyed,
+  mergeRuns,
+  RowSorter,
+  type RowEntry,
+  type SortedRun,
+  type ItemRowStatus,
+} from './sorted-rows.ts';
 import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
 import type { Publications } from '../../../runner/ledger/selection/published-names.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 import { AWAITS_NEW_CONTENT, retainedStateOf, type RetainedState } from './retained.ts';
 
-const ENDED: readonly Status[] = ['done', 'failed'];
-const EVERY_STATUS: readonly Status[] = [...ENDED, 'running', 'waiting'];
+const ENDED: readonly ItemRowStatus[] = ['done', 'failed'];
+const EVERY_STATUS: readonly ItemRowStatus[] = [...ENDED, 'running', 'waiting'];
 
-export const statusesOf = ({ unfinished }: { readonly unfinished?: boolean }): readonly Status[] =>
-  unfinished === true ? EVERY_STATUS : ENDED;
+export const statusesOf = ({
+  unfinished,
+}: {
+  readonly unfinished?: boolean;
+}): readonly ItemRowStatus[] => (unfinished === true ? EVERY_STATUS : ENDED);
 
 export interface ListingParts {
-  readonly runs: readonly Run[];
-  readonly marks: Marks;
+  readonly runs: readonly SortedRun[];
+  readonly marks: RowMarks;
   readonly hasFields: boolean;
   /**
    * Representative rows that determine a table's columns (samples.ts). If absent, they are computed
@@ -47,7 +57,7 @@ export interface ListingParts {
   };
 }
 
-export class Listing {
+export class ResultListing {
   readonly parts: ListingParts;
   #samples: readonly ItemResult[] | undefined;
 
@@ -100,7 +110,7 @@ export class ListingBuilder {
     return !this.#duplicateNames.isEmpty;
   }
 
-  add(entry: Entry): void {
+  add(entry: RowEntry): void {
     this.count += 1;
     this.#sorter.add(entry);
     if (!entry.row.superseded) this.#sampler.add(keyed(entry, entry.row));
@@ -124,7 +134,7 @@ export class ListingBuilder {
     roots: Sources['roots'] = [],
     republished: Publications = new Map(),
     listsRetained = false,
-  ): Listing {
+  ): ResultListing {
     const runs = this.#sorter.runs();
     const { awaiting, ...marks } = this.#duplicateNames.marks(mergeRuns(runs), roots, republished);
     this.hasAwaiting = awaiting.length > 0;
@@ -135,7 +145,7 @@ export class ListingBuilder {
       superseded.add(successor);
       this.#retained.set(item, AWAITS_NEW_CONTENT);
     }
-    return new Listing({
+    return new ResultListing({
       runs,
       hasFields,
       // Marking a row changes it after it was sampled, so the samples are valid only if there are
@@ -151,7 +161,7 @@ export class ListingBuilder {
 export const listingOf = (
   rows: Iterable<ItemResult>,
   { fields = false, areMarked }: { readonly fields?: boolean; readonly areMarked: boolean },
-): Listing => {
+): ResultListing => {
   const builder = new ListingBuilder();
   for (const row of rows)
     builder.add({ row, rank: builder.count, selection: areMarked ? null : 0, watchedNs: null });

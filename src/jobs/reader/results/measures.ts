@@ -3,7 +3,7 @@
  * and the attempt's `usage` carries them unchanged through the worker, the ledger and the result.
  * Each is a field of `readResults`, and has a column in display/text/result-columns.ts.
  */
-import type { Usage } from '../../../base/records/items/item.ts';
+import type { AttemptUsage } from '../../../base/records/items/item.ts';
 
 export const NOT_MEASURED = {
   /** User and system time of the command and its children. Null where it could not be measured. */
@@ -13,6 +13,6 @@ export const NOT_MEASURED = {
    * is below about 12 MiB.
    */
   peakMemoryBytes: null,
-} satisfies Record<keyof Usage, null>;
+} satisfies Record<keyof AttemptUsage, null>;
 
-export type Measured = { readonly [Key in keyof typeof NOT_MEASURED]: number | null };
+export type MeasuredUsage = { readonly [Key in keyof typeof NOT_MEASURED]: number | null };

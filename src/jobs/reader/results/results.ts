@@ -15,11 +15,11 @@ import { LastLines } from '../logs/last-lines.ts';
 import { coordinationOf, hasResults, type ResultsDirs } from '../locate.ts';
 import { findJob, requireJob, type JobReader } from '../open.ts';
 import { listingOfJob, type ListOptions } from './job-listing.ts';
-import { Listing, ListingBuilder } from './listing.ts';
-import { resultOf } from './rows.ts';
+import { ResultListing, ListingBuilder } from './listing.ts';
+import { buildResultRow } from './rows.ts';
 import { Losses, storedNames } from '../../store/lost-results.ts';
 import { readRetired } from '../states/retired.ts';
-import { findPurge, purgeSeenIn } from '../../store/purge.ts';
+import { findPurge, detectPurgeOnce } from '../../store/purge.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 import { plural } from '../../../base/strings/words.ts';
 import { listStore } from '../../store/store-names.ts';
@@ -29,7 +29,7 @@ import type { ShortKeys } from '../../store/short-keys.ts';
  * Lists each item's latest attempt without a ledger, from `results/`, `failures/` and the summary
  * that `gc --retire` leaves.
  */
-const readOutput = async (options: ListOptions): Promise<Listing> => {
+const readOutput = async (options: ListOptions): Promise<ResultListing> => {
   const output = openForReading(options.output);
   const lastLines = new LastLines(options.output, options.lastLines, options.fields);
   const listed = new Map<string, ShortKeys>();
@@ -46,11 +46,11 @@ const readOutput = async (options: ListOptions): Promise<Listing> => {
     // The directory may also contain results from jobs that were retired earlier.
     const isOfLastJob = retired === null || epoch === retired.epoch;
     const row = {
-      ...resultOf(item, { status, path, ending, fields: lastLines.fieldsOf(result) }),
+      ...buildResultRow(item, { status, path, ending, fields: lastLines.fieldsOf(result) }),
       current: isOfLastJob && !superseded.has(item) && !earlier.has(item),
       superseded: superseded.has(item),
     };
-    const loss = status === 'done' ? losses.ofRecord(result) : null;
+    const loss = status === 'done' ? losses.checkRecord(result) : null;
     attempts.push({ row, epoch, loss, result: { item, epoch, token, startedAt } });
   }
   const latest = latestOf(attempts, (attempt) => attempt);
@@ -71,8 +71,8 @@ const readOutput = async (options: ListOptions): Promise<Listing> => {
   const gap =
     missing > 0
       ? `the job has lost the record of ${plural(missing, 'result')}`
-      : purgeSeenIn(options.dir ?? coordinationOf(options.output));
-  return new Listing({
+      : detectPurgeOnce(options.dir ?? coordinationOf(options.output));
+  return new ResultListing({
     ...parts,
     marks,
     samples: lost.size === 0 ? parts.samples : undefined,
@@ -91,7 +91,7 @@ export const jobOfResults = async ({ output, dir }: ResultsDirs): Promise<JobRea
 export const readListing = async (
   options: ListOptions,
   opened?: JobReader | null,
-): Promise<Listing> => {
+): Promise<ResultListing> => {
   const job = opened === undefined ? await jobOfResults(options) : opened;
   return job === null ? readOutput(options) : listingOfJob(job, options);
 };

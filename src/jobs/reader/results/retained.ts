@@ -3,7 +3,7 @@
  * (runner/ledger/rules/retained.ts).
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { endingsBetween, type Ending } from '../../../runner/ledger/endings.ts';
+import { readCompletions, type CompletionRecord } from '../../../runner/ledger/completions.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
@@ -38,7 +38,7 @@ export function* retainedEndings(
 ): Generator<EndedItem> {
   const left = new Map(shard.items.retained());
   if (left.size === 0) return;
-  const ended = (item: string, state: ItemState, ending?: Ending): EndedItem => ({
+  const ended = (item: string, state: ItemState, ending?: CompletionRecord): EndedItem => ({
     kind: 'ended',
     epoch: shard.epoch,
     item,
@@ -48,7 +48,7 @@ export function* retainedEndings(
     state,
     ending,
   });
-  for (const ending of endingsBetween(directory, shard, { after: 0, until: shard.number })) {
+  for (const ending of readCompletions(directory, shard, { after: 0, until: shard.number })) {
     const state = left.get(ending.item);
     if (state?.grants !== ending.token) continue;
     left.delete(ending.item);

@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ending } from '../../../runner/ledger/endings.ts';
+import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { lossesAlone } from '../../../runner/ledger/rules/lease.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
@@ -22,7 +22,7 @@ interface ItemFacts {
   readonly status: ItemResult['status'];
   readonly path: string | null;
   readonly state?: ItemState;
-  readonly ending?: Pick<Ending, 'result' | 'reason' | 'last'> | undefined;
+  readonly ending?: Pick<CompletionRecord, 'result' | 'reason' | 'last'> | undefined;
   /** Host of the master that holds the lease. */
   readonly host?: string | undefined;
   /** Current selection of the item's shard. */
@@ -43,7 +43,7 @@ const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
  * Why a done item's command was terminated or never ran, or ''. A memory kill without `memoryBytes`
  * occurs only in explorations, which use --memory-limit.
  */
-const limitTextOf = ({ cause, resources = {} }: Ending['result']): string => {
+const limitTextOf = ({ cause, resources = {} }: CompletionRecord['result']): string => {
   const { timeoutMs = 0, memoryBytes } = resources;
   if (cause === ADOPTED) return 'adopted by --touch';
   if (cause === 'timeout') return timeLimitText(timeoutMs);
@@ -53,7 +53,7 @@ const limitTextOf = ({ cause, resources = {} }: Ending['result']): string => {
     : memoryLimitText(memoryBytes);
 };
 
-export const resultOf = (
+export const buildResultRow = (
   item: string,
   { status, path, state, ending, host, selection = 0, fields = [] }: ItemFacts,
 ): ItemResult => {
@@ -94,7 +94,7 @@ export const resultOf = (
 
 /** Builds a row from the ledger alone. `path` is null. */
 export const endedResult = ({ item, status, state, ending, isCurrent }: EndedItem): ItemResult =>
-  resultOf(item, { status, state, ending, path: null, selection: isCurrent ? 0 : Infinity });
+  buildResultRow(item, { status, state, ending, path: null, selection: isCurrent ? 0 : Infinity });
 
 /** Whether the record is an empty table line, written only to supersede the item's older lines. */
 const isEmpty = (record: Result | null): boolean =>

@@ -6,7 +6,7 @@
  */
 import { hasUnreadFields } from './fields.ts';
 import type { ItemResult } from './item-result.ts';
-import { compare, type Keyed } from './sorted-rows.ts';
+import { compareKeyedRows, type Keyed } from './sorted-rows.ts';
 
 export const NOT_ASCII = /[\u0080-\uffff]/;
 
@@ -37,13 +37,13 @@ export class Sampler {
       this.#firsts.set(kind, (firsts = new Map<string, Keyed<ItemResult>>()));
     for (const trait of traitsOf(next.value)) {
       const first = firsts.get(trait);
-      if (first === undefined || compare(next, first) < 0) firsts.set(trait, next);
+      if (first === undefined || compareKeyedRows(next, first) < 0) firsts.set(trait, next);
     }
   }
 
   samples(): ItemResult[] {
     const all = new Set([...this.#firsts.values()].flatMap((firsts) => [...firsts.values()]));
-    return [...all].sort(compare).map(({ value }) => value);
+    return [...all].sort(compareKeyedRows).map(({ value }) => value);
   }
 }
 

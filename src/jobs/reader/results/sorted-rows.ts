@@ -10,12 +10,12 @@ import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { numberIn } from '../../../base/records/items/values.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { ItemResult } from './item-result.ts';
-import { resultOf } from './rows.ts';
-import { firstNot } from '../../../base/records/binary-search.ts';
+import { buildResultRow } from './rows.ts';
+import { partitionPoint } from '../../../base/records/binary-search.ts';
 
-export type Status = ItemResult['status'];
+export type ItemRowStatus = ItemResult['status'];
 
-export interface Entry {
+export interface RowEntry {
   readonly row: ItemResult;
   /** Orders rows of equal position and name. */
   readonly rank: number;
@@ -30,7 +30,7 @@ export interface Entry {
 /** The first row that was added to a run, without its fields and its state. */
 type Template = ItemResult;
 
-export interface Run {
+export interface SortedRun {
   readonly template: Template;
   readonly blocks: readonly Uint8Array[];
 }
@@ -39,16 +39,16 @@ const RUN_CHARACTERS = 2 * 1024 * 1024;
 const BLOCK_CHARACTERS = 16 * 1024;
 
 const ROW_KEYS = Object.keys(
-  resultOf('', { status: 'waiting', path: null }),
+  buildResultRow('', { status: 'waiting', path: null }),
 ) as readonly (keyof ItemResult)[];
 const PLAIN_KEYS = ROW_KEYS.filter((key) => key !== 'content' && key !== 'parameters');
 /** Identifies the encoding of rows, so that a stored listing with another one is not used. */
 export const ENCODING = ['differences', ...PLAIN_KEYS];
 
 type Encoded = [
-  rank: Entry['rank'],
-  selection: Entry['selection'],
-  watchedNs: Entry['watchedNs'],
+  rank: RowEntry['rank'],
+  selection: RowEntry['selection'],
+  watchedNs: RowEntry['watchedNs'],
   /** Null if it is the item's key, as for most items. */
   content: string | null,
   /** A plain string is a parameter value whose name is the same as in the template. */
@@ -62,7 +62,7 @@ type Parameter = ItemResult['parameters'][number];
 const templateOf = (row: ItemResult): Template =>
   Object.fromEntries(ROW_KEYS.map((key) => [key, row[key]])) as unknown as Template;
 
-const encode = ({ row, rank, selection, watchedNs }: Entry, template: Template): string => {
+const encode = ({ row, rank, selection, watchedNs }: RowEntry, template: Template): string => {
   const differences: unknown[] = [];
   for (let at = 0; at < PLAIN_KEYS.length; at++) {
     const key = PLAIN_KEYS[at] as keyof ItemResult;
@@ -88,7 +88,7 @@ const encode = ({ row, rank, selection, watchedNs }: Entry, template: Template):
 };
 
 /** The row gets a `fields` property only if the template has one. */
-const decode = (encoded: Encoded, template: Template): Entry => {
+const decode = (encoded: Encoded, template: Template): RowEntry => {
   const [rank, selection, watchedNs, content, parameters, fields, differences] = encoded;
   const row: Record<string, unknown> = { ...template };
   for (let at = 0; at < differences.length; at += 2)
@@ -108,7 +108,7 @@ export interface Keyed<T> {
   readonly value: T;
 }
 
-export const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
+export const keyed = <T>({ row, rank }: RowEntry, value: T): Keyed<T> => ({
   place: numberIn(row.parameters),
   name: row.name ?? '',
   rank,
@@ -116,7 +116,7 @@ export const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
 });
 
 /** Items without a position come last, by name. */
-export const compare = <T>(a: Keyed<T>, b: Keyed<T>): number =>
+export const compareKeyedRows = <T>(a: Keyed<T>, b: Keyed<T>): number =>
   a.place === b.place ? compareNames(a.name, b.name) || a.rank - b.rank : a.place - b.place;
 
 const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
@@ -136,11 +136,11 @@ const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
 };
 
 export class RowSorter {
-  readonly #runs: Run[] = [];
-  readonly #unsorted = new Map<Status, { template: Template; rows: Keyed<string>[] }>();
+  readonly #runs: SortedRun[] = [];
+  readonly #unsorted = new Map<ItemRowStatus, { template: Template; rows: Keyed<string>[] }>();
   #characters = 0;
 
-  add(entry: Entry): void {
+  add(entry: RowEntry): void {
     const { status } = entry.row;
     let run = this.#unsorted.get(status);
     if (run === undefined)
@@ -152,20 +152,20 @@ export class RowSorter {
   }
 
   /** All rows so far. */
-  runs(): readonly Run[] {
+  runs(): readonly SortedRun[] {
     this.#endRuns();
     return [...this.#runs];
   }
 
   #endRuns(): void {
     for (const { template, rows } of this.#unsorted.values())
-      this.#runs.push({ template, blocks: blocksOf(rows.sort(compare)) });
+      this.#runs.push({ template, blocks: blocksOf(rows.sort(compareKeyedRows)) });
     this.#unsorted.clear();
     this.#characters = 0;
   }
 }
 
-function* entriesOf(run: Run, hasFields: boolean): Generator<Keyed<Entry>, void> {
+function* entriesOf(run: SortedRun, hasFields: boolean): Generator<Keyed<RowEntry>, void> {
   const template = hasFields ? { fields: [], ...run.template } : run.template;
   for (const block of run.blocks)
     for (const encoded of JSON.parse(inflateRawSync(block).toString()) as Encoded[]) {
@@ -174,13 +174,17 @@ function* entriesOf(run: Run, hasFields: boolean): Generator<Keyed<Entry>, void>
     }
 }
 
-export function* mergeRuns(runs: readonly Run[], hasFields = false): Generator<Entry> {
+export function* mergeRuns(runs: readonly SortedRun[], hasFields = false): Generator<RowEntry> {
   /** The next entry of each run, in descending order so that the smallest can be popped. */
-  const heads: { readonly next: Keyed<Entry>; readonly rest: ReturnType<typeof entriesOf> }[] = [];
+  const heads: { readonly next: Keyed<RowEntry>; readonly rest: ReturnType<typeof entriesOf> }[] =
+    [];
   const advance = (rest: ReturnType<typeof entriesOf>): void => {
     const next = rest.next().value;
     if (next === undefined) return;
-    const index = firstNot(heads.length, (at) => compare(heads[at]?.next ?? next, next) > 0);
+    const index = partitionPoint(
+      heads.length,
+      (at) => compareKeyedRows(heads[at]?.next ?? next, next) > 0,
+    );
     heads.splice(index, 0, { next, rest });
   };
   for (const run of runs) advance(entriesOf(run, hasFields));

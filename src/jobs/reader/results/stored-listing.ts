@@ -43,20 +43,20 @@ import { isTableName, outputLayout } from '../../../base/records/output-layout.t
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import { highestNumber, segmentStart, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import type { JobReader } from '../open.ts';
-import { Listing, type ListingParts } from './listing.ts';
-import { ENCODING, type Run } from './sorted-rows.ts';
-import { listNames } from '../../../host/fs/read.ts';
+import { ResultListing, type ListingParts } from './listing.ts';
+import { ENCODING, type SortedRun } from './sorted-rows.ts';
+import { listNamesSync } from '../../../host/fs/read.ts';
 
 interface Contents extends Pick<ListingParts, 'marks'> {
-  readonly samples: ReturnType<Listing['samples']>;
+  readonly samples: ReturnType<ResultListing['samples']>;
   readonly runs: readonly {
-    readonly template: Run['template'];
+    readonly template: SortedRun['template'];
     readonly sizes: readonly number[];
   }[];
 }
 
 /** Describes either the contents of a cached listing or a reader's requirements. */
-export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
+export interface ListingScope extends Pick<StoredListing, 'fields' | 'unfinished'> {
   readonly roots: Sources['roots'];
   readonly outline: string;
   readonly output: string;
@@ -67,11 +67,14 @@ export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
  * change without a transaction, for example while the output directory is being copied.
  */
 export const outlineOf = (output: string): string => {
-  const entriesOf = (folder: string): unknown =>
+  const entriesOf = (subdirectory: string): unknown =>
     unlessFailing(() =>
-      readdirSync(join(output, folder))
+      readdirSync(join(output, subdirectory))
         .toSorted()
-        .map((name) => [name, isTableName(name) ? statSync(join(output, folder, name)).size : 0]),
+        .map((name) => [
+          name,
+          isTableName(name) ? statSync(join(output, subdirectory, name)).size : 0,
+        ]),
     );
   return JSON.stringify([outputLayout.results, outputLayout.failures].map(entriesOf));
 };
@@ -82,14 +85,16 @@ export const outlineOf = (output: string): string => {
  */
 const namesDigest = (output: string): string => {
   const digest = createHash('sha256');
-  for (const folder of [outputLayout.results, outputLayout.failures, outputLayout.files])
-    for (const name of listNames(join(output, folder))?.toSorted() ?? [])
+  for (const subdirectory of [outputLayout.results, outputLayout.failures, outputLayout.files])
+    for (const name of listNamesSync(join(output, subdirectory))?.toSorted() ?? [])
       if (name.length === 2)
-        digest.update(JSON.stringify(listNames(join(output, folder, name))?.toSorted() ?? []));
+        digest.update(
+          JSON.stringify(listNamesSync(join(output, subdirectory, name))?.toSorted() ?? []),
+        );
   return digest.digest('hex');
 };
 
-const basisOf = ({ roots, outline, output }: Scope, { items }: LedgerDigests): string =>
+const basisOf = ({ roots, outline, output }: ListingScope, { items }: LedgerDigests): string =>
   contentDigest(
     Buffer.from(JSON.stringify([ENCODING, items, roots, outline, namesDigest(output)])),
   );
@@ -100,12 +105,12 @@ const basisOf = ({ roots, outline, output }: Scope, { items }: LedgerDigests): s
  */
 const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number, last }, shard) => {
-    const folder = layout.segment(view.epoch, shard, segment);
-    if (directory.listFresh(folder) === null) return false;
+    const subdirectory = layout.segment(view.epoch, shard, segment);
+    if (directory.listFresh(subdirectory) === null) return false;
     // The transaction is the last one before this ledger segment. Segment names are random, so the
     // segment's existence is enough to identify it.
     if (number < segmentStart(segment)) return true;
-    const bytes = directory.readFresh(`${folder}/${number}.json`, TRANSACTION_BYTES_MAX);
+    const bytes = directory.readFresh(`${subdirectory}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;
   });
 
@@ -165,7 +170,10 @@ const readBody = (
 };
 
 /** Null unless there is a cached listing that is intact, up to date and covers `needed`. */
-export const readStoredListing = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
+export const readStoredListing = async (
+  job: JobReader,
+  needed: ListingScope,
+): Promise<ResultListing | null> => {
   const { directory, view } = job;
   const path = layout.listing(view.epoch);
   const names = await listInJob(directory, view.epoch, dirname(path));
@@ -184,7 +192,7 @@ export const readStoredListing = async (job: JobReader, needed: Scope): Promise<
   const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
   const runs = contents.runs.map(({ template, sizes }) => ({ template, blocks: sizes.map(take) }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
-  return new Listing({
+  return new ResultListing({
     marks: contents.marks,
     runs,
     samples,
@@ -194,7 +202,7 @@ export const readStoredListing = async (job: JobReader, needed: Scope): Promise<
   });
 };
 
-type Basis = Scope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
+type Basis = ListingScope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
 /** Writes group by group, because one buffer for the whole file would double the memory of the rows. */
 const replaceWith = async (
@@ -217,7 +225,7 @@ const replaceWith = async (
  */
 export const storeListing = async (
   job: JobReader,
-  listing: Listing,
+  listing: ResultListing,
   about: Basis,
 ): Promise<void> => {
   const { directory, view } = job;

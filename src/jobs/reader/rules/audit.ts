@@ -16,9 +16,9 @@ import {
 } from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { difference } from '../../../runner/ledger/rules/snapshot.ts';
-import { transitionFault } from '../../../coordinator/members/rules/view-change.ts';
-import { isRetirement, viewFault } from '../../../coordinator/members/rules/view.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import { validateViewTransition } from '../../../coordinator/members/rules/view-change.ts';
+import { isRetirement, validateView } from '../../../coordinator/members/rules/view.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
 
 /** Checks the views up to `latest`, starting after the last `gc --retire`. */
@@ -29,11 +29,11 @@ export const auditViews = (
 ): {
   readonly views: ReadonlyMap<number, View>;
   readonly retired: ReadonlySet<string>;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly InspectionFinding[];
 } => {
   const retired = new Set<string>();
   const views = new Map<number, View>();
-  const findings: Finding[] = [];
+  const findings: InspectionFinding[] = [];
   const lastViews = new Map<string, number>();
   let prior: View | null = null;
   let first = 1;
@@ -52,8 +52,8 @@ export const auditViews = (
       retired.add(view.epoch);
       continue;
     }
-    const fault = viewFault(view, number);
-    if (fault !== '') report(fault);
+    const problem = validateView(view, number);
+    if (problem !== '') report(problem);
     if (number === first && view.previous !== '')
       report('is the first view, yet names a previous one');
     if (prior !== null && view.previous !== prior.digest)
@@ -62,8 +62,8 @@ export const auditViews = (
       );
     else if (prior !== null && view.epoch !== prior.epoch)
       report(`is of epoch ${view.epoch}, view ${number - 1} of another`);
-    else if (prior !== null && fault === '') {
-      const wrong = transitionFault(prior, view);
+    else if (prior !== null && problem === '') {
+      const wrong = validateViewTransition(prior, view);
       if (wrong !== '') report(wrong);
     }
     for (const { incarnation } of view.members) {
@@ -80,7 +80,10 @@ export const auditViews = (
 };
 
 /** Checks a transaction's writer and member list against the view that it names. */
-const viewRefusal = (transaction: Transaction, views: ReadonlyMap<number, View>): string | null => {
+const checkTransactionView = (
+  transaction: Transaction,
+  views: ReadonlyMap<number, View>,
+): string | null => {
   const view = views.get(transaction.view);
   if (view === undefined) return `is of view ${transaction.view}, which cannot be read`;
   const members = view.members.map(({ incarnation }) => incarnation);
@@ -109,7 +112,7 @@ export interface ShardFiles {
  * at the first invalid transaction, because later ones cannot be checked.
  */
 export class ShardAudit {
-  readonly findings: Finding[] = [];
+  readonly findings: InspectionFinding[] = [];
   state: ShardState;
   private readonly files: ShardFiles;
   private readonly views: ReadonlyMap<number, View>;
@@ -129,7 +132,7 @@ export class ShardAudit {
    * skipped transactions, unless a later snapshot also covers them. In that case a compaction may
    * have removed them, and been interrupted before it removed the older snapshot.
    */
-  private skipToSnapshot(fault: string | null): boolean {
+  private skipToSnapshot(problem: string | null): boolean {
     for (const number of this.files.snapshots) {
       if (number <= this.state.number) continue;
       const path = layout.snapshot(this.state.epoch, this.state.shard, number);
@@ -137,7 +140,7 @@ export class ShardAudit {
       if (typeof restored === 'string') this.report(path, restored);
       else {
         const isCoveredTwice = this.files.snapshots.some((other) => other > number);
-        if (fault !== null && !isCoveredTwice) this.report(path, fault);
+        if (problem !== null && !isCoveredTwice) this.report(path, problem);
         this.state = restored;
         return true;
       }
@@ -158,7 +161,7 @@ export class ShardAudit {
       this.report(path, applied.invalid);
       return false;
     }
-    const refusal = viewRefusal(transaction, this.views);
+    const refusal = checkTransactionView(transaction, this.views);
     if (refusal !== null) this.report(path, refusal);
     this.compare();
     return true;
@@ -169,8 +172,8 @@ export class ShardAudit {
     const { epoch, shard, number } = this.state;
     if (!this.files.snapshots.includes(number)) return;
     const restored = this.files.restore(number);
-    const fault = typeof restored === 'string' ? restored : difference(this.state, restored);
-    if (fault !== null) this.report(layout.snapshot(epoch, shard, number), fault);
+    const problem = typeof restored === 'string' ? restored : difference(this.state, restored);
+    if (problem !== null) this.report(layout.snapshot(epoch, shard, number), problem);
   }
 
   walk(): void {
@@ -187,7 +190,7 @@ export class ShardAudit {
 }
 
 /** How a published result contradicts the ledger's state of its item; '' if it does not. */
-export const resultFault = (
+export const validateResult = (
   result: Result,
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
 ): string => {

@@ -8,11 +8,11 @@ import type { MemberState } from '../../../base/records/generated/member-state.t
 import type { Status } from '../../../base/records/generated/status.ts';
 import { isRound } from '../../../base/records/member-state.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { hasEnded } from '../../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 
-export type Group = NonNullable<Status['group']>;
-export type Member = Group['members'][number];
-export type Wait = Member['waits'][number];
+export type GroupStatus = NonNullable<Status['group']>;
+export type GroupMemberStatus = GroupStatus['members'][number];
+export type GroupWaitStatus = GroupMemberStatus['waits'][number];
 
 /** A member of the latest view, as a reader has found it. */
 export interface ObservedMember {
@@ -27,8 +27,8 @@ export interface ObservedMember {
 
 const seconds = (ms: number): number => Math.round(ms) / 1000;
 
-const stateOf = (member: ObservedMember): Member['state'] => {
-  if (hasEnded(member)) return 'ended';
+const stateOf = (member: ObservedMember): GroupMemberStatus['state'] => {
+  if (hasMasterExited(member)) return 'ended';
   return member.isAlive ? (member.state?.program ?? 'unknown') : 'silent';
 };
 
@@ -47,7 +47,10 @@ const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
  * The members that a collective or `recover` is waiting for. A silent member is included even if it
  * has made the call, because it may be the root master, which must complete the operation.
  */
-const missingFrom = (observed: readonly ObservedMember[], type: Wait['type']): string[] =>
+const missingFrom = (
+  observed: readonly ObservedMember[],
+  type: GroupWaitStatus['type'],
+): string[] =>
   observed
     .filter(({ isAlive, state }) => !isAlive || !state?.waits.some((wait) => wait.type === type))
     .map(({ incarnation }) => incarnation);
@@ -58,7 +61,7 @@ const missingFrom = (observed: readonly ObservedMember[], type: Wait['type']): s
  */
 const holdersOf = (observed: readonly ObservedMember[]): Map<string, string> => {
   const holdings = observed
-    .filter((member) => !hasEnded(member))
+    .filter((member) => !hasMasterExited(member))
     .flatMap(({ incarnation, state }) =>
       (state?.locks ?? []).map((lock) => ({ ...lock, incarnation })),
     )
@@ -66,7 +69,7 @@ const holdersOf = (observed: readonly ObservedMember[]): Map<string, string> => 
   return new Map(holdings.map(({ name, incarnation }) => [name, incarnation]));
 };
 
-const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[] => {
+const membersOf = (observed: readonly ObservedMember[], nowMs: number): GroupMemberStatus[] => {
   const ranks = new Map(ranksOf(observed).map((id, rank) => [id, rank]));
   const missing = {
     collective: missingFrom(observed, 'collective'),
@@ -80,7 +83,7 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[]
   return observed.map((member) => {
     const { incarnation, host, pid, isAlive, silentMs, state } = member;
     const ageMs = Math.max(0, nowMs - (state?.at ?? nowMs));
-    const waits = (state?.waits ?? []).map(({ members, waitedMs, ...wait }): Wait => {
+    const waits = (state?.waits ?? []).map(({ members, waitedMs, ...wait }): GroupWaitStatus => {
       const named = wait.lock === undefined ? members : holderOf(wait.lock);
       const ids =
         wait.type === 'collective' || wait.type === 'recover'
@@ -110,13 +113,18 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[]
   });
 };
 
-const hasClaim = ({ waits }: Member): boolean => waits.some(({ type }) => type === 'claim');
+const hasClaim = ({ waits }: GroupMemberStatus): boolean =>
+  waits.some(({ type }) => type === 'claim');
 
 /**
  * The members that could end this wait. A wait to claim an item also ends once every member is
  * waiting to claim one.
  */
-const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): number[] => {
+const partnersOf = (
+  member: GroupMemberStatus,
+  wait: GroupWaitStatus,
+  members: readonly GroupMemberStatus[],
+): number[] => {
   if (wait.ranks.length > 0 || isRound(wait) || wait.type === 'lock') return wait.ranks;
   return members
     .filter((other) => other !== member && !(wait.type === 'claim' && hasClaim(other)))
@@ -124,11 +132,11 @@ const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): num
 };
 
 /** The members that are doing nothing but waiting, and that no other member can unblock. */
-const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
+const stuckAmong = (members: readonly GroupMemberStatus[]): Map<number, GroupMemberStatus> => {
   const stuck = new Map(
     members.filter(({ state }) => state === 'waits').map((it) => [it.rank, it]),
   );
-  const mayEnd = (member: Member, wait: Wait): boolean => {
+  const mayEnd = (member: GroupMemberStatus, wait: GroupWaitStatus): boolean => {
     const partners = partnersOf(member, wait, members);
     const isFree = (rank: number): boolean => !stuck.has(rank);
     if (isRound(wait) || wait.type === 'lock') return partners.every(isFree);
@@ -143,7 +151,7 @@ const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
 };
 
 /** The ranks in one cycle, each waiting for the next. Empty if no member is stuck. */
-const circleAmong = (members: readonly Member[]): number[] => {
+const findCycle = (members: readonly GroupMemberStatus[]): number[] => {
   const stuck = stuckAmong(members);
   const path: number[] = [];
   let [member] = stuck.values();
@@ -157,9 +165,9 @@ const circleAmong = (members: readonly Member[]): number[] => {
 };
 
 /** `nowMs` is the reader's wall clock. */
-export const groupOf = (observed: readonly ObservedMember[], nowMs: number): Group => {
+export const groupOf = (observed: readonly ObservedMember[], nowMs: number): GroupStatus => {
   const members = membersOf(observed, nowMs);
-  const deadlock = circleAmong(members);
+  const deadlock = findCycle(members);
   return { members, ...(deadlock.length > 0 && { deadlock }) };
 };
 
@@ -167,11 +175,13 @@ export const groupOf = (observed: readonly ObservedMember[], nowMs: number): Gro
  * Reconstructs an interrupted group from its members' last states. Views change as members die, so
  * each state is interpreted with the ranks that its own program was using.
  */
-export const interruptedGroupOf = (states: ReadonlyMap<string, MemberState | null>): Group => {
-  const members = [...states].flatMap(([incarnation, state]): Member[] => {
+export const interruptedGroupOf = (
+  states: ReadonlyMap<string, MemberState | null>,
+): GroupStatus => {
+  const members = [...states].flatMap(([incarnation, state]): GroupMemberStatus[] => {
     if (state === null) return [];
     const { rank, host, pid, ranks = [] } = state;
-    const waits = state.waits.map(({ members: ids, waitedMs, ...wait }): Wait => {
+    const waits = state.waits.map(({ members: ids, waitedMs, ...wait }): GroupWaitStatus => {
       const awaited = ranks.flatMap((id, index) => (ids.includes(id) ? [index] : []));
       return { ...wait, ranks: awaited, seconds: seconds(waitedMs) };
     });

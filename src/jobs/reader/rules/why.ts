@@ -11,13 +11,13 @@
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { ERRORS, knownCode } from '../../../base/errors/errors.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
-import type { Group } from './group.ts';
+import type { GroupStatus } from './group.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
-import { hasEnded } from '../../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 import type { JobOutage } from './outages.ts';
 
 /** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
-export type ProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';
+export type MasterProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';
 
 export interface MasterFacts {
   readonly rank: number;
@@ -31,7 +31,7 @@ export interface MasterFacts {
   readonly silentMs: number;
   /** Number of items that it has leased. */
   readonly held: number;
-  readonly process: ProcessState;
+  readonly process: MasterProcessState;
   /** The kernel function in which its process is blocked; '' if unknown. */
   readonly waitsIn: string;
   /**
@@ -88,7 +88,7 @@ export interface DelayedItem {
   readonly leftMs: number | null;
 }
 
-export interface ProofFacts {
+export interface ProofTiming {
   readonly elapsedMs: number;
   readonly clients: number;
   /**
@@ -117,7 +117,7 @@ export interface FreeSpace {
 export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
   /** Present if the masters are the members of a group. */
-  readonly group?: Group;
+  readonly group?: GroupStatus;
   /** Items have failed, but none because of its command, so there are no logs to suggest. */
   readonly lacksLogs?: boolean;
   /** The last stored round of a computation that has not finished. */
@@ -151,7 +151,7 @@ export interface JobDiagnosis {
   readonly notes: readonly NoteFacts[];
   /** Oldest first. */
   readonly outages?: readonly PastOutage[];
-  readonly proof: ProofFacts | null;
+  readonly proof: ProofTiming | null;
   /** The delays measured in the latest view's recent proofs, newest first. */
   readonly delays?: readonly MeasuredDelays[];
   /** Present if the last proof of the latest view has failed. */
@@ -169,12 +169,12 @@ export interface WhyFacts {
   readonly isRetired?: boolean;
 }
 
-export type Cause =
+export type WhyCause =
   /** A group is held up if a member is silent or its program is suspended. */
-  | { readonly kind: 'deadlock' | 'held-up-group' | 'working-group'; readonly group: Group }
+  | { readonly kind: 'deadlock' | 'held-up-group' | 'working-group'; readonly group: GroupStatus }
   | {
       readonly kind: 'interrupted-group';
-      readonly group: Group;
+      readonly group: GroupStatus;
       readonly gone: readonly MasterFacts[];
     }
   | {
@@ -212,7 +212,7 @@ export type Cause =
   | { readonly kind: 'hanging-call' | 'lock-held'; readonly note: NoteFacts }
   | {
       readonly kind: 'slow-proof';
-      readonly proof: ProofFacts | null;
+      readonly proof: ProofTiming | null;
       readonly forMs: number | null;
     }
   | ({ readonly kind: 'slow-client'; readonly masters: readonly MasterFacts[] } & SlowClients)
@@ -243,7 +243,7 @@ export type Cause =
     };
 
 /** Causes that need no action: the job is done, is working, or waits as the user asked. */
-const HARMLESS: ReadonlySet<Cause['kind']> = new Set([
+const HARMLESS: ReadonlySet<WhyCause['kind']> = new Set([
   'finished',
   'goes-well',
   'long-item',
@@ -256,7 +256,7 @@ const HARMLESS: ReadonlySet<Cause['kind']> = new Set([
   'working-group',
 ]);
 
-export const needsAction = (kind: Cause['kind']): boolean => !HARMLESS.has(kind);
+export const needsAction = (kind: WhyCause['kind']): boolean => !HARMLESS.has(kind);
 
 /** A disk with less free space than this cannot hold a few results and a transaction. */
 const BYTES_MIN = 64 * 1024;
@@ -285,7 +285,7 @@ const SLOW_PROOF_MS = 5_000;
 export const openCount = ({ pending, leased, committing }: LedgerCounts): number =>
   pending + leased + committing;
 
-const fullDisks = ({ spaces, job }: WhyFacts): Cause[] => {
+const fullDisks = ({ spaces, job }: WhyFacts): WhyCause[] => {
   const said =
     job?.masters.find(({ failure }) => failure?.code === 'E_NO_SPACE')?.failure?.text ??
     job?.notes.find(({ code }) => code === 'E_NO_SPACE')?.text ??
@@ -298,7 +298,7 @@ const fullDisks = ({ spaces, job }: WhyFacts): Cause[] => {
   return isOver && said !== '' ? [{ kind: 'disk-full', path: '', said }] : [];
 };
 
-const arrivals = ({ arrived, job }: WhyFacts): Cause[] => {
+const arrivals = ({ arrived, job }: WhyFacts): WhyCause[] => {
   const [first] = arrived;
   const isRunning = job?.masters.some(({ isAlive }) => isAlive) ?? false;
   if (first === undefined || isRunning) return [];
@@ -316,9 +316,9 @@ const KINDS = {
 } as const;
 
 /** Masters that have stopped sending heartbeats without recording an exit. */
-const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): Cause[] =>
+const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): WhyCause[] =>
   masters
-    .filter((master) => !master.isAlive && !hasEnded(master))
+    .filter((master) => !master.isAlive && !hasMasterExited(master))
     .toSorted((a, b) => b.held - a.held || Number(b.locks !== '') - Number(a.locks !== ''))
     .map((master) => ({
       kind: KINDS[master.process],
@@ -347,11 +347,13 @@ export const hasRunFailed = (
 ): boolean =>
   abort !== null && (isFatal(abort.code) || PROOF_CODES.has(abort.code) || items?.items === 0);
 
-const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
+const noLiveMaster = (job: JobDiagnosis, left: number): WhyCause => {
   const ended = job.notes.find(({ kind }) => kind === 'ended');
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
   const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
-  const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
+  const gone = job.masters.filter(
+    (master) => master.process === 'absent' && !hasMasterExited(master),
+  );
   const { isCutShort, failedProof, group, storedRound, exception } = job;
   if (group?.interrupted === true && left === 0 && exception === undefined)
     return { kind: 'interrupted-group', group, gone };
@@ -361,7 +363,7 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   return isOfProof ? { ...cause, failedProof } : cause;
 };
 
-const lateCalls = (notes: readonly NoteFacts[]): Cause[] => {
+const lateCalls = (notes: readonly NoteFacts[]): WhyCause[] => {
   const present = (wanted: keyof typeof NOTE_VALID_MS): NoteFacts | undefined =>
     notes.find(({ kind, agoMs }) => kind === wanted && agoMs < NOTE_VALID_MS[wanted]);
   const note = present('late-call');
@@ -373,7 +375,7 @@ const lateCalls = (notes: readonly NoteFacts[]): Cause[] => {
 };
 
 /** No result is published while all masters are proving the lock. */
-const firstProof = ({ masters, notes }: JobDiagnosis): Cause[] => {
+const firstProof = ({ masters, notes }: JobDiagnosis): WhyCause[] => {
   const alive = masters.filter(({ isAlive }) => isAlive);
   const isProving = ({ lifecycle }: MasterFacts): boolean =>
     lifecycle === 'qualifying' || lifecycle === 'suspended';
@@ -383,17 +385,17 @@ const firstProof = ({ masters, notes }: JobDiagnosis): Cause[] => {
 };
 
 /** A renewal of the proof blocks no master, but is worth reporting if it is slow. */
-const slowProofs = ({ proof }: JobDiagnosis): Cause[] =>
+const slowProofs = ({ proof }: JobDiagnosis): WhyCause[] =>
   proof !== null && proof.isFirst !== true && proof.elapsedMs >= SLOW_PROOF_MS
     ? [{ kind: 'slow-proof', proof, forMs: null }]
     : [];
 
-const slowClients = ({ delays = [], masters }: JobDiagnosis): Cause[] => {
+const slowClients = ({ delays = [], masters }: JobDiagnosis): WhyCause[] => {
   const slow = slowClientsOf(delays);
   return slow === null ? [] : [{ kind: 'slow-client', masters, ...slow }];
 };
 
-const failingHosts = ({ masters }: JobDiagnosis): Cause[] => {
+const failingHosts = ({ masters }: JobDiagnosis): WhyCause[] => {
   const alive = masters.filter(({ isAlive }) => isAlive);
   const failing = alive.filter(({ isFailing }) => isFailing);
   const isOnly = failing.length < alive.length;
@@ -401,7 +403,7 @@ const failingHosts = ({ masters }: JobDiagnosis): Cause[] => {
 };
 
 /** A long command holds up the job only if no item is pending. */
-const longItems = ({ running, usualMs, items }: JobDiagnosis): Cause[] => {
+const longItems = ({ running, usualMs, items }: JobDiagnosis): WhyCause[] => {
   const [item] = running;
   if (item === undefined || items === null || items.pending > 0) return [];
   const isLong =
@@ -412,20 +414,20 @@ const longItems = ({ running, usualMs, items }: JobDiagnosis): Cause[] => {
 };
 
 /** Retry delays hold up the job only if no other item is pending. */
-const retryDelays = ({ delayed: item, items }: JobDiagnosis): Cause[] =>
+const retryDelays = ({ delayed: item, items }: JobDiagnosis): WhyCause[] =>
   item !== undefined && items !== null && items.delayed === items.pending
     ? [{ kind: 'retry-delay', item, count: items.pending }]
     : [];
 
-const pauses = ({ isPaused }: JobDiagnosis, running = 0): Cause[] =>
+const pauses = ({ isPaused }: JobDiagnosis, running = 0): WhyCause[] =>
   isPaused === true ? [{ kind: 'paused', running }] : [];
 
-const stops = ({ masters, running }: JobDiagnosis): Cause[] =>
+const stops = ({ masters, running }: JobDiagnosis): WhyCause[] =>
   masters.some(({ isAlive, lifecycle }) => isAlive && lifecycle === 'draining')
     ? [{ kind: 'ending', stop: { running: running.length } }]
     : [];
 
-const goesWell = ({ items, recent, running }: JobDiagnosis): Cause => {
+const goesWell = ({ items, recent, running }: JobDiagnosis): WhyCause => {
   // Committing items count as done.
   const left = items === null ? 0 : items.pending + items.leased;
   const hasRate = recent !== null && recent.ended > 0 && recent.ms >= RATE_MS_MIN;
@@ -440,7 +442,7 @@ const goesWell = ({ items, recent, running }: JobDiagnosis): Cause => {
   };
 };
 
-const untroubled = (job: JobDiagnosis): Cause => {
+const untroubled = (job: JobDiagnosis): WhyCause => {
   const { items, isImporting, isWatching } = job;
   if (items === null) return { kind: 'waits-for-inputs', items: 0 };
   if (openCount(items) > 0) return goesWell(job);
@@ -449,20 +451,20 @@ const untroubled = (job: JobDiagnosis): Cause => {
 };
 
 /** These come last, because the job goes on without those hosts. */
-const absences = ({ absent = [] }: JobDiagnosis): Cause[] =>
+const absences = ({ absent = [] }: JobDiagnosis): WhyCause[] =>
   (['refused', 'lost'] as const).flatMap((wanted) => {
     const hosts = absent.filter(({ cause }) => cause === wanted);
     return hosts.length === 0 ? [] : { kind: `${wanted}-hosts` as const, hosts };
   });
 
-const hasOperationsOpen = ({ members }: Group): boolean =>
+const hasOperationsOpen = ({ members }: GroupStatus): boolean =>
   members.some(({ waits }) => waits.some(({ type }) => type !== 'claim'));
 
 /**
  * A silent member is reported here only if a group operation is pending. Otherwise `silentMasters`
  * gives a more specific cause.
  */
-const stuckGroups = ({ group }: JobDiagnosis): Cause[] => {
+const stuckGroups = ({ group }: JobDiagnosis): WhyCause[] => {
   if (group === undefined) return [];
   if (group.deadlock !== undefined) return [{ kind: 'deadlock', group }];
   const has = (wanted: string): boolean => group.members.some(({ state }) => state === wanted);
@@ -476,7 +478,7 @@ const hasOpenItems = ({ items }: JobDiagnosis): boolean => items !== null && ope
  * Omits the group if its members are only processing items, because the items' progress already
  * describes that.
  */
-const workingGroups = (job: JobDiagnosis): Cause[] => {
+const workingGroups = (job: JobDiagnosis): WhyCause[] => {
   const { group } = job;
   if (group === undefined || stuckGroups(job).length > 0) return [];
   const computes = group.members.some(({ state }) => state === 'computes');
@@ -484,12 +486,12 @@ const workingGroups = (job: JobDiagnosis): Cause[] => {
   return isShown ? [{ kind: 'working-group', group }] : [];
 };
 
-const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): Cause[] => {
+const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[] => {
   const silent = silentMasters(job);
-  const isSure = ({ kind }: Cause): boolean => kind !== 'silent-master';
+  const isSure = ({ kind }: WhyCause): boolean => kind !== 'silent-master';
   const proof = firstProof(job);
   const slow = proof.length === 0 ? slowProofs(job) : [];
-  const troubles: Cause[] = [
+  const troubles: WhyCause[] = [
     ...stuckGroups(job),
     ...silent.filter(isSure),
     ...proof,
@@ -511,7 +513,7 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): Cause[] =>
   return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
 
-const presentCauses = (facts: WhyFacts): readonly Cause[] => {
+const currentCauses = (facts: WhyFacts): readonly WhyCause[] => {
   const { job, isRetired = false } = facts;
   const first = [...fullDisks(facts), ...arrivals(facts)];
   if (job === null)
@@ -530,7 +532,7 @@ const presentCauses = (facts: WhyFacts): readonly Cause[] => {
   if (first.length > 0) return [...first, ...asleep];
   // A master whose process still exists may resume, so do not advise a new run.
   const mayGoOn = masters.some(
-    (it) => !hasEnded(it) && !['absent', 'unknown'].includes(it.process),
+    (it) => !hasMasterExited(it) && !['absent', 'unknown'].includes(it.process),
   );
   return [
     ...asleep,
@@ -541,11 +543,11 @@ const presentCauses = (facts: WhyFacts): readonly Cause[] => {
   ];
 };
 
-const pastOutages = (outages: readonly PastOutage[] = []): Cause[] =>
+const pastOutages = (outages: readonly PastOutage[] = []): WhyCause[] =>
   outages.slice(-1).map((latest) => ({ kind: 'outage', latest, count: outages.length }));
 
 /** Returns at least one cause, the main one first. */
-export const causesOf = (facts: WhyFacts): readonly Cause[] => [
-  ...presentCauses(facts),
+export const causesOf = (facts: WhyFacts): readonly WhyCause[] => [
+  ...currentCauses(facts),
   ...pastOutages(facts.job?.outages),
 ];

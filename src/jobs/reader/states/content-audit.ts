@@ -4,12 +4,12 @@
  */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { readingProgress } from '../../../base/async/reading-progress.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import { readAllResults } from '../../store/published.ts';
-import { contentsOf } from '../../store/contents.ts';
-import { faultOfFile, IS_MISSING } from '../../store/damage.ts';
+import { storedContentsOf } from '../../store/contents.ts';
+import { verifyStoredFile, IS_MISSING } from '../../store/damage.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import type { Audit, ResultFinding } from '../audit.ts';
 import { readRetired } from './retired.ts';
@@ -34,7 +34,7 @@ export const auditContents = async (
 ): Promise<{ readonly files: number; readonly findings: ResultFinding[] }> => {
   const contents = new Map<string, Content>();
   for await (const { result } of readAllResults(output))
-    for (const { path, bytes = 0, label } of contentsOf(result, output.root)) {
+    for (const { path, bytes = 0, label } of storedContentsOf(result, output.root)) {
       const items = contents.get(path)?.items ?? [];
       items.push(result.item);
       contents.set(path, { bytes, owner: `${result.name ?? result.item}: ${label}`, items });
@@ -53,14 +53,14 @@ export const auditContents = async (
       lanesFor(callsFor(output.root)),
       async ([path, { bytes, owner, items }]) => {
         await renewDirectoryAsync(dirname(output.hostPath(path)));
-        const fault = existsNow(output.hostPath(path))
-          ? await faultOfFile(output.hostPath(path))
+        const problem = existsNow(output.hostPath(path))
+          ? await verifyStoredFile(output.hostPath(path))
           : IS_MISSING;
         checkedBytes += bytes;
         show();
-        if (fault === IS_MISSING) return;
+        if (problem === IS_MISSING) return;
         files += 1;
-        if (fault !== null) findings.set(path, { path, text: `${owner} ${fault}`, items });
+        if (problem !== null) findings.set(path, { path, text: `${owner} ${problem}`, items });
       },
     );
   } finally {
@@ -75,7 +75,8 @@ export const auditRetired = async (output: RealDirectory): Promise<Audit | null>
   if (epoch === undefined) return null;
   const listing = await readListing({ output: output.root, dir: null, lastLines: false });
   const gap = listing.parts.unrecorded?.gap ?? null;
-  const findings: Finding[] = gap === null ? [] : [{ path: outputLayout.results, text: gap }];
+  const findings: InspectionFinding[] =
+    gap === null ? [] : [{ path: outputLayout.results, text: gap }];
   let results = 0;
   for (const { item, name, path, state, stateReason } of listing.latest(['done'])) {
     results += 1;

@@ -1,8 +1,8 @@
 /** Visits the items of a job with their inputs. */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { hasUndeclaredOutput } from '../../../runner/changes/undeclared-outputs.ts';
-import { visitEndings } from '../../../runner/changes/verdicts.ts';
-import { visitEnded } from '../../../runner/ledger/ended-items.ts';
+import { visitCompletions } from '../../../runner/changes/rerun-decisions.ts';
+import { visitFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { InputFacts } from '../../../runner/plan/versions.ts';
@@ -35,10 +35,15 @@ export const visitCurrent = async (
   const batch: StoredItem[] = [];
   const flush = (): Promise<unknown> => forEachConcurrently(batch.splice(0), fileLanes, visit);
   for (const shard of states) {
-    await visitEndings(job.ports, [shard], until, async ({ ending: { item, result }, state }) => {
-      if (state === null || !isSelected(state, shard.selection)) return;
-      if (batch.push({ item, input: result, state, shard }) === BATCH) await flush();
-    });
+    await visitCompletions(
+      job.ports,
+      [shard],
+      until,
+      async ({ ending: { item, result }, state }) => {
+        if (state === null || !isSelected(state, shard.selection)) return;
+        if (batch.push({ item, input: result, state, shard }) === BATCH) await flush();
+      },
+    );
     for (const item of includesOpen
       ? [...shard.pending, ...shard.leased].filter(includesOpen)
       : []) {
@@ -64,7 +69,7 @@ export const findReusable = async (
   // version it used.
   if (keys.size === 0 || (await readStep(job.directory))?.with !== undefined) return reusable;
   for (const shard of (await job.ledger()).states.filter(({ earlier }) => earlier > 0))
-    await visitEnded(job.ports, [shard], ({ ending: { item, result }, state }) => {
+    await visitFinishedItems(job.ports, [shard], ({ ending: { item, result }, state }) => {
       if (state?.phase !== 'done' || isSelected(state, shard.selection)) return;
       const key = keyOf({ item, input: result });
       if (keys.has(key) && !hasUndeclaredOutput(result, state)) reusable.set(key, item);

@@ -8,7 +8,7 @@ import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
 import { isUnhashedContent, unhashedContent } from '../../../base/records/items/item-key.ts';
-import { cutToSeconds } from '../../../base/records/items/stamp.ts';
+import { truncateToSeconds } from '../../../base/records/items/stamp.ts';
 import { inputFileOf, valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
@@ -155,13 +155,13 @@ export class EditedInputs {
     if (isUnhashedContent(origin, recorded)) {
       // Copying, for example with tar, may truncate the modification time to whole seconds.
       const isCopy =
-        cutToSeconds(modifiedNs) === modifiedNs &&
+        truncateToSeconds(modifiedNs) === modifiedNs &&
         hasStamp(current, { bytes, modifiedNs: String(modifiedNs) });
       return isCopy ? recorded : unhashedContent(origin, status);
     }
     if (hasStamp(current, { bytes, modifiedNs: String(changedNs), inode: String(inode) }))
       return recorded;
-    return this.digests.remembered(name, () => this.read(path, bytes));
+    return this.digests.getOrCompute(name, () => this.read(path, bytes));
   }
 
   private async read(path: Buffer, bytes: number): Promise<string | null> {

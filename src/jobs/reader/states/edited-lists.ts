@@ -76,13 +76,13 @@ interface Rows {
  */
 const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows | null> => {
   if (values === undefined) return null;
-  const { filesOf, load, withFiles } = await import('../../../host/inputs/values/load.ts');
+  const { filesOf, loadValues, withFiles } = await import('../../../host/inputs/values/load.ts');
   const { spec, placeholders } = JSON.parse(values) as ValuesReading;
   const paths = new Map(files.map(({ given, relative }) => [given, pathOf(job, relative)]));
   // Give up if a source was not a recorded file: a pipe cannot be read again.
   if (!filesOf(spec).every((given) => paths.has(given))) return null;
   const moved = withFiles(spec, (given) => paths.get(given) ?? given);
-  const loaded = await load(moved, placeholders, {}).catch(onFailure(null));
+  const loaded = await loadValues(moved, placeholders, {}).catch(onFailure(null));
   if (loaded === null) return null;
   const { columns, entries } = loaded;
   const isCombined =

@@ -1,6 +1,6 @@
 /** The part of `verify` that checks the records of a job's commands and inputs, which `results` needs. */
 import { isFlockstepError } from '../../../base/errors/errors.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { readOrder } from '../../../host/inputs/stored-order.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
@@ -10,7 +10,11 @@ import type { JobReader } from '../open.ts';
 import { readStep } from '../step-record.ts';
 
 /** Reports the first damaged record of each directory. */
-export const auditInputs = async ({ directory, ports, view }: JobReader): Promise<Finding[]> => {
+export const auditInputs = async ({
+  directory,
+  ports,
+  view,
+}: JobReader): Promise<InspectionFinding[]> => {
   const { epoch } = view;
   const readers: readonly [string, () => Promise<unknown>][] = [
     [layout.revisions(epoch), () => readAllRevisions(ports, epoch)],
@@ -19,7 +23,7 @@ export const auditInputs = async ({ directory, ports, view }: JobReader): Promis
     [layout.steps(epoch), () => readStep(directory)],
     [layout.steps(epoch), () => readCorrectedValues({ directory, epoch })],
   ];
-  const findings: Finding[] = [];
+  const findings: InspectionFinding[] = [];
   for (const [path, read] of readers)
     await read().catch((error: unknown) => {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;

@@ -1,12 +1,12 @@
 /** The part of `verify` that checks the stored states of `iterate`. */
 import { statSync } from 'node:fs';
-import { openAt } from '../../../base/async/record-reader.ts';
+import { readRecordOrReason } from '../../../base/async/record-reader.ts';
 import { ITERATION } from '../../../base/records/generated/iteration.ts';
-import type { Finding } from '../../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
 import {
   listIterations,
-  STATES_KEPT,
+  RETAINED_STATES,
   type State,
 } from '../../../coordinator/group/iterate/records.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
@@ -25,25 +25,29 @@ interface StateFile {
  * resume.
  */
 const readRecords = (directory: RealDirectory, epoch: string) => {
-  const findings: Finding[] = [];
+  const findings: InspectionFinding[] = [];
   const files: StateFile[] = [];
   for (const [key, { numbers }] of listIterations(directory, epoch)) {
     const states: State[] = [];
     for (const number of numbers) {
       const path = layout.iteration(epoch, key, number);
-      const record = openAt(directory, path, ITERATION);
+      const record = readRecordOrReason(directory, path, ITERATION);
       if (typeof record === 'string') findings.push({ path, text: record });
       else if (record !== null && record.state.round < (states.at(-1)?.round ?? Infinity))
         states.push(record.state);
     }
-    for (const { round, value } of states.slice(0, STATES_KEPT))
+    for (const { round, value } of states.slice(0, RETAINED_STATES))
       if (value !== undefined && 'file' in value)
         files.push({ ...value, round, path: layout.iterationValue(epoch, key, value.file) });
   }
   return { findings, files };
 };
 
-const faultOf = async (path: string, file: StateFile, isRead: boolean): Promise<string | null> => {
+const checkStateFile = async (
+  path: string,
+  file: StateFile,
+  isRead: boolean,
+): Promise<string | null> => {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   if (size === undefined) return IS_MISSING;
   if (size !== file.bytes) return `has ${size} bytes instead of ${file.bytes}`;
@@ -59,15 +63,15 @@ export const auditIterations = async (
   directory: RealDirectory,
   epoch: string,
   isRead: boolean,
-): Promise<{ readonly files: number; readonly findings: Finding[] }> => {
+): Promise<{ readonly files: number; readonly findings: InspectionFinding[] }> => {
   const { files, findings } = readRecords(directory, epoch);
   for (const file of files) {
     const { path, round } = file;
-    const fault = await faultOf(directory.hostPath(path), file, isRead);
+    const problem = await checkStateFile(directory.hostPath(path), file, isRead);
     // Recheck that the state is still needed, because a running computation removes old states as
     // it stores new ones.
-    if (fault !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))
-      findings.push({ path, text: `the state of round ${round} ${fault}` });
+    if (problem !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))
+      findings.push({ path, text: `the state of round ${round} ${problem}` });
   }
   return { files: files.length, findings };
 };

@@ -6,7 +6,11 @@
 import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
-import { findLosses, judgeResults, type LossSearch } from '../../../runner/changes/judgement.ts';
+import {
+  findLostResults,
+  evaluateResults,
+  type LossSearch,
+} from '../../../runner/changes/evaluation.ts';
 import type { InputChange, PlanFacts } from '../../../runner/plan/plan.ts';
 import { findPredecessors } from '../../../runner/plan/versions.ts';
 import type { JobReader } from '../open.ts';
@@ -15,8 +19,8 @@ import { EditedInputs } from './edited-inputs.ts';
 import { editedLists, editedRows } from './edited-lists.ts';
 import type { Environment } from '../../../base/records/environment.ts';
 import { addChange } from './input-matching.ts';
-import { pathsOf, revisionsNow, type PathOf } from './present-line.ts';
-import { readCallVerdicts } from './python-files.ts';
+import { jobPathResolver, revisionsNow, type PathOf } from './current-command.ts';
+import { findOutdatedCalls } from './python-files.ts';
 import { realStore } from '../../store/store-port.ts';
 import { restoreRetained, hasRetained } from '../../../runner/ledger/rules/retained.ts';
 import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
@@ -68,8 +72,8 @@ const lossSearchOf = (
 export const readLosses = async (job: JobReader, output: string | null): Promise<LostAttempts> => {
   const { states } = await job.ledger();
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
-  const search = lossSearchOf(job, output, revisions, { pathOf: pathsOf(job) });
-  return findLosses(job.ports, states, search);
+  const search = lossSearchOf(job, output, revisions, { pathOf: jobPathResolver(job) });
+  return findLostResults(job.ports, states, search);
 };
 
 export interface FactOptions {
@@ -109,11 +113,11 @@ export const readJobFacts = async (
   const job = (await reader.ledger()).states.some(hasRetained) ? reader.afresh() : reader;
   const { states } = await job.ledger();
   const restored = restoreRetained(states);
-  const pathOf = pathsOf(job, workingDirectory);
+  const pathOf = jobPathResolver(job, workingDirectory);
   const revisions = await revisionsNow(job, pathOf, shell);
   const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex });
-  const compared = await judgeResults(job.ports, states, search);
-  for (const call of await readCallVerdicts(output, states)) compared.verdicts.set(...call);
+  const compared = await evaluateResults(job.ports, states, search);
+  for (const call of await findOutdatedCalls(output, states)) compared.verdicts.set(...call);
   const predecessors = await findPredecessors(job.ports, states);
   const files = new EditedInputs(job, inputBytesMax);
   const inputs =

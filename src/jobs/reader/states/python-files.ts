@@ -10,7 +10,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ItemEntries } from '../../../base/ports/store.ts';
 import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
-import { existsNow, freshStatusAsync, timesOf } from '../../../host/fs/file-stamp.ts';
+import { existsNow, freshStatusAsync, fileTimesOf } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
 import { withInputSlot } from '../../../host/fs/sync-slots.ts';
@@ -18,11 +18,11 @@ import { namedFileOf } from '../../../host/inputs/named-files.ts';
 import {
   filesExcept,
   hasDigests,
-  stateAt,
+  readPathState,
   type PathState,
 } from '../../../host/inputs/paths/path-states.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
-import type { RerunVerdict, RerunVerdicts } from '../../../runner/ledger/rules/rerun-verdict.ts';
+import type { RerunDecision, RerunDecisions } from '../../../runner/ledger/rules/rerun-decision.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
@@ -31,7 +31,7 @@ import {
 } from '../../../base/errors/expected-failures.ts';
 import {
   identityIn,
-  PYTHON_FOLDER,
+  PYTHON_DIRECTORY,
   type OutcomeFields,
   type UsedFile,
 } from '../../../base/records/items/python-call.ts';
@@ -125,18 +125,18 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
  */
 const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): Promise<boolean> => {
   const [, , , digest] = file;
-  const { modifiedMs, changedMs } = timesOf(status);
+  const { modifiedMs, changedMs } = fileTimesOf(status);
   if (!digest || modifiedMs === changedMs) return (await compareFile(path, file)) === 'same';
   return shortDigest((await sha256OfFile(bytesOfText(path))) ?? '') === digest;
 };
 
-const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
+const compareListing = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
   // The last path component may be a pattern with one `*`.
   const [start = '', end] = Buffer.from(bytesOfText(basename(path)))
     .toString('latin1')
     .split('*');
-  const folder = bytesOfText(end === undefined ? path : dirname(path));
-  const all = await readdir(folder, 'latin1').catch(onFailure(null));
+  const directory = bytesOfText(end === undefined ? path : dirname(path));
+  const all = await readdir(directory, 'latin1').catch(onFailure(null));
   if (all === null) return 'absent';
   const names = all.filter(
     (name) => end === undefined || (name.startsWith(start) && name.endsWith(end)),
@@ -174,7 +174,7 @@ const compareDirectory = (now: PathState | null, [, stamp]: UsedFile): Compariso
 const COMPARE = {
   files: compareFile,
   written: compareFile,
-  listed: compareFolder,
+  listed: compareListing,
   links: compareLink,
 };
 
@@ -354,12 +354,12 @@ export class PythonFiles {
 
   private compare(kind: Kind, path: string, file: UsedFile): Promise<Comparison> {
     const [, stamp, , digest] = file;
-    return this.compared.remembered(`${kind} ${stamp} ${digest} ${path}`, async () => {
+    return this.compared.getOrCompute(`${kind} ${stamp} ${digest} ${path}`, async () => {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
-      const look = (): Promise<PathState | null> =>
-        withInputSlot(() => stateAt(path, freshStatusAsync));
-      return compareDirectory(await this.directories.remembered(path, look), file);
+      const readDirectoryState = (): Promise<PathState | null> =>
+        withInputSlot(() => readPathState(path, freshStatusAsync));
+      return compareDirectory(await this.directories.getOrCompute(path, readDirectoryState), file);
     });
   }
 
@@ -394,20 +394,20 @@ export class PythonFiles {
   }
 }
 
-export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_FOLDER));
+export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_DIRECTORY));
 
 /**
  * Finds the done calls whose files have changed. Changes to their code can be detected only by
  * running the script.
  */
-export const readCallVerdicts = async (
+export const findOutdatedCalls = async (
   output: string | null,
   states: readonly ShardState[],
-): Promise<RerunVerdicts> => {
-  const verdicts = new Map<string, RerunVerdict>();
+): Promise<RerunDecisions> => {
+  const verdicts = new Map<string, RerunDecision>();
   if (output === null || !hasCalls(output)) return verdicts;
   const files = new PythonFiles(output, () => states);
-  const judge = async ({ item, token, fields }: DoneCall): Promise<void> => {
+  const evaluate = async ({ item, token, fields }: DoneCall): Promise<void> => {
     const differences = await files.differences(fields, true);
     const edited = [...differences.inputs, ...files.changedOutputs(item, differences)];
     if (edited.length > 0) verdicts.set(item, { token, edited });
@@ -415,9 +415,9 @@ export const readCallVerdicts = async (
   const batch: DoneCall[] = [];
   for (const call of files.endedCalls())
     if (batch.push(call) === CALLS_AT_ONCE) {
-      await forEachConcurrently(batch.splice(0), CALLS_AT_ONCE, judge);
+      await forEachConcurrently(batch.splice(0), CALLS_AT_ONCE, evaluate);
       await yieldIfDue();
     }
-  await forEachConcurrently(batch, CALLS_AT_ONCE, judge);
+  await forEachConcurrently(batch, CALLS_AT_ONCE, evaluate);
   return verdicts;
 };

@@ -30,7 +30,7 @@ import { findJobOver, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands, readOutages } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
-import { recentDelays } from '../../../coordinator/proof/delays.ts';
+import { readRecentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
 import { hasFailedCommand } from '../failed-logs.ts';
 import { readState, type JobState } from '../state.ts';
@@ -47,7 +47,7 @@ const NOTES_KEPT = 200;
  */
 const PROOFS_READ = 16;
 
-export interface Diagnosis {
+export interface GatheredFacts {
   /** Coordination directory. */
   readonly dir: string;
   readonly run: string | null;
@@ -60,9 +60,9 @@ const medianOf = (values: readonly number[]): number | null =>
 
 const measureReadMs = (directory: RealDirectory): number => {
   const times = Array.from({ length: READS }, () => {
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     directory.readFresh(layout.marker, RECORD_BYTES_MAX);
-    return performance.now() - beganMs;
+    return performance.now() - startedMs;
   });
   return medianOf(times) ?? 0;
 };
@@ -198,7 +198,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
       agoMs: Math.max(0, Date.now() - outage.beganAt),
     })),
     proof: proof && { ...proof, isFirst: proof.generation === '0' },
-    delays: recentDelays(directory, view, PROOFS_READ),
+    delays: readRecentDelays(directory, view, PROOFS_READ),
     failedProof: failedProofOf(job, state),
     abort: abort && { rank: abort.rank, code: abort.code, text: printable(abort.text) },
   };
@@ -212,7 +212,7 @@ export const gatherFacts = async (
   dirs: JobDirs,
   onStep: OnStep,
   onJob?: (job: JobReader) => void,
-): Promise<Diagnosis> => {
+): Promise<GatheredFacts> => {
   onStep(`reading ${dirs.dir}`);
   const directory = openCoordinationForReading(dirs.dir);
   const readMs = measureReadMs(directory);

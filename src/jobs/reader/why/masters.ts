@@ -19,10 +19,10 @@ import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
-import { isAlive, watchForLife, incarnationsIn, isRecentlySeen } from '../liveness.ts';
+import { isAlive, watchForHeartbeats, listIncarnationFiles, isRecentlySeen } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
-import { hasEnded } from '../../../coordinator/members/rules/register.ts';
+import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long to wait for a heartbeat from a master that is trying to join. */
@@ -67,7 +67,7 @@ export const watchMembers = async (job: JobReader): Promise<Watched> => {
   const processes = new Map(here.map(({ rank, pid }) => [rank, processFacts(pid)]));
   if (overview !== null && ![...processes.values()].some((each) => !isGone(each))) {
     const unconfirmed = registers.filter((_, rank) => processes.get(rank)?.state === 'absent');
-    await watchForLife(unconfirmed, clock, BEATS_WATCHED * overview.beatMs);
+    await watchForHeartbeats(unconfirmed, clock, BEATS_WATCHED * overview.beatMs);
   }
   return { registers, overview, processes };
 };
@@ -99,7 +99,7 @@ export const masterFacts = (
     const register = registers[rank];
     const frame = frames[rank] ?? null;
     const row = overview?.members[rank];
-    const hasLeft = hasEnded(frame);
+    const hasLeft = hasMasterExited(frame);
     const hasMoved = register !== undefined && isAlive(register);
     const isSeenAlive =
       overview === null ? alive : isRecentlySeen(overview, rank) && !isGone(processes.get(rank));
@@ -137,14 +137,14 @@ export const arrivedMasters = async (
 ): Promise<WhyFacts['arrived']> => {
   const clock = new RealClock();
   const members = new Set((view?.members ?? []).map(({ incarnation }) => incarnation));
-  const registers = incarnationsIn(directory, layout.registers)
+  const registers = listIncarnationFiles(directory, layout.registers)
     .filter((incarnation) => !members.has(incarnation))
     .filter((each) => silenceOfFile(directory.hostPath(layout.register(each))) <= ageMsMax)
     .slice(0, ARRIVED_MAX)
     .map((incarnation) => new PeerRegister(directory, clock, incarnation));
   for (const register of registers) pollQuietly(register);
   const joining = registers.filter(({ frame }) => (frame?.lifecycle ?? 'joining') === 'joining');
-  await watchForLife(joining, clock, SILENT_MS);
+  await watchForHeartbeats(joining, clock, SILENT_MS);
   return joining.flatMap((register) => {
     const { frame, incarnation } = register;
     if (!isAlive(register) || frame?.lifecycle !== 'joining') return [];

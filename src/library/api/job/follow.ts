@@ -15,8 +15,8 @@ import { LedgerFollower } from '../../../runner/ledger/follower.ts';
 import type { EndedItem, ItemChange } from '../../../runner/ledger/shard/follower.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
-import { inlineBytesOf, stagedOf, type Result } from '../../../base/records/result.ts';
-import { awaitEnd } from '../status/wait.ts';
+import { inlineBytesOf, stagedFilesOf, type Result } from '../../../base/records/result.ts';
+import { waitForJob } from '../status/wait.ts';
 import type { EndedResult, FollowOptions } from './types.ts';
 
 type Dirs = Readonly<Record<'dir' | 'output', string>>;
@@ -30,7 +30,7 @@ const UNSEEN_MS_MAX = 10_000;
  * Converts ledger changes into results. A result is held back while its item is not selected or its
  * files are not yet visible.
  */
-class Endings {
+class ResultBuffer {
   /** Selected items whose record or files are not yet visible on this host. */
   readonly unseen = new Map<string, EndedItem>();
   corrected: CorrectedValues = new Map();
@@ -45,12 +45,12 @@ class Endings {
 
   *apply(change: ItemChange): Generator<EndedResult> {
     const { item } = change;
-    const kept = this.unseen.get(item) ?? this.#unselected.get(item);
+    const heldBack = this.unseen.get(item) ?? this.#unselected.get(item);
     this.unseen.delete(item);
     this.#unselected.delete(item);
     if (change.kind === 'ended') yield* this.#offer(change, false);
-    else if (change.kind === 'selection' && kept !== undefined)
-      yield* this.#offer({ ...kept, isCurrent: change.isCurrent }, false);
+    else if (change.kind === 'selection' && heldBack !== undefined)
+      yield* this.#offer({ ...heldBack, isCurrent: change.isCurrent }, false);
   }
 
   /**
@@ -83,11 +83,11 @@ class Endings {
     if (record === 'unseen') return null;
     const pathOf = ({ sha256 }: { readonly sha256: string }): string =>
       (record && records.contentPath(record, sha256)) ?? '';
-    const isWhole =
+    const isReadable =
       record === null ||
       records.isPublished(record) ||
-      (acceptsStaged && stagedOf(record).every((file) => pathOf(file) !== ''));
-    if (!isWhole) return null;
+      (acceptsStaged && stagedFilesOf(record).every((file) => pathOf(file) !== ''));
+    if (!isReadable) return null;
     const read = async (stream?: Result['stdout' | 'stderr']): Promise<Buffer> => {
       if (stream === undefined) return Buffer.alloc(0);
       if (stream.file === undefined) return inlineBytesOf(stream);
@@ -117,17 +117,17 @@ class Endings {
  * Throws E_RECORD if one never appears.
  */
 async function* lateResults(
-  endings: Endings,
+  buffer: ResultBuffer,
   clock: Clock,
   signal?: AbortSignal,
 ): AsyncGenerator<EndedResult> {
-  for (let waitedMs = 0; waitedMs < UNSEEN_MS_MAX && endings.unseen.size > 0; waitedMs += POLL_MS) {
+  for (let waitedMs = 0; waitedMs < UNSEEN_MS_MAX && buffer.unseen.size > 0; waitedMs += POLL_MS) {
     await clock.sleep(POLL_MS, signal);
     signal?.throwIfAborted();
-    yield* endings.retry(false);
+    yield* buffer.retry(false);
   }
-  yield* endings.retry(true);
-  const [missing] = endings.unseen.values();
+  yield* buffer.retry(true);
+  const [missing] = buffer.unseen.values();
   if (missing === undefined) return;
   const name = endedResult(missing).name ?? missing.item;
   throw new FlockstepError(
@@ -145,7 +145,7 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
   const ports = portsOf(directory);
   const { clock } = ports;
   const follower = new LedgerFollower(ports);
-  const endings = new Endings(new ResultRows({ output, fields }));
+  const buffer = new ResultBuffer(new ResultRows({ output, fields }));
   return async function* (over: AbortSignal): AsyncGenerator<EndedResult> {
     // Wait while the job is queued. Until a master of the new submission lists its inputs, the
     // ledger still has the previous run's selection.
@@ -160,13 +160,13 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
         // on newer values.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
         if (position !== readAt)
-          endings.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
+          buffer.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
         readAt = position;
-        yield* endings.apply(change);
+        yield* buffer.apply(change);
       }
-      yield* endings.retry(false);
+      yield* buffer.retry(false);
     }
-    yield* lateResults(endings, clock, signal);
+    yield* lateResults(buffer, clock, signal);
   };
 };
 
@@ -186,8 +186,8 @@ export async function* followResults(
     const before = requests();
     const over = new AbortController();
     const end = (): void => over.abort();
-    const verdict = wait ? awaitEnd(dirs.dir, { signal: over.signal }) : Promise.resolve(null);
-    const settled = verdict.then(end, end);
+    const outcome = wait ? waitForJob(dirs.dir, { signal: over.signal }) : Promise.resolve(null);
+    const settled = outcome.then(end, end);
     signal?.addEventListener('abort', end);
     try {
       for await (const result of resultsUntil(over.signal)) {
@@ -200,7 +200,7 @@ export async function* followResults(
       await settled;
     }
     signal?.throwIfAborted();
-    const error = (await verdict)?.error;
+    const error = (await outcome)?.error;
     if (wait && requests() !== before) continue;
     if (error) throw error;
     return;

@@ -65,7 +65,7 @@ const valuesOf = ({ eachLine, table, values, rows }: JobInputs): GivenSources['v
 };
 
 /** Throws E_USAGE if the inputs are invalid. */
-export const sourcesOf = (inputs: JobInputs): GivenSources => {
+export const parseJobInputs = (inputs: JobInputs): GivenSources => {
   const given = KINDS.filter((kind) => inputs[kind] !== undefined);
   if (given.length > 1) refuseUsage(`${given.join(' and ')} are mutually exclusive: choose one`);
   for (const name of ['values', 'rows', 'include', 'exclude'] as const)

@@ -14,31 +14,36 @@ import { layout } from '../../../base/records/layout.ts';
 import { duration } from '../../../base/strings/words.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { readStatus } from '../status/status.ts';
-import { awaitEnd } from '../status/wait.ts';
+import { waitForJob } from '../status/wait.ts';
 import { addItems } from '../steering/add.ts';
 import { cancelItems } from '../steering/cancel.ts';
 import { setPaused } from '../steering/pause.ts';
-import { openSteerable, type Answer, type Requester, type Steerable } from '../steering/request.ts';
+import {
+  openSteerable,
+  type SteeringAnswer,
+  type SteeringClient,
+  type Steerable,
+} from '../steering/request.ts';
 import { stopJob } from '../steering/stop.ts';
 import { followResults } from './follow.ts';
-import { checkOptionNames, INPUT_OPTIONS, sourcesOf } from './inputs.ts';
+import { checkOptionNames, INPUT_OPTIONS, parseJobInputs } from './inputs.ts';
 import type { Abortable, Job, JobInputs, OpenJobOptions } from './types.ts';
 
 export const OPEN_OPTIONS = ['dir', 'clusterKey', 'answerTimeoutMs', 'onMessage'] as const;
 const ANSWER_TIMEOUT_MS = 120_000;
 
 const waitingFor =
-  (timeoutMs: number, signal?: AbortSignal): Requester['withinAnswerTimeout'] =>
+  (timeoutMs: number, signal?: AbortSignal): SteeringClient['withinAnswerTimeout'] =>
   async (wait) => {
-    const ending = new AbortController();
-    const abort = (): void => ending.abort('before the wait was aborted');
+    const controller = new AbortController();
+    const abort = (): void => controller.abort('before the wait was aborted');
     if (signal?.aborted === true) abort();
     signal?.addEventListener('abort', abort);
     void new RealClock()
-      .sleep(timeoutMs, ending.signal)
-      .then(() => ending.abort(`within ${duration(timeoutMs / 1000)}`));
+      .sleep(timeoutMs, controller.signal)
+      .then(() => controller.abort(`within ${duration(timeoutMs / 1000)}`));
     try {
-      return await wait(ending.signal);
+      return await wait(controller.signal);
     } finally {
       signal?.removeEventListener('abort', abort);
       abort();
@@ -62,7 +67,7 @@ const checkOwner = ({ dir }: JobDirs): void => {
 /** Returns null if only `retryFailed` is given, without any inputs. */
 const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
-  const { paths, values, list } = sourcesOf(inputs);
+  const { paths, values, list } = parseJobInputs(inputs);
   const { include = [], exclude = [], retryFailed = false } = inputs;
   const [first] = paths;
   if (first === undefined && values === null)
@@ -92,25 +97,25 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
 export const openJob = async (directory: string, options: OpenJobOptions = {}): Promise<Job> => {
   if (typeof directory !== 'string') refuseUsage('openJob takes the path of an output directory');
   checkOptionNames(options, OPEN_OPTIONS);
-  const { clusterKey, answerTimeoutMs = ANSWER_TIMEOUT_MS, onMessage: say = () => {} } = options;
-  const dirs = locateJob(directory, { dir: options.dir, warn: say });
+  const { clusterKey, answerTimeoutMs = ANSWER_TIMEOUT_MS, onMessage: notify = () => {} } = options;
+  const dirs = locateJob(directory, { dir: options.dir, warn: notify });
   const { dir } = dirs;
   const output =
     dirs.output ?? refuseUsage(`${dir} does not name its output directory: open that instead`);
   const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
   let requests = 0;
   const steer = async (
-    request: (job: Steerable) => Promise<Answer>,
+    request: (job: Steerable) => Promise<SteeringAnswer>,
     { signal }: Abortable = {},
   ): Promise<Steering> => {
     signal?.throwIfAborted();
     checkOwner(dirs);
     const withinAnswerTimeout = waitingFor(answerTimeoutMs, signal);
     const { record, lines } = await request(
-      await openSteerable(dirs, { key, withinAnswerTimeout, say }),
+      await openSteerable(dirs, { key, withinAnswerTimeout, say: notify }),
     );
     requests += 1;
-    for (const line of lines) say(line);
+    for (const line of lines) notify(line);
     return record;
   };
   return {
@@ -119,7 +124,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     status: () => readStatus(dirs),
     follow: (given = {}) => followResults({ dir, output }, given, () => requests),
     wait: async (given = {}) => {
-      const { exitCode, error, status } = await awaitEnd(dir, given);
+      const { exitCode, error, status } = await waitForJob(dir, given);
       return { exitCode, error, status };
     },
     add: async (inputs, given) => {

@@ -10,7 +10,7 @@ import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { writeHint } from '../../../host/fs/job-links.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
-import { namesOf, textsOf } from '../../options/job-spec.ts';
+import { flagNamesOf, textsOf } from '../../options/job-spec.ts';
 import type { Parsed } from '../../options/parse.ts';
 import { AGENT_COMMAND, type Settings } from '../../options/settings.ts';
 import { RealClock } from '../../../host/process/clock.ts';
@@ -46,7 +46,7 @@ const forAllItems = (parsed: Parsed): Parsed => {
 };
 
 const textOf = ({ command, flags, typed, operands }: Parsed): string => {
-  const options = namesOf(flags)
+  const options = flagNamesOf(flags)
     // Omit a --notify that came from the environment. It may contain a secret URL, and is not
     // needed to resume the job.
     .filter((name) => name !== 'notify' || typed.has(name))
@@ -100,7 +100,7 @@ export const storeCommandLine = (
 };
 
 /** `submission` is the number of the latest submission, or 0 if there is none. */
-export const readCommand = async (
+export const readJobCommand = async (
   directory: RealDirectory,
   epoch: string | null,
   submission: number,

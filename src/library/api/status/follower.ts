@@ -19,14 +19,14 @@ import { statusOf } from '../../../jobs/reader/status-record.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
-import { statusWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
+import { statusWithSteps, type UpstreamStatus } from '../../../display/text/steps.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
 
 /** How often to check for a new master or submission while no master is alive. */
 const IDLE_POLL_MS = 2_000;
 /** The interval between queries to the batch system doubles from the minimum up to the maximum. */
-const ASK_MS_MIN = 2_000;
-const ASK_MS_MAX = 60_000;
+const QUERY_INTERVAL_MS_MIN = 2_000;
+const QUERY_INTERVAL_MS_MAX = 60_000;
 const STEPS_POLL_MS = 5_000;
 
 export class StatusFollower {
@@ -43,11 +43,11 @@ export class StatusFollower {
    */
   private queued: { readonly of: string; readonly counts: Status['items'] } | null = null;
   private readonly isStep: boolean;
-  private steps: EarlierSteps | null = null;
+  private steps: UpstreamStatus | null = null;
   private stepsAtMs = Number.NEGATIVE_INFINITY;
-  private lookedAtMs = Number.NEGATIVE_INFINITY;
-  private askAtMs = 0;
-  private askPauseMs = ASK_MS_MIN;
+  private checkedAtMs = Number.NEGATIVE_INFINITY;
+  private nextQueryAtMs = 0;
+  private queryIntervalMs = QUERY_INTERVAL_MS_MIN;
   /**
    * The submission number and running state at the last query to the batch system. A change resets
    * the backoff.
@@ -75,11 +75,11 @@ export class StatusFollower {
     if (this.job?.state.phase === 'running') this.queued = null;
     const now = performance.now();
     const isRunning = this.job?.state.phase === 'running';
-    if (now - this.lookedAtMs >= (isRunning ? this.askPauseMs : IDLE_POLL_MS)) {
-      this.lookedAtMs = now;
-      await this.look();
-      await this.count();
-      await this.ask(now);
+    if (now - this.checkedAtMs >= (isRunning ? this.queryIntervalMs : IDLE_POLL_MS)) {
+      this.checkedAtMs = now;
+      await this.refreshJob();
+      await this.countQueuedItems();
+      await this.queryBatchSystem(now);
     }
     if (this.isStep && now - this.stepsAtMs >= STEPS_POLL_MS) {
       this.steps = await readEarlierSteps(this.directory);
@@ -92,7 +92,7 @@ export class StatusFollower {
     this.situation = '';
   }
 
-  private async look(): Promise<void> {
+  private async refreshJob(): Promise<void> {
     const { directory } = this;
     if (this.job === null && (await findJob(directory))?.hasLedger() === true)
       this.job = await JobFollower.open(directory.root);
@@ -102,28 +102,28 @@ export class StatusFollower {
       this.submission = await StoredSubmission.open(directory, number);
   }
 
-  private async count(): Promise<void> {
+  private async countQueuedItems(): Promise<void> {
     const mayBeQueued = this.submission !== null && this.job?.state.phase !== 'running';
     const queued = mayBeQueued ? await QueuedJob.open(this.directory) : null;
     const of = `${queued?.submission.record.digest} ${queued?.end.position}`;
     if (of !== this.queued?.of) this.queued = queued && { of, counts: await queued.counts() };
   }
 
-  private async ask(now: number): Promise<void> {
+  private async queryBatchSystem(now: number): Promise<void> {
     const { submission } = this;
     const isRunning = this.job?.state.phase === 'running';
     if (submission === null || submission.isClosed) {
       this.allocations = null;
-      this.askPauseMs = ASK_MS_MAX;
+      this.queryIntervalMs = QUERY_INTERVAL_MS_MAX;
       return;
     }
     const situation = `${submission.record.number} ${isRunning}`;
     if (situation !== this.situation) {
       this.situation = situation;
-      this.askPauseMs = ASK_MS_MIN;
-    } else if (now < this.askAtMs) return;
-    this.allocations = await allocationsOf(submission, this.askPauseMs / 2);
-    this.askAtMs = now + this.askPauseMs;
-    this.askPauseMs = Math.min(ASK_MS_MAX, 2 * this.askPauseMs);
+      this.queryIntervalMs = QUERY_INTERVAL_MS_MIN;
+    } else if (now < this.nextQueryAtMs) return;
+    this.allocations = await allocationsOf(submission, this.queryIntervalMs / 2);
+    this.nextQueryAtMs = now + this.queryIntervalMs;
+    this.queryIntervalMs = Math.min(QUERY_INTERVAL_MS_MAX, 2 * this.queryIntervalMs);
   }
 }

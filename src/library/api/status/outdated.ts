@@ -16,7 +16,7 @@ import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { fewNames, plural, printable } from '../../../base/strings/words.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
-import { fetchEnded } from '../../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { jobCause } from '../../../display/text/allocations.ts';
 import { readsPipe } from './command-line.ts';

@@ -8,7 +8,7 @@ import type { Why } from '../../../base/records/generated/why.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { jobCause, NOBODY } from '../../../display/text/allocations.ts';
+import { jobCause, NO_MASTER_CAUSES } from '../../../display/text/allocations.ts';
 
 /** `counts` is null unless the job is queued. */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
@@ -57,7 +57,7 @@ export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   const why = { ...given, items: counts };
   const text = missing === '' ? failure : `The input directory ${missing} no longer exists`;
   if (text === '') return why;
-  const others = why.causes.filter(({ cause }) => !NOBODY.has(cause));
+  const others = why.causes.filter(({ cause }) => !NO_MASTER_CAUSES.has(cause));
   const isWaiting = others.some(({ cause }) => cause === 'queued');
   const remedy =
     missing !== '' && isWaiting

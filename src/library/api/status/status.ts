@@ -9,7 +9,7 @@ import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
-import { mayBeOutdated } from '../../../jobs/reader/states/present-line.ts';
+import { mayBeOutdated } from '../../../jobs/reader/states/current-command.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
@@ -17,7 +17,7 @@ import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
 import { readEarlierSteps, QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
-import { readCommand } from './command-line.ts';
+import { readJobCommand } from './command-line.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 
@@ -88,7 +88,7 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const submission = lastSubmissionNumber(directory);
   const allocations = submission === 0 ? null : await readAllocations(directory);
   const status = statusWithAllocations(withFuzzers, allocations);
-  const command = await readCommand(directory, status.epoch, submission);
+  const command = await readJobCommand(directory, status.epoch, submission);
   const outdated = job === null ? [] : await outdatedIn(job, status, output);
   const isIdle = status.state !== 'running' && status.state !== 'queued';
   const joining = isIdle ? await joiningText(directory, job) : null;

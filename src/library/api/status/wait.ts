@@ -3,7 +3,7 @@
  * and determines its exit status. A submission is the stored record of one `submit`.
  */
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { storedArguments } from '../../../jobs/batch/arguments.ts';
+import { readStoredArguments } from '../../../jobs/batch/arguments.ts';
 import { allocationsOf } from '../../../jobs/batch/queue.ts';
 import { MISSING_MS } from '../../../jobs/batch/rules/queue-plan.ts';
 import type { StoredSubmission } from '../../../jobs/batch/submission.ts';
@@ -22,8 +22,8 @@ import { statusOf } from '../../../jobs/reader/status-record.ts';
 import { StatusFollower } from './follower.ts';
 import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
-import { errorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
-import { goesOn, readActivity } from '../../../jobs/pipelines/activity.ts';
+import { upstreamErrorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
+import { isJobActive, readActivity } from '../../../jobs/pipelines/activity.ts';
 import { restrictionIn } from '../../../base/records/items/item.ts';
 import { notesOf } from '../../../jobs/reader/why/logs.ts';
 import { resumeText } from '../../../display/text/why.ts';
@@ -35,7 +35,7 @@ const POLL_MS = 500;
  */
 const CONFIRM_MS = 3_000;
 
-const ASKS_AGAIN = '`flockstep resume` asks for nodes';
+const RESUME_HINT = '`flockstep resume` asks for nodes';
 
 interface WaitOutcome {
   readonly exitCode: number;
@@ -97,7 +97,7 @@ const hasWorkAfter = async (
 };
 
 const hasOnly = (submission: StoredSubmission): boolean => {
-  const words = unlessFailing(() => storedArguments(submission)) ?? [];
+  const words = unlessFailing(() => readStoredArguments(submission)) ?? [];
   return words.slice(0, words.indexOf('--')).some((word) => word.startsWith('--only='));
 };
 
@@ -130,7 +130,7 @@ const outcomeOfSubmission = async (
     if (hasOnly(submission))
       return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
     if (await hasWorkAfter(submission, end, status))
-      return failure('E_INTERRUPTED', `work arrived after the last allocation; ${ASKS_AGAIN}`);
+      return failure('E_INTERRUPTED', `work arrived after the last allocation; ${RESUME_HINT}`);
     return {
       exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,
       error: null,
@@ -153,7 +153,7 @@ const outcomeOfSubmission = async (
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
   const last = await submission.lastEndOfStart();
   if (allocations.isDeferred === true) {
-    if (status.from?.steps.some(({ state }) => goesOn({ kind: state })) === true) return null;
+    if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
       ...failure('E_EARLIER_UNFINISHED', `this step has no nodes: ${lastEnd}`),
       confirmMs: MISSING_MS,
@@ -169,7 +169,7 @@ const outcomeOfSubmission = async (
  * Determines the job's outcome, or returns null if the job is still in progress. Rereads
  * everything, because the follower's state may be several seconds old.
  */
-const judge = async (
+const determineOutcome = async (
   { directory, submission }: StatusFollower,
   areMastersOver: (job: JobReader) => boolean,
 ): Promise<(WaitOutcome & { status: Status }) | null> => {
@@ -194,7 +194,7 @@ const judge = async (
   if (hasArrivals) return null;
   const error =
     withResumeAdvice(outcome.error, job) ??
-    (from && !outcome.isRestricted ? errorOf(await problemsOfResults(directory)) : null);
+    (from && !outcome.isRestricted ? upstreamErrorOf(await problemsOfResults(directory)) : null);
   const hasRefused =
     job !== null &&
     !outcome.isRestricted &&
@@ -223,7 +223,7 @@ interface Waiter {
 }
 
 /** `dir` is the coordination directory. If the signal is aborted, rejects with its reason. */
-export const awaitEnd = async (
+export const waitForJob = async (
   dir: string,
   { onStatus, signal }: Waiter,
 ): Promise<WaitOutcome & { status: Status }> => {
@@ -232,7 +232,7 @@ export const awaitEnd = async (
   /**
    * Tracks an outcome that awaits confirmation: when it was first seen, and for which submission.
    */
-  let doubtful = null as { readonly sinceMs: number; readonly submission: unknown } | null;
+  let unconfirmed = null as { readonly sinceMs: number; readonly submission: unknown } | null;
   let watch: MemberWatch | undefined;
   const areMastersOver = ({ ports, view }: JobReader): boolean =>
     (watch ??= new MemberWatch(ports)).isOver(view);
@@ -240,17 +240,18 @@ export const awaitEnd = async (
     signal?.throwIfAborted();
     await follower.poll();
     const { status } = follower;
-    const isToJudge =
+    const needsCheck =
       mayHaveEnded(status) || (status.state === 'queued' && stuckStepOf(status) !== undefined);
-    const outcome = isToJudge ? await judge(follower, areMastersOver) : null;
+    const outcome = needsCheck ? await determineOutcome(follower, areMastersOver) : null;
     const nowMs = performance.now();
     const { submission } = follower;
-    if (outcome === null || doubtful?.submission !== submission) doubtful = null;
-    const hasHeld = doubtful !== null && nowMs - doubtful.sinceMs >= (outcome?.confirmMs ?? 0);
+    if (outcome === null || unconfirmed?.submission !== submission) unconfirmed = null;
+    const hasHeld =
+      unconfirmed !== null && nowMs - unconfirmed.sinceMs >= (outcome?.confirmMs ?? 0);
     if (outcome !== null && (outcome.isFinal || hasHeld)) return outcome;
-    if (outcome !== null) doubtful ??= { sinceMs: nowMs, submission };
-    if (!isToJudge) onStatus?.(status);
+    if (outcome !== null) unconfirmed ??= { sinceMs: nowMs, submission };
+    if (!needsCheck) onStatus?.(status);
     else follower.askAgain();
-    await clock.sleep(isToJudge ? CONFIRM_MS : POLL_MS, signal);
+    await clock.sleep(needsCheck ? CONFIRM_MS : POLL_MS, signal);
   }
 };

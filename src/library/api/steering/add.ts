@@ -3,32 +3,38 @@ import { hostname } from 'node:os';
 import { RESIDENT_MARK } from '../../../base/template/resident.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
-import { whyUnreadable } from '../../../base/records/items/needs.ts';
+import { validateItemNeeds } from '../../../base/records/items/needs.ts';
 import { plural } from '../../../base/strings/words.ts';
 import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
 import { predictAdd } from '../../../runner/steering/add.ts';
 import { readLogEnd, type Appended } from '../../../runner/steering/log.ts';
 import { storeAdd, storeRetry } from '../../../runner/steering/store.ts';
-import { StoredLogs, storedSelector } from '../../../runner/steering/target.ts';
+import { StoredLogs, openStoredSelector } from '../../../runner/steering/target.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
-import { findInputs, type AddedInputs, type TargetJob } from './added-inputs.ts';
-import { askForNodes, whyTooLarge } from './nodes.ts';
-import { countingQueued, NOT_BEGUN, openSubmission, queuedJob, specOf } from './queued.ts';
+import { findInputs, type InputsToAdd, type TargetJob } from './added-inputs.ts';
+import { requestNodesForWork, whyTooLarge } from './nodes.ts';
+import {
+  prepareCountCorrection,
+  NO_MASTER_STARTED,
+  openSubmission,
+  findQueuedJob,
+  specOf,
+} from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  answerOf,
-  type Answer,
-  tooEarly,
+  buildSteeringAnswer,
+  type SteeringAnswer,
+  jobNotStartedError,
   type Steerable,
 } from './request.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { needsOfColumns } from '../../options/column-needs.ts';
-import { itemSourcesOf, presentStep } from '../../../jobs/pipelines/step.ts';
+import { itemSourcesOf, readCurrentStep } from '../../../jobs/pipelines/step.ts';
 import { needColumnsOf } from '../../options/item-needs.ts';
-import { withMeaningOfGroups } from '../passed-groups.ts';
+import { resolveValueGroups } from '../passed-groups.ts';
 import { splitOperands } from '../../options/groups.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
@@ -61,15 +67,15 @@ const targetInJob = async (job: JobReader, stored: StoredLogs): Promise<TargetJo
     epoch,
     command,
     isLocal,
-    selector: await storedSelector(ports, view, { stored }),
+    selector: await openStoredSelector(ports, view, { stored }),
   };
 };
 
 const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<TargetJob> => {
   const { job, ports, directory } = steerable;
   if (job?.hasLedger() === true) return targetInJob(job, stored);
-  const queued = await queuedJob(directory);
-  if (queued === null) throw tooEarly(steerable);
+  const queued = await findQueuedJob(directory);
+  if (queued === null) throw jobNotStartedError(steerable);
   checkPositions(queued.command, false);
   return { ports, ...queued, isLocal: false, selector: null };
 };
@@ -80,11 +86,11 @@ const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Targe
  */
 const checkFilesWithValues = async (
   { directory }: Steerable,
-  { items }: AddedInputs,
+  { items }: InputsToAdd,
 ): Promise<void> => {
   const submission = await openSubmission(directory);
   const line = submission && readSpec('master', specOf(submission), {});
-  const queued = line && (await withMeaningOfGroups(line, directory.root)).parsed;
+  const queued = line && (await resolveValueGroups(line, directory.root)).parsed;
   const isMultiplied =
     queued === null
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
@@ -101,7 +107,7 @@ const checkFilesWithValues = async (
 const storeInputs = async (
   { ports, directory, job, say }: Steerable,
   { epoch, selector }: TargetJob,
-  { items }: AddedInputs,
+  { items }: InputsToAdd,
   retryFailed: boolean,
 ): Promise<Appended> => {
   const submission = await openSubmission(directory);
@@ -110,7 +116,7 @@ const storeInputs = async (
       ? (await readLogEnd(ports, epoch)).state.needs
       : needColumnsOf(readSpec('master', specOf(submission), {}).values);
   const needs = needsOfColumns(columns);
-  const why = whyUnreadable(needs, items) ?? (await whyTooLarge(directory, needs, items));
+  const why = validateItemNeeds(needs, items) ?? (await whyTooLarge(directory, needs, items));
   if (why !== null) refuseUsage(`nothing was added: ${why}`);
   const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
   if (doubted !== undefined) say(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
@@ -128,7 +134,7 @@ const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number
   ].join(', ');
 
 const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
-  if (selector === null) return `${NOT_BEGUN}: the queued allocations run them`;
+  if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations run them`;
   if (added + open === 0) return NO_MASTER;
   return `${NO_MASTER}: the next run with the same input options, or none, runs them`;
 };
@@ -138,9 +144,9 @@ export const addItems = async (
   steerable: Steerable,
   host: HostOptions | null,
   retryFailed: boolean,
-): Promise<Answer> => {
+): Promise<SteeringAnswer> => {
   await checkRelease(steerable);
-  const step = host && (await presentStep(steerable.directory));
+  const step = host && (await readCurrentStep(steerable.directory));
   if (itemSourcesOf(step).length > 0)
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
   if (step !== null)
@@ -154,7 +160,11 @@ export const addItems = async (
   const inputs = host === null ? null : await findInputs(target, host, steerable.say);
   if (inputs !== null) await checkFilesWithValues(steerable, inputs);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
-  const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);
+  const recount = await prepareCountCorrection(
+    steerable.directory,
+    inputs?.items ?? null,
+    retryFailed,
+  );
   const { record } =
     inputs === null
       ? await storeRetry(steerable.ports, target.epoch, target.selector?.applied)
@@ -168,10 +178,10 @@ export const addItems = async (
       ? `${plural(counts.added, 'failed item')} to run again`
       : countsLine(counts, refused);
   const hasWork = counts.added + counts.open > 0;
-  const nodes = hasWork ? await askForNodes(steerable.directory, isLive) : null;
+  const nodes = hasWork ? await requestNodesForWork(steerable.directory, isLive) : null;
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
   const isRunnerKnown = isLive || trouble !== '' || (nodes !== null && target.selector !== null);
-  return answerOf(
+  return buildSteeringAnswer(
     'add',
     { record, confirmation, isPartial: isPartial || refused > 0, ...counts, refused, ...fields },
     [line, ...(isRunnerKnown ? [] : [whoRuns(target, counts)]), ...lines],

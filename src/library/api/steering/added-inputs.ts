@@ -5,14 +5,18 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { FoundInput } from '../../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
-import { namesUsedBy, refuseAmbiguous } from '../../../base/template/column-names.ts';
-import { keepsOwnTime } from '../../../host/fs/mount/mount.ts';
+import { namesUsedBy, rejectAmbiguousColumns } from '../../../base/template/column-names.ts';
+import { isLocalFileSystem } from '../../../host/fs/mount/mount.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { Selector } from '../../../runner/ledger/selection/selector.ts';
 import { readSources, sourceCatalog } from '../../../runner/ledger/selection/source-catalog.ts';
 import type { LedgerPorts } from '../../../runner/ledger/types.ts';
-import { enteredJob, knownTo, newItemOf } from '../../../runner/scheduler/input-import.ts';
+import {
+  enteredJob,
+  knownInputsLookup,
+  newItemOf,
+} from '../../../runner/scheduler/input-import.ts';
 import { masterOptionsOf } from '../defaults.ts';
 import { corpusOptions } from '../master.ts';
 import type { HostOptions } from '../../options/host-options.ts';
@@ -29,7 +33,7 @@ export interface TargetJob {
   readonly selector: Selector | null;
 }
 
-export interface AddedInputs {
+export interface InputsToAdd {
   readonly items: readonly NewItem[];
   readonly refused: number;
 }
@@ -47,7 +51,7 @@ const openCorpus = async (
     isAddition: true,
     copiesUnshared: [options.input]
       .flat()
-      .some((source) => source.kind === 'directory' && keepsOwnTime(source.path)),
+      .some((source) => source.kind === 'directory' && isLocalFileSystem(source.path)),
   });
 };
 
@@ -61,7 +65,7 @@ const checkColumns = (
   command: string,
 ): void => {
   const given = new Set(items[0]?.parameters?.map(({ name }) => name));
-  refuseAmbiguous(namesUsedBy({ command: [command] }), [...given]);
+  rejectAmbiguousColumns(namesUsedBy({ command: [command] }), [...given]);
   const isUsed = (name: string): boolean =>
     ['', '/', '//', '.', '/.'].some((part) => command.includes(`{${name}${part}}`));
   const missing = columns.find((name) => !given.has(name) && isUsed(name));
@@ -77,13 +81,17 @@ const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => i
 export const findInputs = async (
   target: TargetJob,
   host: HostOptions,
-  say: (text: string) => void,
-): Promise<AddedInputs> => {
+  notify: (text: string) => void,
+): Promise<InputsToAdd> => {
   const { ports, epoch, command, selector } = target;
-  const log: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
+  const log: Log = {
+    ...silentLog,
+    info: (_, text) => notify(text),
+    warn: (_, text) => notify(text),
+  };
   const corpus = await openCorpus(target, { ...host, log });
   const tables = selector === null ? [] : (await readSources(ports, epoch)).tables;
-  const known = selector === null ? {} : { known: knownTo(selector, selector.count) };
+  const known = selector === null ? {} : { known: knownInputsLookup(selector, selector.count) };
   const items: NewItem[] = [];
   let refused = 0;
   if (selector !== null) corpus.enterJob(enteredJob(selector));
@@ -91,7 +99,7 @@ export const findInputs = async (
     if (entry.kind === 'input') items.push(newItemOf(withoutPosition(entry.input)));
     if (entry.kind !== 'refused') continue;
     refused += 1;
-    say(`input refused: ${entry.name}: ${entry.text}`);
+    notify(`input refused: ${entry.name}: ${entry.text}`);
   }
   checkColumns(items, tables.flat(), command);
   return { items, refused };

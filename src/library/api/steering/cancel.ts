@@ -7,31 +7,32 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { type CancelOutcome, CANCELLED } from '../../../runner/steering/cancel.ts';
 import { storeCancel, storeHeldCancel } from '../../../runner/steering/store.ts';
-import { StoredLogs, storedSelector } from '../../../runner/steering/target.ts';
+import { StoredLogs, openStoredSelector } from '../../../runner/steering/target.ts';
 import {
   ID_CHARACTERS_MIN,
   findResults,
-  fitsQuery,
-  refuseAmbiguous,
+  matchesQuery,
+  rejectAmbiguousQuery,
   type FoundItem,
 } from '../../../jobs/reader/results/item-query.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { listingOf } from '../../../jobs/reader/results/listing.ts';
 import { rowsForQueries } from '../../../jobs/reader/named-items.ts';
-import { NOT_BEGUN, queuedJob } from './queued.ts';
+import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  answerOf,
-  type Answer,
-  tooEarly,
-  type Outcome,
+  buildSteeringAnswer,
+  type SteeringAnswer,
+  jobNotStartedError,
+  type SteeringOutcome,
   type Steerable,
 } from './request.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 
-const BEGUN = 'a master started in the meantime, and may have missed it: cancel the items again';
+const MASTER_STARTED_MEANWHILE =
+  'a master started in the meantime, and may have missed it: cancel the items again';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
@@ -49,14 +50,17 @@ const OF_DEAD_HOLDER = 'is cancelled; its master had died or stopped responding'
 type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
 
 /** Returns the rows that match any query, in input order. */
-const rowsFitting = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
+const matchingRows = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
   const fitting: ItemResult[] = [];
   for (const row of rows)
-    if (queries.some((query) => fitsQuery(query, row.item, row))) fitting.push(row);
+    if (queries.some((query) => matchesQuery(query, row.item, row))) fitting.push(row);
   return [...listingOf(fitting, { areMarked: true }).rows()];
 };
 
-const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemResult => {
+const requireSingleMatch = (
+  fitting: readonly FoundItem<ItemResult>[],
+  query: string,
+): ItemResult => {
   const found = fitting.map(({ state }) => state);
   const quoted = JSON.stringify(printable(query));
   const [item] = found;
@@ -68,14 +72,17 @@ const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemR
   if (found.length === 1) return item;
   const isShared = found.every(({ name }) => name === item.name);
   const names = found.map((each) => each.origin ?? (isShared ? null : each.name) ?? each.item);
-  return refuseAmbiguous(quoted, names);
+  return rejectAmbiguousQuery(quoted, names);
 };
 
 /**
  * Resolves each query to one item. A query that matches no item is tried as the path of an input
  * file.
  */
-const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<ItemResult[]> => {
+const resolveQueries = async (
+  rowsFor: RowsFor,
+  queries: readonly string[],
+): Promise<ItemResult[]> => {
   const rows = await rowsFor(queries);
   const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
   const contents = new Map<string, string>();
@@ -85,7 +92,7 @@ const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<It
   }
   const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);
   for (const [query, content] of contents) fitting.set(query, findResults(rowsOfFiles, content));
-  const items = Array.from(fitting, ([query, found]) => itemOf(found, query));
+  const items = Array.from(fitting, ([query, found]) => requireSingleMatch(found, query));
   // Remove duplicates. The items of a queued job have no key yet, so compare their rows instead.
   return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
 };
@@ -107,7 +114,7 @@ const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>):
     if (name === null || !names.has(name) || status !== 'waiting' || !current) continue;
     const other = seen.get(name);
     if (other !== undefined)
-      refuseAmbiguous(
+      rejectAmbiguousQuery(
         `${JSON.stringify(printable(name))} until a master has started`,
         [other, result].map(({ origin }) => origin ?? name),
       );
@@ -115,7 +122,9 @@ const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>):
   }
 };
 
-type Cancellation = Pick<Outcome, 'record' | 'confirmation'> & { readonly found: ItemResult[] };
+type Cancellation = Pick<SteeringOutcome, 'record' | 'confirmation'> & {
+  readonly found: ItemResult[];
+};
 
 /** `cancel` for a job whose masters have not listed the inputs yet. */
 const cancelInQueue = async (
@@ -126,7 +135,10 @@ const cancelInQueue = async (
   const { dir, output } = steerable.dirs;
   const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
   const results = await queued.results(options);
-  const found = await itemsOf((some) => Promise.resolve(rowsFitting(results, some)), queries);
+  const found = await resolveQueries(
+    (some) => Promise.resolve(matchingRows(results, some)),
+    queries,
+  );
   const open = found.filter(({ status }) => status === 'waiting' || status === 'running');
   const names = new Set(open.flatMap(({ name, current }) => (current ? (name ?? []) : [])));
   checkUnique(names, results);
@@ -139,9 +151,9 @@ const cancelInQueue = async (
   );
   // A master reads these requests only once, when it starts listing inputs. If one has started in
   // the meantime, it may have missed this request.
-  const hasBegun = (await QueuedJob.open(steerable.directory)) === null;
+  const hasStarted = (await QueuedJob.open(steerable.directory)) === null;
   const confirmation = await confirm(steerable, record);
-  const trouble = hasBegun ? BEGUN : confirmation.trouble;
+  const trouble = hasStarted ? MASTER_STARTED_MEANWHILE : confirmation.trouble;
   const outcomes = trouble === '' ? found.map(outcomeOf) : [];
   return { record, confirmation: { ...confirmation, trouble, outcomes }, found };
 };
@@ -151,11 +163,14 @@ const cancelInJob = async (
   queries: readonly string[],
 ): Promise<Cancellation> => {
   const { job, ports } = steerable;
-  if (job?.hasLedger() !== true) throw tooEarly(steerable);
+  if (job?.hasLedger() !== true) throw jobNotStartedError(steerable);
   const { epoch } = job.view;
   const logs = new StoredLogs();
-  const { states, applied } = await storedSelector(job.ports, job.view, { stored: logs });
-  const found = await itemsOf((some) => rowsForQueries(ports, { epoch, states }, some), queries);
+  const { states, applied } = await openStoredSelector(job.ports, job.view, { stored: logs });
+  const found = await resolveQueries(
+    (some) => rowsForQueries(ports, { epoch, states }, some),
+    queries,
+  );
   const keys = found.map(({ item }) => item);
   const { record } = await storeCancel(ports, epoch, keys, applied);
   return { record, confirmation: await confirm(steerable, record, logs), found };
@@ -164,15 +179,15 @@ const cancelInJob = async (
 export const cancelItems = async (
   steerable: Steerable,
   queries: readonly string[],
-): Promise<Answer> => {
+): Promise<SteeringAnswer> => {
   const { job, directory } = steerable;
-  const maySteer = job?.hasLedger() === true || (await queuedJob(directory)) !== null;
+  const maySteer = job?.hasLedger() === true || (await findQueuedJob(directory)) !== null;
   const queued = maySteer ? await QueuedJob.open(directory) : null;
   await checkRelease(steerable);
   const { record, confirmation, found } = await (queued === null
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));
-  const nobody = `${queued === null ? NO_MASTER : NOT_BEGUN}; this applies to the stored job`;
+  const nobody = `${queued === null ? NO_MASTER : NO_MASTER_STARTED}; this applies to the stored job`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);
@@ -183,8 +198,9 @@ export const cancelItems = async (
     const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[reported]}`;
     return { fields: { item, name, outcome }, line };
   });
-  return answerOf('cancel', { record, confirmation, items: rows.map(({ fields }) => fields) }, [
-    ...(isLive || trouble !== '' ? [] : [nobody]),
-    ...rows.map(({ line }) => line),
-  ]);
+  return buildSteeringAnswer(
+    'cancel',
+    { record, confirmation, items: rows.map(({ fields }) => fields) },
+    [...(isLive || trouble !== '' ? [] : [nobody]), ...rows.map(({ line }) => line)],
+  );
 };

@@ -1,8 +1,8 @@
 /** Submits or cancels the batch jobs of a submitted job after `pause`, `resume` or `add`. */
 import { accessSync, constants } from 'node:fs';
-import { followUp, mayBeContinued } from '../../../jobs/batch/follow-up.ts';
-import { forgetQueue } from '../../../jobs/batch/queue.ts';
-import { shortageIn } from '../../../jobs/batch/native-options.ts';
+import { createFollowUp, mayBeContinued } from '../../../jobs/batch/follow-up.ts';
+import { invalidateQueueCache } from '../../../jobs/batch/queue.ts';
+import { describeResourceShortage } from '../../../jobs/batch/native-options.ts';
 import { reconcile, type ReconcileOptions } from '../../../jobs/batch/reconcile.ts';
 import { isStopped } from '../../../jobs/batch/stop.ts';
 import { StoredSubmission } from '../../../jobs/batch/submission.ts';
@@ -23,7 +23,7 @@ export interface NodeChange {
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
 }
 
-const AGAIN = '`flockstep resume` tries again, and the submit command can change the options';
+const RETRY_HINT = '`flockstep resume` tries again, and the submit command can change the options';
 
 const failure = (text: string): NodeChange => ({
   lines: [printable(text)],
@@ -31,7 +31,7 @@ const failure = (text: string): NodeChange => ({
   fields: {},
 });
 
-const change = async (
+const updateBatchJobs = async (
   submission: StoredSubmission,
   options: ReconcileOptions,
 ): Promise<NodeChange> => {
@@ -43,10 +43,10 @@ const change = async (
     accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
   const held = (await submission.isPaused()) ? await holdLaterSteps(submission.directory) : null;
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
-  await forgetQueue(submission);
+  await invalidateQueueCache(submission);
   const failed = (await submission.isPaused())
     ? `waiting batch jobs may be left, and will exit as soon as they start: ${trouble?.message}`
-    : `not all nodes could be requested: ${trouble?.message}; ${AGAIN}`;
+    : `not all nodes could be requested: ${trouble?.message}; ${RETRY_HINT}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
@@ -83,7 +83,8 @@ export const whyTooLarge = async (
   const room = last.system.roomOf?.((wanted ?? last.record).options) ?? {};
   for (const { name, parameters = [] } of items) {
     const found = needs.of(parameters);
-    const shortage = 'refusal' in found ? null : shortageIn(room, raisedNeeds(found, Infinity));
+    const shortage =
+      'refusal' in found ? null : describeResourceShortage(room, raisedNeeds(found, Infinity));
     if (shortage !== null)
       return `${shortage} (${JSON.stringify(name)}): repeat the submit command with larger batch jobs first`;
   }
@@ -91,7 +92,7 @@ export const whyTooLarge = async (
 };
 
 /** Counts the unfinished items. Returns Infinity if the number is unknown. */
-const openItems = async (directory: RealDirectory): Promise<number> => {
+const countOpenItems = async (directory: RealDirectory): Promise<number> => {
   const job = await findJob(directory);
   if (job?.hasLedger() !== true) return Infinity;
   const { phase, items } = await readState(job);
@@ -103,7 +104,7 @@ const openItems = async (directory: RealDirectory): Promise<number> => {
 const onlyIfChanged = (made: NodeChange): NodeChange | null =>
   made.lines.length > 0 ? made : null;
 
-const askUnguarded = async (
+const requestNodesOrThrow = async (
   directory: RealDirectory,
   isLive: boolean,
 ): Promise<NodeChange | null> => {
@@ -111,23 +112,24 @@ const askUnguarded = async (
   if (last === null) return null;
   if (last.hasMoved) return null;
   // A live root master requests more nodes itself when there is a backlog.
-  if (!last.isClosed && isLive) return change(last, {});
+  if (!last.isClosed && isLive) return updateBatchJobs(last, {});
   if (last.isClosed && !(await mayBeContinued(last))) return null;
   // A later run has superseded this submission. Restore the nodes that a pause released, but add
   // none, because they would run an outdated command.
-  if (!last.isClosed && (await last.isOvertaken())) return onlyIfChanged(await change(last, {}));
+  if (!last.isClosed && (await last.isOvertaken()))
+    return onlyIfChanged(await updateBatchJobs(last, {}));
   // Until the submission's first master starts, the ledger holds an earlier run's items, so its
   // counts do not apply.
   const isUnlisted =
     !last.isClosed && last.record.continues === undefined && last.foundedViews.length === 0;
-  const atLeast = isUnlisted ? Infinity : await openItems(directory);
-  if (!last.isClosed) return change(last, { atLeast: Math.max(1, atLeast) });
-  const next = atLeast === 0 ? null : await followUp(last);
-  return next && change(next, { atLeast });
+  const atLeast = isUnlisted ? Infinity : await countOpenItems(directory);
+  if (!last.isClosed) return updateBatchJobs(last, { atLeast: Math.max(1, atLeast) });
+  const next = atLeast === 0 ? null : await createFollowUp(last);
+  return next && updateBatchJobs(next, { atLeast });
 };
 
 /** The request is already stored, so a failure here is reported as partial success. */
-const inPart = (error: unknown): NodeChange => {
+const toPartialFailure = (error: unknown): NodeChange => {
   ignoreFailure(error);
   return failure(`the batch jobs are unchanged: ${messageOf(error)}`);
 };
@@ -136,13 +138,13 @@ const inPart = (error: unknown): NodeChange => {
  * Requests nodes after `resume` or `add`. Returns null if no submission is responsible for the
  * work.
  */
-export const askForNodes = (
+export const requestNodesForWork = (
   directory: RealDirectory,
   isLive: boolean,
-): Promise<NodeChange | null> => askUnguarded(directory, isLive).catch(inPart);
+): Promise<NodeChange | null> => requestNodesOrThrow(directory, isLive).catch(toPartialFailure);
 
 /** Releases nodes after `pause`. Returns null if there is no active submission. */
-export const giveBackNodes = (directory: RealDirectory): Promise<NodeChange | null> =>
+export const releaseNodesForPause = (directory: RealDirectory): Promise<NodeChange | null> =>
   steeredSubmission(directory)
-    .then((submission) => (submission?.isClosed === false ? change(submission, {}) : null))
-    .catch(inPart);
+    .then((submission) => (submission?.isClosed === false ? updateBatchJobs(submission, {}) : null))
+    .catch(toPartialFailure);

@@ -1,14 +1,14 @@
 /** Implements `pause` and `resume`. */
 import { storePause } from '../../../runner/steering/store.ts';
-import { askForNodes, giveBackNodes } from './nodes.ts';
-import { NOT_BEGUN, queuedJob } from './queued.ts';
+import { requestNodesForWork, releaseNodesForPause } from './nodes.ts';
+import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  answerOf,
-  type Answer,
-  tooEarly,
+  buildSteeringAnswer,
+  type SteeringAnswer,
+  jobNotStartedError,
   type Steerable,
 } from './request.ts';
 
@@ -29,7 +29,7 @@ const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): str
     return 'the job is paused: it requests no nodes until `flockstep resume`';
   if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
   const queued = paused ? 'start no command until `flockstep resume`' : 'are not paused';
-  if (!isLive && isQueued) return `${NOT_BEGUN}; the queued allocations ${queued}`;
+  if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${queued}`;
   if (!isLive && paused)
     return `${NO_MASTER}; the next run starts no command until \`flockstep resume\``;
   if (!isLive)
@@ -40,17 +40,19 @@ const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): str
     : 'the job was already paused';
 };
 
-export const setPaused = async (steerable: Steerable, paused: boolean): Promise<Answer> => {
-  const queued = await queuedJob(steerable.directory);
+export const setPaused = async (steerable: Steerable, paused: boolean): Promise<SteeringAnswer> => {
+  const queued = await findQueuedJob(steerable.directory);
   const epoch = steerable.job?.view.epoch ?? queued?.epoch;
-  if (epoch === undefined) throw tooEarly(steerable);
+  if (epoch === undefined) throw jobNotStartedError(steerable);
   await checkRelease(steerable);
   const { record, before } = await storePause(steerable.ports, epoch, paused);
   const confirmation = await confirm(steerable, record);
   const { isLive, unconfirmed, trouble } = confirmation;
   const changed = before.paused !== paused;
   const { directory } = steerable;
-  const nodes = await (paused ? giveBackNodes(directory) : askForNodes(directory, isLive));
+  const nodes = await (paused
+    ? releaseNodesForPause(directory)
+    : requestNodesForWork(directory, isLive));
   const line = lineOf({
     paused,
     changed,
@@ -59,7 +61,7 @@ export const setPaused = async (steerable: Steerable, paused: boolean): Promise<
     hasNodes: nodes !== null,
   });
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
-  return answerOf(
+  return buildSteeringAnswer(
     paused ? 'pause' : 'resume',
     { record, confirmation, isPartial, changed, unconfirmed, ...fields },
     [...(trouble === '' ? [line] : []), ...lines],

@@ -8,14 +8,14 @@ import { readLogEnd } from '../../../runner/steering/log.ts';
 import { findJob, portsOf } from '../../../jobs/reader/open.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
-import { identityOf, QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { queuedItemIdentity, QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { isStopped } from '../../../jobs/batch/stop.ts';
 import { StoredSubmission } from '../../../jobs/batch/submission.ts';
-import { storedArguments } from '../../../jobs/batch/arguments.ts';
+import { readStoredArguments } from '../../../jobs/batch/arguments.ts';
 import { fromArguments } from '../../options/arguments.ts';
 import type { JobSpec } from '../../options/job-spec.ts';
 
-export const NOT_BEGUN = 'no master has started yet';
+export const NO_MASTER_STARTED = 'no master has started yet';
 
 interface QueuedCommand {
   readonly epoch: string;
@@ -30,13 +30,13 @@ export const openSubmission = async (
 };
 
 export const specOf = (submission: StoredSubmission): JobSpec =>
-  fromArguments('master', storedArguments(submission));
+  fromArguments('master', readStoredArguments(submission));
 
 /**
  * Returns null if the job is not queued, or if it was submitted with `--epoch` or `--cluster-key`,
  * which only masters can validate.
  */
-export const queuedJob = async (directory: RealDirectory): Promise<QueuedCommand | null> => {
+export const findQueuedJob = async (directory: RealDirectory): Promise<QueuedCommand | null> => {
   const job = await findJob(directory);
   const submission = job?.hasLedger() === true ? null : await openSubmission(directory);
   if (submission === null) return null;
@@ -50,16 +50,16 @@ export const queuedJob = async (directory: RealDirectory): Promise<QueuedCommand
  * in the ledger yet, so they would all be counted as new. `items` is null when retrying all failed
  * items.
  */
-export const countingQueued = async (
+export const prepareCountCorrection = async (
   directory: RealDirectory,
   items: readonly NewItem[] | null,
   retryFailed: boolean,
 ): Promise<(counts: ControlAdded) => ControlAdded> => {
-  const named = items && new Set(items.map(identityOf));
+  const named = items && new Set(items.map(queuedItemIdentity));
   const all = (await (await QueuedJob.open(directory))?.items()) ?? [];
   let [waiting, cancelled] = [0, 0];
   for (const item of all) {
-    if (named?.has(identityOf(item)) === false) continue;
+    if (named?.has(queuedItemIdentity(item)) === false) continue;
     if (item.isCancelled) cancelled += 1;
     else waiting += 1;
   }

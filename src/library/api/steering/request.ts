@@ -12,7 +12,7 @@ import { printable } from '../../../base/strings/words.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
-import { keyFor, hasEarlierMasters } from '../../../runner/steering/callers.ts';
+import { resolveClusterKey, hasLegacyMasters } from '../../../runner/steering/callers.ts';
 import {
   confirmRequest,
   exitStatusOf,
@@ -28,7 +28,7 @@ const UNCONFIRMED =
   'the request is stored and takes effect when a master reads it, but is not confirmed';
 
 /** The CLI or program that sends a request. */
-export interface Requester {
+export interface SteeringClient {
   readonly key: ClusterKey;
   /**
    * Runs `wait` with a signal that is aborted when waiting should end. The abort reason is a phrase
@@ -40,7 +40,7 @@ export interface Requester {
 }
 
 /** An opened job to which this user may send requests. */
-export interface Steerable extends Requester {
+export interface Steerable extends SteeringClient {
   readonly dirs: JobDirs;
   readonly directory: RealDirectory;
   readonly ports: JobPorts;
@@ -49,18 +49,21 @@ export interface Steerable extends Requester {
 }
 
 /** Throws if this user may not write to the job, or lacks its key. */
-export const openSteerable = async (located: JobDirs, requester: Requester): Promise<Steerable> => {
+export const openSteerable = async (
+  located: JobDirs,
+  requester: SteeringClient,
+): Promise<Steerable> => {
   const dirs = changeableDirs(located);
   // Open for reading first, to check that this is a coordination directory. Opening for writing
   // would initialize any empty directory as one.
   openCoordinationForReading(dirs.dir);
   const directory = await openCoordinationDirectory(dirs.dir);
   const job = await findJob(directory);
-  const key = job === null ? requester.key : keyFor(directory, job.view, requester.key);
+  const key = job === null ? requester.key : resolveClusterKey(directory, job.view, requester.key);
   return { ...requester, dirs, directory, ports: job?.ports ?? portsOf(directory), job, key };
 };
 
-export const tooEarly = ({ dirs, directory }: Steerable): FlockstepError => {
+export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepError => {
   const where = dirs.output ?? dirs.dir;
   const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
   const text = hasEnded
@@ -75,7 +78,7 @@ export const tooEarly = ({ dirs, directory }: Steerable): FlockstepError => {
  */
 export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Promise<void> => {
   if (job === null) return;
-  if (await withinAnswerTimeout((signal) => hasEarlierMasters(job.ports, job.view, signal)))
+  if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
       'the masters run an earlier release: steer them with that release, or stop them first',
@@ -100,14 +103,14 @@ export const confirm = (
 
 type Fields = Omit<Steering, 'schema' | 'command' | 'exitCode' | 'live' | 'request' | 'confirmed'>;
 
-export interface Outcome extends Fields {
+export interface SteeringOutcome extends Fields {
   readonly record: StoredRequest;
   readonly confirmation: Confirmation;
   /** A part of the request was refused or has failed. */
   readonly isPartial?: boolean;
 }
 
-export interface Answer {
+export interface SteeringAnswer {
   readonly record: Steering;
   /**
    * The outcome as human-readable text. If the request is unconfirmed, the first line reports that.
@@ -115,11 +118,11 @@ export interface Answer {
   readonly lines: readonly string[];
 }
 
-export const answerOf = (
+export const buildSteeringAnswer = (
   command: Steering['command'],
-  { record: stored, confirmation, isPartial = false, ...fields }: Outcome,
+  { record: stored, confirmation, isPartial = false, ...fields }: SteeringOutcome,
   lines: readonly string[],
-): Answer => {
+): SteeringAnswer => {
   const { isLive: live, trouble } = confirmation;
   const confirmed = trouble === '';
   const record = {

@@ -3,12 +3,18 @@ import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { callRoot } from '../../../coordinator/rpc/index.ts';
-import { awaitEnd, hasEarlierMasters } from '../../../runner/steering/callers.ts';
+import { awaitMembersGone, hasLegacyMasters } from '../../../runner/steering/callers.ts';
 import type { Confirmation } from '../../../runner/steering/confirm.ts';
 import { storeStop } from '../../../runner/steering/store.ts';
 import { stopAllocations, stoppedText, type StoppedAllocations } from '../../../jobs/batch/stop.ts';
 import { StoredSubmission } from '../../../jobs/batch/submission.ts';
-import { confirm, NO_MASTER, answerOf, type Answer, type Steerable } from './request.ts';
+import {
+  confirm,
+  NO_MASTER,
+  buildSteeringAnswer,
+  type SteeringAnswer,
+  type Steerable,
+} from './request.ts';
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
@@ -29,18 +35,18 @@ const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boo
  * Stops masters from older releases (storage formats 1 to 4), which do not read stored requests and
  * can be stopped only by a remote call.
  */
-const stopEarlierMasters = (
+const stopLegacyMasters = (
   { job, key, withinAnswerTimeout }: Steerable,
   now: boolean,
 ): Promise<Confirmation | null> =>
   withinAnswerTimeout(async (signal) => {
-    if (job === null || !(await hasEarlierMasters(job.ports, job.view, signal))) return null;
+    if (job === null || !(await hasLegacyMasters(job.ports, job.view, signal))) return null;
     const { epoch, run } = job.view;
     const args = { kind: now ? 'now' : 'drain' };
     const call = { epoch, run: () => run, key, procedure: 'flockstep.stop', args, signal };
     const answer = await callRoot(job.ports, call).catch(onFailure(null));
     if (answer?.kind === 'replied' && answer.ok) {
-      const hasEnded = args.kind === 'now' && (await awaitEnd(job.ports, job.view, signal));
+      const hasEnded = args.kind === 'now' && (await awaitMembersGone(job.ports, job.view, signal));
       return { isLive: true, trouble: '', unconfirmed: 0, hasEnded };
     }
     const text = 'the masters run an earlier release, and did not confirm the stop';
@@ -72,7 +78,7 @@ const endRunning = async (
   return { ...before, running: 0, ...rest, cancelled: before.cancelled + (rest?.cancelled ?? 0) };
 };
 
-export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answer> => {
+export const stopJob = async (steerable: Steerable, now: boolean): Promise<SteeringAnswer> => {
   const { ports, job, directory } = steerable;
   // Open the submission only once, so that a new one created while this command waits is not
   // stopped.
@@ -82,14 +88,18 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answe
   const later = named === undefined ? [] : await stopLaterSteps(directory).catch(onFailure([]));
   const waiting = await endBatchJobs(submission, false);
   const confirmation =
-    (await stopEarlierMasters(steerable, now)) ?? (await confirm(steerable, record));
+    (await stopLegacyMasters(steerable, now)) ?? (await confirm(steerable, record));
   const allocations = waiting !== null && now ? await endRunning(submission, waiting) : waiting;
   const { unconfirmed } = confirmation;
   const isPartial = allocations !== null && allocations.trouble !== '';
   const batchJobs = allocations === null ? {} : { batchJobsCancelled: allocations.cancelled };
-  return answerOf('stop', { record, confirmation, isPartial, unconfirmed, ...batchJobs }, [
-    ...linesOf(confirmation, now),
-    ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
-    ...later,
-  ]);
+  return buildSteeringAnswer(
+    'stop',
+    { record, confirmation, isPartial, unconfirmed, ...batchJobs },
+    [
+      ...linesOf(confirmation, now),
+      ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
+      ...later,
+    ],
+  );
 };

@@ -12,12 +12,12 @@ import { declaredPathsOf, type DeclaredPaths } from '../../../base/template/decl
 import { fileWordsOf, type FileWords } from '../../../base/template/file-words.ts';
 import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { namesFile } from '../../../host/inputs/named-files.ts';
-import { presentMade } from '../../../host/inputs/paths/made-paths.ts';
+import { readMadePath } from '../../../host/inputs/paths/made-paths.ts';
 import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { Losses } from '../../../jobs/store/lost-results.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
-import { visitEndings } from '../../../runner/changes/verdicts.ts';
+import { visitCompletions } from '../../../runner/changes/rerun-decisions.ts';
 import { hasResult } from '../../../runner/ledger/rules/selection.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
 import { planItem, wasStarted, type PlanFacts } from '../../../runner/plan/plan.ts';
@@ -28,10 +28,10 @@ import {
   reasonsText,
   type Reason,
 } from '../../../runner/plan/reasons.ts';
-import type { JudgedJob } from '../preview.ts';
+import type { EvaluatedJob } from '../preview.ts';
 import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 
-export interface Taken {
+export interface TouchAction {
   readonly action: 'accept' | 'accept-edit' | 'adopt';
   readonly reason: string;
   /** The placeholder values to record for the item's attempt. */
@@ -46,16 +46,16 @@ export interface Taken {
   };
 }
 
-interface Left {
+interface LeaveDecision {
   readonly action: 'leave';
   readonly reason: string;
 }
 
 const NO_PATH = 'it has not run, and has no --makes path';
 
-const leave = (reason: string): Left => ({ action: 'leave', reason });
+const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
 
-type PlannedJob = JudgedJob & { readonly facts: PlanFacts };
+type PlannedJob = EvaluatedJob & { readonly facts: PlanFacts };
 
 export class TouchDecisions {
   private readonly job: PlannedJob | null;
@@ -92,7 +92,11 @@ export class TouchDecisions {
   }
 
   /** Null if the item is up to date. */
-  async decide(item: string, state: ItemState, values: ListedValues): Promise<Taken | Left | null> {
+  async decide(
+    item: string,
+    state: ItemState,
+    values: ListedValues,
+  ): Promise<TouchAction | LeaveDecision | null> {
     const { job, areNamed } = this;
     if (job === null) return this.adopt(item, values, false);
     const { state: found, reasons, remedies } = planItem(item, state, job.facts);
@@ -110,8 +114,8 @@ export class TouchDecisions {
     item: string,
     values: ListedValues,
     hasFailed: boolean,
-  ): Promise<Taken | Left> {
-    const made = await this.findMade(values, true);
+  ): Promise<TouchAction | LeaveDecision> {
+    const made = await this.readDeclaredOutputs(values, true);
     if ('reason' in made) return made;
     if (made.length === 0) return leave(hasFailed ? FAILED.text : NO_PATH);
     const conflictOf = this.job?.owners.conflictsOf({ ...values, item });
@@ -130,7 +134,7 @@ export class TouchDecisions {
     own: { readonly item: string; readonly state: ItemState; readonly values: ListedValues },
     reasons: readonly Reason[],
     job: PlannedJob,
-  ): Promise<Taken | Left> {
+  ): Promise<TouchAction | LeaveDecision> {
     const predecessor = job.facts.predecessors.get(own.item);
     const { item, state } = predecessor ?? own;
     const result =
@@ -143,7 +147,7 @@ export class TouchDecisions {
         ? null
         : ((await this.results.readFinished([attempt]))[0] ?? this.results.ofAttempt(attempt));
     await this.losses.prefetch(record);
-    const loss = state.record === '' ? null : this.losses.ofRecord(record);
+    const loss = state.record === '' ? null : this.losses.checkRecord(record);
     if (loss !== null) return leave(`its stored result is ${loss.state}: ${loss.reason}`);
     const { content = own.item, parameters } = predecessor ? own.state : result;
     const values = { ...own.values, id: content, ...(parameters && { parameters }) };
@@ -155,7 +159,7 @@ export class TouchDecisions {
     // any difference as changed output.
     if (!hasReason(reasons, 'edited', 'other-version'))
       return { ...taken, action: 'accept', made: result.made };
-    const made = await this.findMade(values, false);
+    const made = await this.readDeclaredOutputs(values, false);
     return 'reason' in made ? made : { ...taken, action: 'accept-edit', made };
   }
 
@@ -167,7 +171,7 @@ export class TouchDecisions {
     state: ItemState,
     values: ListedValues,
     { made = [] }: AttemptResult,
-  ): Left | null {
+  ): LeaveDecision | null {
     for (const { template, path } of this.pathsOf({ ...values, out: '{out}' }))
       if (made.some((each) => each.template === template && resolve(each.name) !== resolve(path)))
         return leave(`it now declares ${escapeRawBytes(path)}, which its result does not have`);
@@ -182,13 +186,16 @@ export class TouchDecisions {
    * Reads the current state of the item's own `--makes` paths. With `needsAll`, a path inside
    * `{out}` counts as missing.
    */
-  private async findMade(values: ListedValues, needsAll: boolean): Promise<MadePath[] | Left> {
+  private async readDeclaredOutputs(
+    values: ListedValues,
+    needsAll: boolean,
+  ): Promise<MadePath[] | LeaveDecision> {
     const all: MadePath[] = [];
     for (const declared of this.pathsOf({ ...values, out: '{out}' })) {
       const { kind, path, refusal } = declared;
       if (refusal !== undefined) return leave(refusal);
       if (kind === 'common' || (kind === 'out' && !needsAll)) continue;
-      const made = kind === 'own' ? await presentMade(declared) : null;
+      const made = kind === 'own' ? await readMadePath(declared) : null;
       if (made === null) return leave(`${escapeRawBytes(path)} is missing`);
       all.push(made);
     }
@@ -203,7 +210,7 @@ export class TouchDecisions {
   }: PlannedJob): Promise<Map<string, AttemptResult>> {
     const attempts = new Map<string, AttemptResult>();
     const until = states.map(({ number }) => number);
-    await visitEndings(ports, states, until, ({ ending: { item, result }, state }) => {
+    await visitCompletions(ports, states, until, ({ ending: { item, result }, state }) => {
       if (state === null || !hasResult(state)) return;
       if (planItem(item, state, facts).state !== 'up-to-date') attempts.set(item, result);
     });

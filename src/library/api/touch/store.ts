@@ -10,14 +10,14 @@ import {
   type Lease,
 } from '../../../base/records/items/item.ts';
 import { DependencyRecorder } from '../../../runner/changes/attempt-dependencies.ts';
-import { markDependencies } from '../../../runner/changes/verdicts.ts';
+import { markDependencies } from '../../../runner/changes/rerun-decisions.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { ListedJob } from '../../../runner/master/membership.ts';
-import type { Taken } from './decisions.ts';
-import type { JudgedJob } from '../preview.ts';
+import type { TouchAction } from './decisions.ts';
+import type { EvaluatedJob } from '../preview.ts';
 
 /** Stores one item. Resolves to null on success, and otherwise to the reason for the failure. */
-export type Store = (item: NewItem, state: ItemState, taken: Taken) => Promise<string | null>;
+export type Store = (item: NewItem, state: ItemState, taken: TouchAction) => Promise<string | null>;
 
 const NO_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
 
@@ -51,7 +51,7 @@ const adoptedAttempt = (lease: Lease): AttemptResult => ({
  * the input, the input fields are replaced with those of the current item.
  */
 const acceptedAttempt = (
-  { result, isOfPredecessor }: NonNullable<Taken['earlier']>,
+  { result, isOfPredecessor }: NonNullable<TouchAction['earlier']>,
   lease: Lease,
 ): AttemptResult => {
   const { programs: _a, namedFiles: _b, inputChanged: _c, paths: _d, ...attempt } = result;
@@ -59,7 +59,11 @@ const acceptedAttempt = (
   return isOfPredecessor ? { ...outcome, ...inputOfAttempt(lease) } : attempt;
 };
 
-export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJob): Store => {
+export const createTouchStore = (
+  job: EvaluatedJob,
+  ports: MasterPorts,
+  { accept }: ListedJob,
+): Store => {
   const { epoch, judgement } = job;
   const recorder =
     ports.versions &&
@@ -72,7 +76,7 @@ export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJo
       },
     );
   // No command runs, so rely on earlier attempts to determine which paths are outputs.
-  const classified = ({ name, place, ...state }: ComparedPath): ComparedPath => ({
+  const classifyPath = ({ name, place, ...state }: ComparedPath): ComparedPath => ({
     name,
     ...(place !== undefined && { place }),
     ...(judgement.paths.isOutput(name) ? { during: 'created' } : state),
@@ -90,7 +94,7 @@ export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJo
       ?.filter(({ place }) => place === EDITED_OUTPUT)
       .map(({ name }) => name);
     const atEnd = await recorder?.begin(lease, values, edited);
-    const paths = (await atEnd?.(true))?.paths?.map(classified);
+    const paths = (await atEnd?.(true))?.paths?.map(classifyPath);
     const attempt = earlier ? acceptedAttempt(earlier, lease) : adoptedAttempt(lease);
     return accept(
       lease,

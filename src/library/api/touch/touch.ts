@@ -14,9 +14,9 @@ import { newItemOf } from '../../../runner/scheduler/input-import.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
 import { listInCopy } from '../listed-copy.ts';
-import { judgeJob, planFactsOf, type JudgedJob } from '../preview.ts';
+import { evaluateJob, planFactsOf, type EvaluatedJob } from '../preview.ts';
 import { TouchDecisions } from './decisions.ts';
-import { storeIn, type Store } from './store.ts';
+import { createTouchStore, type Store } from './store.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 /** Items are stored concurrently, so that they can share ledger transactions. */
@@ -73,12 +73,18 @@ export class Touch {
       },
       apply: async (listed) => {
         const { epoch, selector, corpus } = listed;
-        const job = await judgeJob(
+        const job = await evaluateJob(
           { ports, epoch, states: selector.states },
           this.host,
           this.options,
         );
-        await this.touchAll(job, selector, corpus, storeIn(job, ports, listed), control.drain);
+        await this.touchAll(
+          job,
+          selector,
+          corpus,
+          createTouchStore(job, ports, listed),
+          control.drain,
+        );
       },
     };
     return [
@@ -94,14 +100,14 @@ export class Touch {
     const { stored, storedStates: states, selector, corpus } = copy;
     const job =
       stored &&
-      (await judgeJob({ ports: stored.ports, epoch: stored.job.epoch, states }, host, options));
+      (await evaluateJob({ ports: stored.ports, epoch: stored.job.epoch, states }, host, options));
     for (const input of copy.inputs) this.inputs.push(input);
     this.refused.push(...copy.refused);
     await this.touchAll(job, selector, corpus, async () => null);
   }
 
   private async touchAll(
-    job: JudgedJob | null,
+    job: EvaluatedJob | null,
     selector: Selector,
     corpus: InputPort,
     store: Store,

@@ -14,7 +14,7 @@ import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts
 import { mapCallKeyOf } from '../../../base/records/items/map-call.ts';
 import { withoutMiddle } from '../../../coordinator/wire/reasons.ts';
 import {
-  jsonTextOf,
+  stringifyParts,
   packParts,
   partsOf,
   sizeOf,
@@ -24,7 +24,7 @@ import {
 const SHOWN_CHARACTERS_MAX = 200;
 
 export class MapHistory {
-  private readonly begun = new Map<string, number>();
+  private readonly startCounts = new Map<string, number>();
   /**
    * The XOR of the digests of all finished maps. XOR is used because concurrent maps can finish in
    * any order.
@@ -39,8 +39,8 @@ export class MapHistory {
   /** Registers the start of a map, and returns its identity. */
   begin(source: string, version: string | number | undefined): string {
     const code = hash('sha256', JSON.stringify([source, String(version ?? '')]));
-    const earlier = this.begun.get(code) ?? 0;
-    this.begun.set(code, earlier + 1);
+    const earlier = this.startCounts.get(code) ?? 0;
+    this.startCounts.set(code, earlier + 1);
     return hash('sha256', `flockstep-map-v1 ${code} ${earlier} ${this.ended.toString(16)}`);
   }
 
@@ -57,18 +57,18 @@ export class MapHistory {
   }
 }
 
-export const digestOf = ({ file, stdout }: MapOutcome): string =>
+export const outcomeDigestOf = ({ file, stdout }: MapOutcome): string =>
   file?.sha256 ?? hash('sha256', stdout);
 
-const shownOf = (parts: Parts): string => {
+const describeValue = (parts: Parts): string => {
   const { json, arrays } = parts;
-  const text = withoutMiddle(jsonTextOf(parts), SHOWN_CHARACTERS_MAX);
+  const text = withoutMiddle(stringifyParts(parts), SHOWN_CHARACTERS_MAX);
   if (arrays.length === 0) return text;
   return `${json === null ? 'an array of' : `${text} with`} ${sizeOf(arrays)} bytes`;
 };
 
 /** Throws E_USAGE for a value that cannot be compared exactly. */
-export const callOf = (
+export const createMapCall = (
   map: { readonly identity: string; readonly number: number },
   value: unknown,
   index: number,
@@ -79,7 +79,7 @@ export const callOf = (
     const digest = createHash('sha256');
     for (const chunk of packParts(parts)) digest.update(chunk);
     const item = mapCallKeyOf(`${map.identity} ${index} ${digest.digest('hex')}`);
-    return { item, name, shown: shownOf(parts) };
+    return { item, name, shown: describeValue(parts) };
   } catch (error) {
     throw isFlockstepError(error)
       ? new FlockstepError(error.code, `${name}: ${error.message}`)

@@ -11,10 +11,10 @@ import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
 import type { Item } from '../item.ts';
 import type { Lines } from '../lines.ts';
 import type { AgentMessageOf } from '../../../coordinator/wire/messages.ts';
-import { ignoreRefusal } from '../../../coordinator/wire/wait.ts';
+import { ignoreRequestFailure } from '../../../coordinator/wire/wait.ts';
 import { unlessAborted } from '../../../base/async/waiting.ts';
-import { callOf, digestOf, MapHistory } from './identity.ts';
-import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
+import { createMapCall, outcomeDigestOf, MapHistory } from './identity.ts';
+import { mapErrorOf, failCall, readMapResult, stageResult } from './outcomes.ts';
 
 /** The options of `Cluster.map`. */
 export interface MapOptions {
@@ -114,7 +114,7 @@ export class Maps {
       // Errors from the agent can be ignored here. If it refuses the outcome, the call is retried,
       // and if the member has ended, the map itself rejects.
       const running = unlessAborted(this.attempt(map, index, item), item.signal)
-        .catch(ignoreRefusal)
+        .catch(ignoreRequestFailure)
         .finally(() => {
           map.running.delete(running);
           if (this.open.has(map)) this.lines.send({ type: 'map-claim', map: map.number, count: 1 });
@@ -122,13 +122,13 @@ export class Maps {
       map.running.add(running);
       return true;
     }
-    item.release().catch(ignoreRefusal);
+    item.release().catch(ignoreRequestFailure);
     return true;
   }
 
   private begin(map: OpenMap, identity: string, values: unknown[], concurrency: number): void {
     const { number } = map;
-    const calls = values.map((value, index) => callOf({ identity, number }, value, index));
+    const calls = values.map((value, index) => createMapCall({ identity, number }, value, index));
     if (calls.length === 0) return;
     for (const [index, { item }] of calls.entries()) map.indexes.set(item, index);
     this.open.add(map);
@@ -166,9 +166,9 @@ export class Maps {
         continue;
       }
       early.delete(outcome.index);
-      if (outcome.failure !== undefined) throw errorOf(outcome);
-      results.push(await resultOf(outcome, this.files));
-      digests.push(digestOf(outcome));
+      if (outcome.failure !== undefined) throw mapErrorOf(outcome);
+      results.push(await readMapResult(outcome, this.files));
+      digests.push(outcomeDigestOf(outcome));
     }
     return { results, digests };
   }

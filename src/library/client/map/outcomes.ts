@@ -6,7 +6,7 @@
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { boundedText } from '../../../base/errors/errors.ts';
-import { THREW } from '../../../base/records/items/map-call.ts';
+import { THREW_PREFIX } from '../../../base/records/items/map-call.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { callForeign } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
@@ -48,7 +48,7 @@ export const stageResult = async (item: Item, result: unknown): Promise<string> 
   return '';
 };
 
-export const resultOf = async (
+export const readMapResult = async (
   { stdout, file }: MapOutcome,
   files: ItemFiles,
 ): Promise<unknown> => {
@@ -69,7 +69,7 @@ export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
     message: withoutMiddle(textOf(error.message), MESSAGE_CHARACTERS_MAX),
     ...(typeof error.code === 'string' && { code: withoutMiddle(error.code, NAME_CHARACTERS_MAX) }),
   };
-  const reason = `${THREW}${fields.name}: ${fields.message}`;
+  const reason = `${THREW_PREFIX}${fields.name}: ${fields.message}`;
   const stack = withoutMiddle(stacksOf(error).trimEnd(), STACK_CHARACTERS_MAX);
   const stderr = `${stack}\n${boundedText(withoutMiddle(reason, REASON_CHARACTERS_MAX))}\n`;
   return item.failWith(reason, { stdout: `${JSON.stringify(fields)}\n`, stderr });
@@ -85,7 +85,7 @@ const textOf = (thrown: unknown): string =>
  * Rebuilds the error of a failed call. If the call failed without throwing, for example by timing
  * out, only the reason is available.
  */
-export const errorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
+export const mapErrorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
   const { reason = '', stderr = '' } = failure ?? {};
   const error = new Error(`the call for value ${index} failed: ${reason}`);
   if (stderr !== '') error.stack = stderr.slice(0, stderr.trimEnd().lastIndexOf('\n'));

@@ -3,7 +3,7 @@ import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
-import type { Doubts, RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
+import type { Doubts, RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
 /** `line` is the phrase that refers to the job's command line in the advice. */
@@ -22,7 +22,7 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run
 /** Collects the paths to warn about for the results in the current selection. */
 export const doubtsIn = (
   states: readonly ShardState[],
-  ...all: readonly RerunVerdicts[]
+  ...all: readonly RerunDecisions[]
 ): Doubts => {
   const current = all
     .flatMap((verdicts) => [...verdicts])

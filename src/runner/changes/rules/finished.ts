@@ -3,25 +3,32 @@
  */
 import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { JobRevision } from '../../ledger/rules/revisions.ts';
-import { type RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
+import { type RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
 
 /**
  * Maps each item whose last attempt would have ended differently under the current limits to that
  * attempt's token and the reason.
  */
-export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
+export type LimitMismatches = ReadonlyMap<
+  string,
+  { readonly token: number; readonly reason: string }
+>;
 
 export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
-  readonly verdicts: RerunVerdicts;
+  readonly verdicts: RerunDecisions;
   readonly losses: LostAttempts;
-  readonly misfits: Misfits;
+  readonly misfits: LimitMismatches;
 }
 
 /**
  * Merges changed files, changed limits and lost output into one map, so that `--rerun changed`
  * reruns every outdated or lost item.
  */
-export const rerunVerdicts = ({ verdicts, losses, misfits }: FinishedFacts): RerunVerdicts => {
+export const mergeRerunDecisions = ({
+  verdicts,
+  losses,
+  misfits,
+}: FinishedFacts): RerunDecisions => {
   const all = new Map(verdicts);
   for (const [item, { token, reason }] of misfits) all.set(item, { token, edited: [reason] });
   for (const [item, { token, loss }] of losses)

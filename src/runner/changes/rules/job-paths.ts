@@ -6,12 +6,12 @@ import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
-import type { Doubts, RerunVerdict } from '../../ledger/rules/rerun-verdict.ts';
-import { classOf, type ClassifiedPath, type Reason } from './path-classes.ts';
-import { isWithin, PathRule } from './path-rule.ts';
+import type { Doubts, RerunDecision } from '../../ledger/rules/rerun-decision.ts';
+import { classOf, type ClassifiedPath, type PathReason } from './path-classes.ts';
+import { isWithinAny, PathRule } from './path-rule.ts';
 
 /** The last attempt of an item, compared with the current files. */
-export interface ComparedAttempt extends RerunVerdict {
+export interface ComparedAttempt extends RerunDecision {
   readonly isDone: boolean;
   /** The item is in the current selection, so warnings about it are relevant. */
   readonly isSelected: boolean;
@@ -23,7 +23,7 @@ export interface ComparedAttempt extends RerunVerdict {
 }
 
 /** Paths of these kinds are classified from the command line alone, so attempts do not record them. */
-const OF_LINE: ReadonlySet<PathKind | null> = new Set([
+const COMMAND_LINE_KINDS: ReadonlySet<PathKind | null> = new Set([
   'input',
   'program',
   'shared',
@@ -35,7 +35,7 @@ const OF_LINE: ReadonlySet<PathKind | null> = new Set([
   'searched',
 ] as const);
 
-const classified = (name: string, reason: Reason): ClassifiedPath => ({
+const classified = (name: string, reason: PathReason): ClassifiedPath => ({
   name: escapeRawBytes(name.replaceAll(EXPANDED, '$…')),
   reason,
 });
@@ -46,7 +46,7 @@ export class JobPaths {
    * Paths that an attempt recorded as possible inputs, but that the rule classified as output or as
    * in doubt.
    */
-  private readonly exceptions = new Map<string, Reason>();
+  private readonly exceptions = new Map<string, PathReason>();
   private readonly undeclared = new Set<string>();
 
   /** The default rule represents a job with no attempts. */
@@ -66,7 +66,7 @@ export class JobPaths {
    * Lists the attempt's edited and uncertain paths. Call this only after all attempts have been
    * added to the rule.
    */
-  verdictOn(attempt: ComparedAttempt): RerunVerdict & Doubts {
+  evaluateAttempt(attempt: ComparedAttempt): RerunDecision & Doubts {
     const { token, isDone, isSelected, revision, differing, same, missing } = attempt;
     const edited = new Set(attempt.edited);
     const doubted = new Set<string>();
@@ -103,7 +103,7 @@ export class JobPaths {
    */
   classify(paths: readonly FoundPath[], keepsResults = false): ClassifiedPath[] {
     return paths.flatMap(({ name, place, kind, similar = [] }) => {
-      if (kind !== null && OF_LINE.has(kind)) return classified(name, kind);
+      if (kind !== null && COMMAND_LINE_KINDS.has(kind)) return classified(name, kind);
       if (this.isOutput(name)) return classified(name, 'created');
       const unknown = similar.filter((each) => !this.isOutput(each));
       if ((kind ?? 'absent') === 'absent' && unknown.length > 0)
@@ -115,7 +115,7 @@ export class JobPaths {
       if (exception !== undefined) return classified(shown, exception);
       const lacksRecord =
         keepsResults &&
-        (place === undefined ? !this.rule.isRecorded(name) : isWithin(this.undeclared, name));
+        (place === undefined ? !this.rule.isRecorded(name) : isWithinAny(this.undeclared, name));
       return [
         classified(shown, lacksRecord ? 'unrecorded' : kind),
         ...unknown.map((each) => classified(each, 'like-output')),

@@ -46,17 +46,19 @@ const REASONS = {
   ...NOT_COMPARED,
 };
 
-export type Reason = keyof typeof REASONS;
+export type PathReason = keyof typeof REASONS;
 
 export interface ClassifiedPath {
   /** The name of a directory ends with a slash. */
   readonly name: string;
-  readonly reason: Reason;
+  readonly reason: PathReason;
 }
 
-export const reasonText = (reason: Reason): string => REASONS[reason];
+export const describePathReason = (reason: PathReason): string => REASONS[reason];
 
-export const classOf = (reason: Reason): 'compared' | 'output' | 'in-doubt' | 'not-compared' => {
+export const classOf = (
+  reason: PathReason,
+): 'compared' | 'output' | 'in-doubt' | 'not-compared' => {
   if (reason in COMPARED) return 'compared';
   if (reason in OUTPUT) return 'output';
   return reason === 'doubted' ? 'in-doubt' : 'not-compared';
@@ -64,7 +66,7 @@ export const classOf = (reason: Reason): 'compared' | 'output' | 'in-doubt' | 'n
 
 export const namesWith = (
   all: readonly ClassifiedPath[],
-  isWanted: (reason: Reason) => boolean,
+  isWanted: (reason: PathReason) => boolean,
 ): string[] => all.filter(({ reason }) => isWanted(reason)).map(({ name }) => name);
 
 interface Wording {

@@ -14,7 +14,7 @@
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matcherOf } from '../../../base/template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
-import type { Reason } from './path-classes.ts';
+import type { PathReason } from './path-classes.ts';
 
 /**
  * Applies the current `--makes` retroactively: returns an attempt's paths as they would have been
@@ -56,9 +56,9 @@ export const exemptBy = (
   return within.filter((path) => !isRead(path)).map(({ name }) => absolute(name));
 };
 
-export const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
+export const isWithinAny = (paths: ReadonlySet<string>, name: string): boolean => {
   const slash = name.lastIndexOf('/');
-  return paths.has(name) || (slash > 0 && isWithin(paths, name.slice(0, slash)));
+  return paths.has(name) || (slash > 0 && isWithinAny(paths, name.slice(0, slash)));
 };
 
 /**
@@ -100,7 +100,7 @@ export class PathRule {
   /** The paths common to all items that some item's last attempt recorded. */
   private readonly common = new Set<string>();
   /** The paths that changed while a command ran and have not changed since. */
-  private readonly asLeft = new Set<string>();
+  private readonly unchangedSinceWrite = new Set<string>();
   /** The places for which some done item's file was unchanged while its command ran. */
   private readonly placesLeftAlone = new Set<string>();
   /** For each directory, the newest revision in which any item's last attempt wrote to it. */
@@ -136,7 +136,7 @@ export class PathRule {
       // A common file may also have been written by a command that is still running or was killed.
       const isAsLeft = (): boolean =>
         !differing.includes(path) || (place === undefined && this.isUnfinished());
-      if (during === 'changed' && isAsLeft()) this.asLeft.add(name);
+      if (during === 'changed' && isAsLeft()) this.unchangedSinceWrite.add(name);
       this.needsReads ||= during === 'changed';
       this.written.set(name, null);
       if (path.directory !== undefined)
@@ -161,7 +161,7 @@ export class PathRule {
    * attempt is outdated if a compared path `differs` from its record. `revision` is the attempt's
    * revision.
    */
-  judge(path: ComparedPath, differs: boolean, revision = 0): Reason {
+  judge(path: ComparedPath, differs: boolean, revision = 0): PathReason {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;
@@ -179,12 +179,13 @@ export class PathRule {
     }
     const isNew = path.file === undefined && during === undefined;
     if ((isWritten || isNew) && this.isCreated(name)) return 'created';
-    if (during === undefined) return differs && this.asLeft.has(name) ? 'doubted' : 'file';
+    if (during === undefined)
+      return differs && this.unchangedSinceWrite.has(name) ? 'doubted' : 'file';
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
     // The file may have been created by an attempt that was killed and left no record.
-    if (isOwn && (this.createdPlaces.has(place) || isWithin(this.createdMembers, place)))
+    if (isOwn && (this.createdPlaces.has(place) || isWithinAny(this.createdMembers, place)))
       return 'created';
-    if (!this.asLeft.has(name)) return 'edited';
+    if (!this.unchangedSinceWrite.has(name)) return 'edited';
     return path.isOfEarlierRelease === true ? 'created' : 'doubted';
   }
 
@@ -203,6 +204,6 @@ export class PathRule {
   }
 
   isCreated(name: string): boolean {
-    return isWithin(this.created, name);
+    return isWithinAny(this.created, name);
   }
 }

@@ -12,9 +12,9 @@ import {
   OVERFLOW,
   shortHash,
   siteOf,
-  titleOf,
+  bugTitleOf,
   type BugState,
-  type Cause,
+  type CrashCause,
 } from '../../../base/records/exploration/bugs.ts';
 import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
@@ -24,16 +24,16 @@ import type { Finding } from '../../../base/records/exploration/features.ts';
  * Two stack overflows whose call cycles share a function count as the same recursion. The input
  * merely determines which cycle is taken.
  */
-const isSameRecursion = (a: Cause, b: Cause): boolean =>
+const isSameRecursion = (a: CrashCause, b: CrashCause): boolean =>
   a.type === OVERFLOW &&
   b.type === OVERFLOW &&
   a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
 
 /** Both crashes must come from the same build. */
-export const isSameBug = (a: Cause, b: Cause): boolean =>
+export const isSameBug = (a: CrashCause, b: CrashCause): boolean =>
   (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
-export type Group = Cause & Pick<BugState, 'kind'>;
+export type FindingGroup = CrashCause & Pick<BugState, 'kind'>;
 export type BugStates = ReadonlyMap<string, BugState>;
 type BugTotals = Pick<CoverageTotals, 'bugs' | 'fixedBugs' | 'unreproduced' | 'newestBug'>;
 
@@ -48,17 +48,17 @@ const INPUTS_MAX = 100;
 const FRAMELESS_INPUTS_MAX = { crash: 10_000, unreproduced: 10_000, hang: 512 };
 
 /** The group of a finding of which only the signal is known. */
-export const signalGroupOf = ({ kind, signal }: Finding): Group => ({
+export const signalGroupOf = ({ kind, signal }: Finding): FindingGroup => ({
   kind,
   type: signal ?? kind,
   frames: [],
 });
 
-export const idOf = (group: Group): string =>
+export const idOf = (group: FindingGroup): string =>
   shortHash(`${group.kind} ${familyOf(group)} ${siteOf(group)}`);
 
 /** The properties, other than coverage, that distinguish the inputs of one bug. */
-export interface Sample {
+export interface BugSample {
   readonly bytes: number;
   /** The source line of the first frame. */
   readonly line: number | undefined;
@@ -68,12 +68,12 @@ export interface Sample {
  * Whether the input is the bug's first, its smallest, or crashes on a new line. A new line may
  * indicate a second defect that needs its own fix.
  */
-export const needsSample = (bug: BugState, { bytes, line }: Sample): boolean =>
+export const needsSample = (bug: BugState, { bytes, line }: BugSample): boolean =>
   bug.kept === 0 ||
   (bug.frames.length > 0 && bytes < bug.smallestBytes) ||
   (line !== undefined && bug.lines?.includes(line) !== true);
 
-export const hasRoom = ({ kind, frames, kept }: BugState): boolean =>
+export const canKeepMoreInputs = ({ kind, frames, kept }: BugState): boolean =>
   kept < (frames.length > 0 ? INPUTS_MAX : FRAMELESS_INPUTS_MAX[kind]);
 
 /** True if no input still triggers this bug or any bug to which its inputs were reassigned. */
@@ -106,7 +106,7 @@ export class BugTable {
   }
 
   /** Finds or creates the bug of a finding. `former` is the bug to which the same input belonged before. */
-  find(group: Group, bytes: number, former?: string): BugState {
+  find(group: FindingGroup, bytes: number, former?: string): BugState {
     const known = this.#matchRecursion(group, former) ?? this.#match(group, former);
     if (known?.program === this.#program) return known;
     const seen = { ...group, program: this.#program, smallestBytes: bytes, lines: [] };
@@ -122,7 +122,7 @@ export class BugTable {
   }
 
   /** Version 0.1.0 may have stored a failed check under its signal. */
-  #matchSignal(group: Group): BugState | undefined {
+  #matchSignal(group: FindingGroup): BugState | undefined {
     if (group.type !== FAILED_CHECK) return undefined;
     return [...this.#all().values()].find(
       (bug) =>
@@ -132,7 +132,7 @@ export class BugTable {
     );
   }
 
-  #matchRecursion(group: Group, former: string | undefined): BugState | undefined {
+  #matchRecursion(group: FindingGroup, former: string | undefined): BugState | undefined {
     if (group.type !== OVERFLOW) return undefined;
     const related = [...this.#all().values()].filter((bug) => isSameRecursion(bug, group));
     return (
@@ -142,7 +142,7 @@ export class BugTable {
     );
   }
 
-  #match(group: Group, former: string | undefined): BugState | undefined {
+  #match(group: FindingGroup, former: string | undefined): BugState | undefined {
     const distanceOf = (bug: BugState): number => Math.abs(siteOf(bug) - siteOf(group));
     const isCurrent = (bug: BugState): boolean => bug.program === this.#program;
     const usual = this.get(idOf(group));
@@ -162,7 +162,7 @@ export class BugTable {
   }
 
   /** Stores a bug returned by `find`, and increases its input count by `added`. */
-  keep(bug: BugState, { bytes, line }: Sample, added: 0 | 1): void {
+  keep(bug: BugState, { bytes, line }: BugSample, added: 0 | 1): void {
     if (bug.kind === 'crash' && bug.kept === 0) this.#opened = bug.bug;
     this.#shown.add(bug.bug);
     const smallestBytes = Math.min(bug.smallestBytes, bytes);
@@ -188,7 +188,7 @@ export class BugTable {
       bugs: open.length,
       fixedBugs: ofKind('crash').filter((bug) => isFixed(bug, all)).length,
       unreproduced: ofKind('unreproduced').reduce((sum, { kept }) => sum + kept, 0),
-      ...(newest === undefined ? {} : { newestBug: { id: newest.bug, title: titleOf(newest) } }),
+      ...(newest === undefined ? {} : { newestBug: { id: newest.bug, title: bugTitleOf(newest) } }),
     };
   }
 }

@@ -1,6 +1,6 @@
 /** Builds the message for a run that `--plateau` has ended. */
 import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
-import { timeText } from '../../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { plural } from '../../../base/strings/words.ts';
 
 /** Children are measured when their execution ends, so the coverage may still grow after `atStop`. */
@@ -12,7 +12,7 @@ export const plateauText = (
   const edges = last.edges - atStop.edges;
   const features = last.features - atStop.features;
   if (features <= 0) {
-    const time = plateauMs === null ? '' : ` for ${timeText(plateauMs)}`;
+    const time = plateauMs === null ? '' : ` for ${formatCompactDuration(plateauMs)}`;
     return `stopped without new coverage${time} (--plateau)`;
   }
   const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');

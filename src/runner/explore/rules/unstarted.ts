@@ -5,10 +5,13 @@
 import type { CommandResult } from '../../../base/ports/workers.ts';
 import { boundedText } from '../../../base/errors/errors.ts';
 import { STDIN_SHELL } from '../../../base/records/exploration/options.ts';
-import { isStartStatus, LOADER_ERROR } from '../../../base/records/exploration/start-failure.ts';
+import {
+  isStartFailureStatus,
+  LOADER_ERROR,
+} from '../../../base/records/exploration/start-failure.ts';
 
 /** Each backend of SymCC prints this before `main`. */
-const GREETING = 'This is SymCC running with';
+const RUNTIME_BANNER = 'This is SymCC running with';
 
 const stderrOf = ({ stderrBase64 = '' }: CommandResult): string =>
   Buffer.from(stderrBase64, 'base64').toString();
@@ -18,9 +21,9 @@ const stderrOf = ({ stderrBase64 = '' }: CommandResult): string =>
  * status and stderr. This converts such a report to `startError`.
  */
 export const withStartError = (result: CommandResult): CommandResult => {
-  const said = stderrOf(result);
-  if ((result.exitStatus ?? 0) === 0 || !said.startsWith(`${STDIN_SHELL}: `)) return result;
-  const why = said.slice(STDIN_SHELL.length).replace(/^: (?:(?:line )?\d+: )?(?:exec: )?/, '');
+  const stderr = stderrOf(result);
+  if ((result.exitStatus ?? 0) === 0 || !stderr.startsWith(`${STDIN_SHELL}: `)) return result;
+  const why = stderr.slice(STDIN_SHELL.length).replace(/^: (?:(?:line )?\d+: )?(?:exec: )?/, '');
   return { ...result, exitStatus: null, startError: boundedText(why.split('\n')[0] ?? '') };
 };
 
@@ -31,9 +34,11 @@ export const withStartError = (result: CommandResult): CommandResult => {
  */
 export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
   const { exitStatus, timedOut } = result;
-  const said = stderrOf(result);
-  if (exitStatus === null || timedOut || said.includes(GREETING)) return false;
-  return LOADER_ERROR.test(said) || (isStartStatus(exitStatus) && !listed.includes(exitStatus));
+  const stderr = stderrOf(result);
+  if (exitStatus === null || timedOut || stderr.includes(RUNTIME_BANNER)) return false;
+  return (
+    LOADER_ERROR.test(stderr) || (isStartFailureStatus(exitStatus) && !listed.includes(exitStatus))
+  );
 };
 
 /** A shell reports a signal as 128 plus its number. */

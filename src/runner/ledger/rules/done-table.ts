@@ -23,7 +23,7 @@ import {
   isSameKey,
   KEY_BYTES,
   keyView,
-  viewOf,
+  dataViewOf,
   type KeyVisitor,
 } from './hash-index.ts';
 import { MARK_BYTES } from './row-mark.ts';
@@ -117,7 +117,7 @@ export interface CapturedRows {
 }
 
 const newRow = Buffer.alloc(STORED_ROW_BYTES + RECORD_BYTES);
-const newRowView = viewOf(newRow);
+const newRowView = dataViewOf(newRow);
 
 export class DoneTable {
   private readonly rows = new Pages(ROW_BYTES);

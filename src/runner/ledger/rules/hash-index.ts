@@ -3,7 +3,7 @@ export const KEY_BYTES = 32;
 
 const SLOTS_MIN = 16;
 
-export const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
+export const dataViewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, byteLength);
 
 /** The view is valid only during the call. */
@@ -13,7 +13,7 @@ export const keyText = (key: DataView, at: number): string =>
   Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
 
 const wanted = Buffer.alloc(KEY_BYTES);
-const wantedView = viewOf(wanted);
+const wantedView = dataViewOf(wanted);
 let wantedItem = '';
 
 /** The bytes of an item's key. The next call overwrites them. */

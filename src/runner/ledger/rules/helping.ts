@@ -6,7 +6,7 @@
  * the reads would occupy the server for longer than the items take to run. Helpers are therefore
  * admitted in turns.
  */
-import { pollMsForViewSize } from '../../../coordinator/members/rules/pace.ts';
+import { pollMsForViewSize } from '../../../coordinator/members/rules/intervals.ts';
 import { spreadOf } from './shard-owners.ts';
 
 /**
@@ -32,7 +32,7 @@ export const shardToHelp = <T>(shards: readonly T[], rank: number): T | undefine
   return shards[Math.floor(place ** 2 * shards.length * FULLEST_SHARE)];
 };
 
-export interface Demand {
+export interface HelperDemand {
   readonly masters: number;
   readonly leased: number;
   readonly pending: number;
@@ -48,7 +48,7 @@ export interface Demand {
  * How long a helper waits for its turn. Each turn admits about one master per spare item. The
  * counts are seconds old, so every busy worker is assumed to have taken one more item since.
  */
-export const helperWaitMs = (rank: number, demand: Demand): number => {
+export const helperWaitMs = (rank: number, demand: HelperDemand): number => {
   const { masters, leased, pending, shards, unread, misses } = demand;
   const places = Math.min(Math.max(pending - leased, shards), HELPERS_PER_SHARD * shards);
   const turn = Math.floor(spreadOf(rank) * Math.min(TURNS_MAX, masters / places));

@@ -17,7 +17,7 @@ export const QUICK_MS = 1_000;
 export const FAILURES_MIN = 5;
 const EXAMPLES_MAX = 3;
 
-export interface Failure {
+export interface ObservedFailure {
   readonly name: string;
   readonly reason: string;
   /** The last line on standard error, or ''. */
@@ -32,7 +32,7 @@ interface MemberHealth {
    * items can cause on a healthy host.
    */
   longest: number;
-  last: Failure | null;
+  last: ObservedFailure | null;
   /** At least one failure since the last success was definitely caused by the host. */
   isUnfit: boolean;
   claimedAtMs: number;
@@ -49,7 +49,7 @@ export class HostHealth {
   private readonly failed = new Map<string, Map<string, { atMs: number; durationMs: number }>>();
   private readonly members = new Map<string, MemberHealth>();
   /** The most recent permanent failures. */
-  readonly examples: Failure[] = [];
+  readonly examples: ObservedFailure[] = [];
 
   /**
    * `items` is the state before the transaction. `isCounted` means that its failures were already
@@ -110,7 +110,12 @@ export class HostHealth {
     health.taken = Math.max(health.taken, report.taken);
   }
 
-  recordFailure(incarnation: string, failure: Failure, durationMs: number, isOfHost = false): void {
+  recordFailure(
+    incarnation: string,
+    failure: ObservedFailure,
+    durationMs: number,
+    isOfHost = false,
+  ): void {
     const health = this.healthOf(incarnation);
     health.isUnfit ||= isOfHost;
     health.failures = isOfHost || durationMs < QUICK_MS ? health.failures + 1 : 0;

@@ -3,16 +3,16 @@
  * or name. Done items are in a chained hash table keyed by a prefix of the identity's digest, which
  * takes at most 16 bytes per row.
  */
-import { identityOf } from '../../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DoneTable } from './done-table.ts';
 
-const keptIdentity = (state: ItemState | undefined): string | null =>
-  state === undefined || state.phase === 'done' || state.adopted ? null : identityOf(state);
+const heldIdentity = (state: ItemState | undefined): string | null =>
+  state === undefined || state.phase === 'done' || state.adopted ? null : inputIdentityOf(state);
 
 export class IdentityIndex {
   private readonly rows: DoneTable;
-  private readonly kept = new Map<string, readonly string[]>();
+  private readonly held = new Map<string, readonly string[]>();
   /**
    * The hash chains: `last` holds each chain's newest row, and `previous` each row's predecessor.
    * Values are the row number plus 1, or 0 for none.
@@ -21,25 +21,25 @@ export class IdentityIndex {
   private previous = new Uint32Array(1);
   private indexedRows = 0;
 
-  constructor(rows: DoneTable, kept: ReadonlyMap<string, ItemState>) {
+  constructor(rows: DoneTable, held: ReadonlyMap<string, ItemState>) {
     this.rows = rows;
-    for (const [item, state] of kept) this.replace(item, undefined, state);
+    for (const [item, state] of held) this.replace(item, undefined, state);
   }
 
   /** Call this for every change of a held item. */
   replace(item: string, before: ItemState | undefined, after: ItemState | undefined): void {
-    const [from, to] = [keptIdentity(before), keptIdentity(after)];
+    const [from, to] = [heldIdentity(before), heldIdentity(after)];
     if (from === to) return;
-    if (to !== null) this.kept.set(to, [...this.keptKeys(to), item]);
+    if (to !== null) this.held.set(to, [...this.heldKeys(to), item]);
     if (from === null) return;
-    const others = this.keptKeys(from).filter((key) => key !== item);
-    if (others.length === 0) this.kept.delete(from);
-    else this.kept.set(from, others);
+    const others = this.heldKeys(from).filter((key) => key !== item);
+    if (others.length === 0) this.held.delete(from);
+    else this.held.set(from, others);
   }
 
   /** The keys of the held items with this identity. */
-  keptKeys(identity: string): readonly string[] {
-    return this.kept.get(identity) ?? [];
+  heldKeys(identity: string): readonly string[] {
+    return this.held.get(identity) ?? [];
   }
 
   /** The items whose newest row has this identity digest. */

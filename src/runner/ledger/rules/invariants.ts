@@ -3,7 +3,7 @@
  * audit runs them, because they take time linear in the number of items.
  */
 import type { ItemIndex } from './item-table.ts';
-import { indexOf, shardOf, type ShardState } from './ledger.ts';
+import { phaseIndexOf, shardOf, type ShardState } from './ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
@@ -33,7 +33,7 @@ export const checkState = (state: ShardState): string | null => {
   for (const [id, item] of state.items) {
     const broken = checkItem(state, id, item);
     if (broken !== null) return broken;
-    const index = indexOf(state, item);
+    const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
     if (index?.has(id) === false) return `${id} is missing from ${item.phase}`;
     if (isEarlierResult(item, state.selection)) earlier++;

@@ -10,16 +10,23 @@
  * An item's identity is the path or name of its input. An adopted item was added by a command or
  * program rather than listed as an input.
  */
-import { identityOf } from '../../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
 import type { DigestSet } from './digest-set.ts';
 import { DoneTable, RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
-import { HashIndex, hashOfKey, keyText, keyView, viewOf, type KeyVisitor } from './hash-index.ts';
+import {
+  HashIndex,
+  hashOfKey,
+  keyText,
+  keyView,
+  dataViewOf,
+  type KeyVisitor,
+} from './hash-index.ts';
 import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
-import { PackedTable, type Group, type RowTest } from './packed-table.ts';
+import { PackedTable, type PackedCategory, type RowTest } from './packed-table.ts';
 import { writeMark } from './row-mark.ts';
 import { inSelection, isSelected } from './selection.ts';
 
@@ -53,7 +60,7 @@ export interface ItemIndex extends Iterable<string> {
 }
 
 /** The changes to a table since `trackChanges` was called. */
-export interface Changes {
+export interface TableChanges {
   /** The first packed row that was added since then. */
   readonly firstRow: number;
   /** The held and done items that have changed, in the order of their last change. */
@@ -78,7 +85,7 @@ export class ItemTable {
   private again = 0;
   /** Built on first use, because only a scan of files needs it. */
   private identities: IdentityIndex | null = null;
-  private changes: Changes | null = null;
+  private changes: TableChanges | null = null;
 
   /** `shards` is the number of tables among which the cache budget is divided. */
   constructor(shards = 1) {
@@ -98,7 +105,7 @@ export class ItemTable {
     return this.again > 0;
   }
 
-  index(group: Group): ItemIndex {
+  index(group: PackedCategory): ItemIndex {
     const { packed } = this;
     return {
       get size() {
@@ -138,7 +145,7 @@ export class ItemTable {
    */
   isNamed(item: string, identity: string | null): boolean {
     const state = this.unlessDone(item);
-    if (state !== undefined) return state.adopted || identityOf(state) === identity;
+    if (state !== undefined) return state.adopted || inputIdentityOf(state) === identity;
     const entry = this.done.find(item);
     if (entry < 0) return false;
     const digests = [nameDigest(identity), NO_IDENTITY, ADDED_BY_PROGRAM];
@@ -150,10 +157,10 @@ export class ItemTable {
     this.identities ??= new IdentityIndex(this.done, this.held);
     const packed = this.packed
       .withIdentity(digest)
-      .filter((entry) => identityOf(this.packed.state(entry)) === identity)
+      .filter((entry) => inputIdentityOf(this.packed.state(entry)) === identity)
       .map((entry) => this.packed.key(entry));
     const done = this.identities.doneKeys(digest).filter((item) => !this.isNotDone(item));
-    return [...packed, ...this.identities.keptKeys(identity), ...done];
+    return [...packed, ...this.identities.heldKeys(identity), ...done];
   }
 
   /**
@@ -182,7 +189,7 @@ export class ItemTable {
   /** Adds the identity digests of all items in this selection or a later one. */
   collectIdentities(into: DigestSet, selection: number): void {
     for (const state of this.held.values())
-      if (isSelected(state, selection)) into.add(viewOf(nameDigest(identityOf(state))), 0);
+      if (isSelected(state, selection)) into.add(dataViewOf(nameDigest(inputIdentityOf(state))), 0);
     this.packed.collectIdentities(into, selection);
     this.done.collectIdentities(into, selection);
   }
@@ -212,7 +219,7 @@ export class ItemTable {
       if (state.selection === selection) visit(keyView(item), 0);
     this.packed.visitSelection(selection, visit);
     for (let entry = 0; entry < done.count; entry++)
-      if (done.selection(entry) === selection && this.isCountedRow(entry))
+      if (done.selection(entry) === selection && this.isCurrentRow(entry))
         done.visitKey(entry, visit);
   }
 
@@ -276,12 +283,12 @@ export class ItemTable {
   /** The done items whose rows pass the test. */
   *doneWhere(test?: (entry: number) => boolean): Entries {
     for (let entry = 0; entry < this.done.count; entry++)
-      if (test?.(entry) !== false && this.isCountedRow(entry))
+      if (test?.(entry) !== false && this.isCurrentRow(entry))
         yield [this.done.key(entry), this.doneAt(entry)];
   }
 
   /** Whether this done row represents its item's current state. */
-  isCountedRow(entry: number): boolean {
+  isCurrentRow(entry: number): boolean {
     const { done, again } = this;
     return done.isNewest(entry) && (again === 0 || !this.isNotDone(done.key(entry)));
   }
@@ -318,7 +325,7 @@ export class ItemTable {
 
   /** Like `set` for each of these stored rows, which must be complete. */
   restoreDone({ rows, hasRecords }: DoneRows & { readonly rows: Buffer }): void {
-    const view = viewOf(rows);
+    const view = dataViewOf(rows);
     const rowBytes = STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
     for (let at = 0; at < rows.length; at += rowBytes) {
       if (this.notDone > 0) this.makeWay(view, at, true);
@@ -327,7 +334,7 @@ export class ItemTable {
   }
 
   /** Starts tracking changes. The returned object is updated until the next call. */
-  trackChanges(): Changes {
+  trackChanges(): TableChanges {
     return (this.changes = { firstRow: this.packed.end, others: new Set() });
   }
 
@@ -358,7 +365,7 @@ export class ItemTable {
     const isFromProgram = state.adopted && state.parent === null;
     const name = isFromProgram
       ? ADDED_BY_PROGRAM
-      : nameDigest(state.adopted ? null : identityOf(state));
+      : nameDigest(state.adopted ? null : inputIdentityOf(state));
     this.done.add({ id: Buffer.from(item, 'hex'), token, record, revision, name });
     writeMark(this.done.mark(this.done.find(item)), state);
   }

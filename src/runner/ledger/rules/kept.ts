@@ -45,7 +45,7 @@ const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'sh
   for (let entry = 0; entry < items.done.count; entry++) {
     const isCovered =
       items.done.selection(entry) === from && items.done.identityHash(entry) % size === rank;
-    if (isCovered && items.isCountedRow(entry)) done.push(entry);
+    if (isCovered && items.isCurrentRow(entry)) done.push(entry);
   }
   const failed = items.packed.where(FLAG.failed, coversRow({ from, share: { rank, size } }));
   return { done, failed: [...failed] };

@@ -1,13 +1,13 @@
 /**
  * An order-independent checksum, for comparing two sets of items without holding either in memory.
  */
-import { KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import { KEY_BYTES, keyView, dataViewOf } from './hash-index.ts';
 
 /** Keys are SHA-256 digests, so different sets do not have the same sum by accident. */
 export class KeyChecksum {
   count = 0;
   private readonly sum = Buffer.alloc(KEY_BYTES);
-  private readonly words = viewOf(this.sum);
+  private readonly words = dataViewOf(this.sum);
 
   get text(): string {
     return this.sum.toString('hex');

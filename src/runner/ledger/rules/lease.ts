@@ -22,7 +22,7 @@ import type { Interruption, OperationOf, ItemState } from '../../../base/records
 import { isFaultInjected } from '../../../base/errors/fault-points.ts';
 import { merged } from '../../../base/errors/merged.ts';
 
-export type Refusal =
+export type TransitionRefusal =
   /** The item was never added. */
   | 'unknown'
   /** A claim of an item that is not pending. */
@@ -38,9 +38,10 @@ export type Refusal =
   /** The `final` flag of a failure contradicts the attempts and the limit. */
   | 'wrong-limit';
 
-export type Step = ItemState | Refusal;
+export type ItemTransition = ItemState | TransitionRefusal;
 
-export const isRefusal = (step: Step): step is Refusal => typeof step === 'string';
+export const isRefusal = (step: ItemTransition): step is TransitionRefusal =>
+  typeof step === 'string';
 
 export interface Actor {
   readonly incarnation: string;
@@ -60,7 +61,7 @@ export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): I
  * Makes a finished item pending and resets its attempt count. The token check stops a duplicate
  * request from rerunning it twice.
  */
-export const againItem = (item: ItemState, operation: OperationOf<'again'>): Step => {
+export const reopenItem = (item: ItemState, operation: OperationOf<'again'>): ItemTransition => {
   if (operation.token !== item.grants) return 'stale';
   const { phase } = item;
   if (phase !== 'done' && phase !== 'failed' && phase !== 'withdrawn') return 'conflict';
@@ -77,7 +78,7 @@ export const againItem = (item: ItemState, operation: OperationOf<'again'>): Ste
 };
 
 /** The holder may withdraw a leased item, and any member may withdraw a failed one. */
-export const withdrawItem = (item: ItemState, token: number, actor: Actor): Step => {
+export const withdrawItem = (item: ItemState, token: number, actor: Actor): ItemTransition => {
   const isFailed = item.phase === 'failed' && token === item.grants;
   const refusal = isFailed ? null : refuseHolder(item, token, actor);
   return refusal ?? { ...item, phase: 'withdrawn' };
@@ -87,7 +88,7 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Step
  * The reason for a `miss` when the holder found that the input's content had changed, and added it
  * as a new item. This text is stored and compared, so it must not change.
  */
-export const REPLACED = 'its input has another content';
+export const INPUT_REPLACED_REASON = 'its input has another content';
 
 /**
  * The holder cannot find the input, so the item returns to pending for other members. Once every
@@ -101,18 +102,19 @@ export const missItem = (
   item: ItemState,
   { token, reason, setAside }: Pick<OperationOf<'miss'>, 'token' | 'reason' | 'setAside'>,
   actor: Actor,
-): Step => {
+): ItemTransition => {
   const refusal = refuseHolder(item, token, actor);
   if (refusal !== null) return refusal;
   const unseenBy = [...new Set([...(item.unseenBy ?? []), actor.incarnation])];
   const isSeen = [...actor.members].some((member) => !unseenBy.includes(member));
-  const why = item.reason === REPLACED ? REPLACED : reason;
+  const why = item.reason === INPUT_REPLACED_REASON ? INPUT_REPLACED_REASON : reason;
   const attempts = item.attempts - 1;
   if (!isSeen && setAside === true && item.selection !== undefined) {
     const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
     return { ...unselected, phase: 'pending', owner: '', attempts };
   }
-  if (!isSeen) return { ...item, phase: why === REPLACED ? 'withdrawn' : 'failed', reason: why };
+  if (!isSeen)
+    return { ...item, phase: why === INPUT_REPLACED_REASON ? 'withdrawn' : 'failed', reason: why };
   return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
 };
 
@@ -135,7 +137,7 @@ export const claimItem = (
   token: number,
   actor: Actor,
   revision?: number,
-): Step => {
+): ItemTransition => {
   if (item.phase !== 'pending') return 'not-pending';
   if (token !== nextToken(item)) return 'wrong-token';
   return merged(withoutDelay(item), {
@@ -152,7 +154,7 @@ const refuseHolder = (
   item: ItemState,
   token: number,
   actor: Pick<Actor, 'incarnation'>,
-): Refusal | null => {
+): TransitionRefusal | null => {
   if (token !== item.grants) return 'stale';
   switch (item.phase) {
     case 'leased':
@@ -168,14 +170,14 @@ const refuseHolder = (
   }
 };
 
-export const completeItem = (item: ItemState, token: number, actor: Actor): Step =>
+export const completeItem = (item: ItemState, token: number, actor: Actor): ItemTransition =>
   refuseHolder(item, token, actor) ?? { ...item, phase: 'done', reason: '' };
 
 export const commitItem = (
   item: ItemState,
   { token, record, sealed }: Pick<OperationOf<'commit'>, 'token' | 'record' | 'sealed'>,
   actor: Actor,
-): Step =>
+): ItemTransition =>
   refuseHolder(item, token, actor) ??
   merged(item, {
     phase: 'committing',
@@ -188,7 +190,7 @@ export const commitItem = (
  * The owner may finish a commit. So may any member once the owner has left the view, because
  * publishing a result twice is harmless.
  */
-export const finishItem = (item: ItemState, token: number, actor: Actor): Step => {
+export const finishItem = (item: ItemState, token: number, actor: Actor): ItemTransition => {
   if (token !== item.grants) return 'stale';
   if (item.phase === 'done') return 'duplicate';
   if (item.phase !== 'committing') return 'stale';
@@ -197,7 +199,11 @@ export const finishItem = (item: ItemState, token: number, actor: Actor): Step =
   return merged<ItemState>(others, { phase: 'done' });
 };
 
-export const failItem = (item: ItemState, operation: OperationOf<'fail'>, actor: Actor): Step => {
+export const failItem = (
+  item: ItemState,
+  operation: OperationOf<'fail'>,
+  actor: Actor,
+): ItemTransition => {
   const refusal = refuseHolder(item, operation.token, actor);
   if (refusal !== null) return refusal;
   const isLastAttempt = item.attempts >= operation.limit;
@@ -224,13 +230,13 @@ export const releaseItem = (
   token: number,
   actor: Actor,
   interrupted?: Interruption,
-): Step => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
+): ItemTransition => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
 
 /**
  * Any process may revoke a lease. The grant uses no attempt, and its completion will be refused as
  * stale.
  */
-export const revokeItem = (item: ItemState, token: number): Step =>
+export const revokeItem = (item: ItemState, token: number): ItemTransition =>
   refuseHolder(item, token, { incarnation: item.owner }) ?? unleaseItem(item);
 
 /** Consumes the next token, so that a current holder of the item is refused as stale. */
@@ -238,7 +244,7 @@ export const cancelItem = (
   item: ItemState,
   { token, reason, request }: OperationOf<'cancel'>,
   actor: Actor,
-): Step => {
+): ItemTransition => {
   if (token !== item.grants) return 'stale';
   if (item.phase !== 'pending' && item.phase !== 'leased') return 'conflict';
   const owner = actor.incarnation;

@@ -7,12 +7,12 @@
  */
 import { check } from '../../../base/errors/assert.ts';
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
-import { identityOf } from '../../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { ItemTable, type ItemIndex } from './item-table.ts';
 import { applyKeep } from './kept.ts';
 import {
   addItem,
-  againItem,
+  reopenItem,
   cancelItem,
   claimItem,
   commitItem,
@@ -29,8 +29,8 @@ import {
   unleaseItem,
   withdrawItem,
   type Actor,
-  type Refusal,
-  type Step,
+  type TransitionRefusal,
+  type ItemTransition,
 } from './lease.ts';
 import {
   isOnItem,
@@ -75,7 +75,7 @@ export interface ShardState {
   /** The coverage features of all added items. */
   readonly features: Set<number>;
   readonly items: ItemTable;
-  /** Invariant: an item that is not done is in exactly the index that `indexOf` returns. */
+  /** Invariant: an item that is not done is in exactly the index that `phaseIndexOf` returns. */
   readonly pending: PendingIndex;
   readonly leased: ItemIndex;
   readonly committing: ItemIndex;
@@ -91,12 +91,12 @@ interface PendingIndex extends ItemIndex {
 }
 
 /** Null for a done item, which is in no index. */
-export const indexOf = (state: ShardState, item: ItemState): ItemIndex | null => {
+export const phaseIndexOf = (state: ShardState, item: ItemState): ItemIndex | null => {
   if (item.phase === 'done') return null;
   return isSetAside(item, state.selection) ? state.setAside : state[item.phase];
 };
 
-export const beginSelection = (state: ShardState, selection: number): void => {
+export const startShardSelection = (state: ShardState, selection: number): void => {
   state.items.packed.beginSelection(selection);
   state.selection = selection;
   state.earlier = state.items.size - state.setAside.size - state.leased.size - state.withdrawn.size;
@@ -142,7 +142,7 @@ export const emptyShard = (
 });
 
 /** Whether a member wants to claim this pending item now. */
-export interface Choice {
+export interface ClaimPredicate {
   (item: string, state: ItemState): boolean;
   /** The pending items to consider, in their order. Default: all, in the order of order.ts. */
   readonly among?: (state: ShardState) => Iterable<string>;
@@ -152,7 +152,7 @@ export interface Choice {
 export const claimableIn = (
   state: ShardState,
   incarnation: string,
-  { count, isWanted }: { readonly count: number; readonly isWanted: Choice },
+  { count, isWanted }: { readonly count: number; readonly isWanted: ClaimPredicate },
 ): number => {
   let found = 0;
   if (count > 0)
@@ -214,7 +214,7 @@ export class Draft {
   }
 
   /** Returns null on success, and otherwise the refusal. Adding a known item changes nothing. */
-  apply(operation: Operation): Refusal | null {
+  apply(operation: Operation): TransitionRefusal | null {
     if (operation.kind === 'applied') {
       this.applied = Math.max(this.applied, operation.position);
       return null;
@@ -242,7 +242,7 @@ export class Draft {
   }
 
   /** Like `apply`, and adds the operation to the transaction unless it is refused. */
-  append(operation: Operation): Refusal | null {
+  append(operation: Operation): TransitionRefusal | null {
     const refusal = this.apply(operation);
     if (refusal === null) this.operations.push(operation);
     return refusal;
@@ -254,11 +254,11 @@ export class Draft {
     // A done item's state has no name, so use the identity digest in its table row.
     if (changed === undefined || changed.phase === 'done')
       return this.base.items.isNamed(item, identity);
-    return changed.adopted || identityOf(changed) === identity;
+    return changed.adopted || inputIdentityOf(changed) === identity;
   }
 
   /** The pending items that the actor may claim and wants, in start order (order.ts). */
-  *pending(isWanted: Choice): Generator<readonly [string, ItemState]> {
+  *pending(isWanted: ClaimPredicate): Generator<readonly [string, ItemState]> {
     const isOpen = (item: string, state: ItemState): boolean =>
       state.phase === 'pending' &&
       isSelected(state, this.selection) &&
@@ -277,7 +277,7 @@ export class Draft {
 
   merge(): void {
     const { base, selection } = this;
-    if (selection > base.selection) beginSelection(base, selection);
+    if (selection > base.selection) startShardSelection(base, selection);
     for (const keep of this.keeps) {
       const kept = applyKeep(base.items, keep, selection, this.changes.keys());
       base.earlier -= kept.done;
@@ -299,7 +299,7 @@ const stepItem = (
   item: ItemState,
   operation: Exclude<ItemOperation, { kind: 'add' }>,
   { actor, selection }: Pick<Draft, 'actor' | 'selection'>,
-): Step => {
+): ItemTransition => {
   switch (operation.kind) {
     case 'claim':
       if (!isSelected(item, selection)) return 'not-pending';
@@ -317,7 +317,7 @@ const stepItem = (
     case 'revoke':
       return revokeItem(item, operation.token);
     case 'again': {
-      const step = againItem(item, operation);
+      const step = reopenItem(item, operation);
       if (isRefusal(step)) return step;
       return inSelection(step, operation.request === undefined ? selection : (item.selection ?? 0));
     }

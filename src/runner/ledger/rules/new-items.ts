@@ -1,11 +1,11 @@
 /** Validates new items, and splits them into transactions. */
-import { isToken } from '../../../base/records/ids.ts';
+import { isHex256 } from '../../../base/records/ids.ts';
 import { REQUEST_BYTES_MAX, REQUEST_OPERATIONS_MAX, addedBytes, type NewItem } from './requests.ts';
 
 /** Whether the item is valid in an add operation. */
 export const isNewItem = ({ item, name, bytes, parent }: NewItem): boolean =>
-  isToken(item) &&
-  (parent === null || isToken(parent)) &&
+  isHex256(item) &&
+  (parent === null || isHex256(parent)) &&
   Number.isSafeInteger(bytes) &&
   bytes >= 0 &&
   (name === null || (name.length >= 1 && name.length <= 4096 && !name.includes('\0')));

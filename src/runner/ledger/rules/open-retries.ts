@@ -3,7 +3,7 @@
  * read.
  */
 import type { Operation } from '../../../base/records/items/item.ts';
-import type { Choice, ShardState } from './ledger.ts';
+import type { ClaimPredicate, ShardState } from './ledger.ts';
 
 export class OpenRetries {
   private readonly byShard = new Map<number, Set<string>>();
@@ -26,8 +26,8 @@ export class OpenRetries {
   }
 
   /** Restricts a claim predicate to retries, ordered by their first failure. */
-  narrow(isWanted: Choice): Choice {
-    const isRetry: Choice = (item, state) => state.attempts > 0 && isWanted(item, state);
+  narrow(isWanted: ClaimPredicate): ClaimPredicate {
+    const isRetry: ClaimPredicate = (item, state) => state.attempts > 0 && isWanted(item, state);
     return Object.assign(isRetry, { among: (state: ShardState) => this.pendingIn(state) });
   }
 

@@ -9,7 +9,7 @@
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
-import { firstNot } from '../../../base/records/binary-search.ts';
+import { partitionPoint } from '../../../base/records/binary-search.ts';
 
 export interface Priority {
   readonly rank: number;
@@ -134,12 +134,12 @@ export class PendingQueue {
   /** Finds the row, or its insertion point. At least one block must exist. */
   private locate(row: number): { block: number[]; blockAt: number; at: number } {
     const { blocks, compare } = this;
-    const blockAt = firstNot(
+    const blockAt = partitionPoint(
       blocks.length - 1,
       (index) => compare(blocks[index]?.at(-1) as number, row) < 0,
     );
     const block = blocks[blockAt] as number[];
-    const at = firstNot(block.length, (index) => compare(block[index] as number, row) < 0);
+    const at = partitionPoint(block.length, (index) => compare(block[index] as number, row) < 0);
     return { block, blockAt, at };
   }
 }

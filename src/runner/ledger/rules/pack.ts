@@ -17,14 +17,14 @@ import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { SNAPSHOT_ITEM } from '../../../base/records/generated/snapshot-item.ts';
-import { identityOf } from '../../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
 import { merged } from '../../../base/errors/merged.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { KEY_BYTES, viewOf } from './hash-index.ts';
+import { KEY_BYTES, dataViewOf } from './hash-index.ts';
 import { isPosition, priorityOf } from './order.ts';
 
 export const PACK_ROWS = 128;
@@ -72,7 +72,7 @@ const flagsOf = (state: PackedState): number =>
   FLAG[state.phase] |
   (state.delay === undefined ? 0 : FLAG.delayed) |
   (state.grants === 0 ? 0 : FLAG.started) |
-  (state.adopted || identityOf(state) === null ? 0 : FLAG.input) |
+  (state.adopted || inputIdentityOf(state) === null ? 0 : FLAG.input) |
   (state.adopted && state.parent === null ? FLAG.fromProgram : 0) |
   (state.cancelled === true ? FLAG.cancelled : 0);
 
@@ -121,7 +121,7 @@ export class Pack {
 
   constructor(rows: Buffer = Buffer.alloc(PACK_ROWS * ROW_BYTES)) {
     this.rows = rows;
-    this.view = viewOf(rows);
+    this.view = dataViewOf(rows);
   }
 
   /**
@@ -184,7 +184,7 @@ export class Pack {
     const number = numberIn(state.parameters);
     const flags = flagsOf(state);
     rows.write(item, at, KEY_BYTES, 'hex');
-    nameDigest(identityOf(state)).copy(rows, at + IDENTITY_AT, 0, SELECTION_AT - IDENTITY_AT);
+    nameDigest(inputIdentityOf(state)).copy(rows, at + IDENTITY_AT, 0, SELECTION_AT - IDENTITY_AT);
     view.setUint32(at + SELECTION_AT, state.selection ?? 0);
     view.setUint32(at + TURN_AT, position);
     view.setUint32(at + NUMBER_AT, number < NO_NUMBER ? number : NO_NUMBER);

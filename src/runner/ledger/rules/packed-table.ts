@@ -30,14 +30,19 @@ const GROUP_FLAGS = {
   setAside: FLAG.pending | FLAG.failed,
 } as const;
 
-export type Group = keyof typeof GROUP_FLAGS;
+export type PackedCategory = keyof typeof GROUP_FLAGS;
 
 export type RowTest = (pack: Pack, row: number) => boolean;
 
 const hashes = new Int32Array(PACK_ROWS);
 
 export class PackedTable {
-  readonly counts: Record<Group, number> = { pending: 0, failed: 0, withdrawn: 0, setAside: 0 };
+  readonly counts: Record<PackedCategory, number> = {
+    pending: 0,
+    failed: 0,
+    withdrawn: 0,
+    setAside: 0,
+  };
   /** The selected pending items that have a retry delay. */
   readonly delayed = new Set<string>();
   private selection = 0;
@@ -48,7 +53,7 @@ export class PackedTable {
   /** The other packs that hold decoded states, oldest first. */
   private readonly decoded = new Set<Pack>();
   /** Packs that are exempt from cache eviction. */
-  private readonly kept = new WeakSet<Pack>();
+  private readonly pinned = new WeakSet<Pack>();
   private readonly decodedMax: number;
   private readonly byKey = new HashIndex();
   /** These two are built on first use, because most readers need neither. */
@@ -122,16 +127,16 @@ export class PackedTable {
 
   /** Pins the item's pack in decoded form. The item must be in the table. */
   keepDecoded(item: string): void {
-    this.kept.add(this.packOf(this.find(item)));
+    this.pinned.add(this.packOf(this.find(item)));
   }
 
-  isIn(group: Group, item: string): boolean {
+  isIn(group: PackedCategory, item: string): boolean {
     const entry = this.find(item);
     return entry >= 0 && this.groupOf(this.packOf(entry), entry % PACK_ROWS) === group;
   }
 
   /** Pending items come in start order, and the others in the order of arrival. */
-  *keysIn(group: Group): Generator<string> {
+  *keysIn(group: PackedCategory): Generator<string> {
     if (this.counts[group] === 0) return;
     const entries = group === 'pending' ? this.pendingQueue() : this.entriesIn(group);
     for (const entry of entries) yield this.key(entry);
@@ -213,7 +218,7 @@ export class PackedTable {
    * item. It is skipped if the key's hash is new and no item in the pack has ever started, because
    * the item then cannot be leased or done either.
    */
-  restore(pack: Pack, makeWay: (key: DataView, at: number) => void): void {
+  restore(pack: Pack, removePrevious: (key: DataView, at: number) => void): void {
     const { byKey } = this;
     const { view, count } = pack;
     this.endGrowing();
@@ -226,7 +231,7 @@ export class PackedTable {
       const known = hasStarted ? row : byKey.addWhileNew(hashes, first, row, count);
       for (; row < known; row++) this.enter(pack, first + row);
       if (row === count) break;
-      makeWay(view, row * ROW_BYTES);
+      removePrevious(view, row * ROW_BYTES);
       byKey.add(hashes[row] as number, first + row);
       this.enter(pack, first + row);
     }
@@ -284,7 +289,7 @@ export class PackedTable {
     if (decoded.add(pack).size <= this.decodedMax) return;
     const [oldest = pack] = decoded;
     decoded.delete(oldest);
-    if (!this.kept.has(oldest)) oldest.shrink();
+    if (!this.pinned.has(oldest)) oldest.shrink();
   }
 
   private pendingQueue(): PendingQueue {
@@ -292,7 +297,7 @@ export class PackedTable {
     return (this.queue ??= new PendingQueue(priorityOf, this.entriesIn('pending')));
   }
 
-  private entriesIn(group: Group): Generator<number> {
+  private entriesIn(group: PackedCategory): Generator<number> {
     return this.where(GROUP_FLAGS[group], (pack, row) => this.groupOf(pack, row) === group);
   }
 
@@ -304,7 +309,7 @@ export class PackedTable {
     });
   }
 
-  private groupOf(pack: Pack, row: number): Group {
+  private groupOf(pack: Pack, row: number): PackedCategory {
     const flags = pack.flags(row);
     if ((flags & FLAG.withdrawn) !== 0) return 'withdrawn';
     if (pack.selection(row) < this.selection) return 'setAside';

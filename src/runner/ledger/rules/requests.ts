@@ -8,18 +8,18 @@ import type { OpenedItem } from '../../../base/ports/inputs.ts';
 import { check } from '../../../base/errors/assert.ts';
 import {
   assignInput,
-  identityOf,
+  inputIdentityOf,
   inputOf,
   type ItemInput,
 } from '../../../base/records/items/item-input.ts';
 import type { ItemTable } from './item-table.ts';
-import { Draft, type Choice, type ShardState } from './ledger.ts';
+import { Draft, type ClaimPredicate, type ShardState } from './ledger.ts';
 import type {
   AttemptDependencies,
   ItemState,
   Operation,
   OperationOf,
-  Phase,
+  ItemPhase,
   Lease,
   LeaseRefusal,
 } from '../../../base/records/items/item.ts';
@@ -63,13 +63,13 @@ export const finishedItemOf = (item: string, name: string | null = null): NewIte
   isFinished: true,
 });
 
-export const contentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): string =>
+export const itemContentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): string =>
   content ?? item;
 
 export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
   const { name, adopted, stored, origin, bytes, modifiedNs, inode, unhashed } = input;
   return {
-    id: contentOf(input),
+    id: itemContentOf(input),
     name,
     adopted,
     bytes,
@@ -99,7 +99,7 @@ export interface HeldCancel {
   readonly reason: string;
 }
 
-export type Request =
+export type LedgerRequest =
   /** Writes only the view operation, if the shard has not entered the view yet. */
   | { readonly kind: 'fence' }
   /** Selects the items, and adds those that are new. With `cancel`, none of them becomes pending. */
@@ -123,7 +123,7 @@ export type Request =
       readonly count: number;
       readonly revision?: number | undefined;
       /** The default accepts every item. */
-      readonly isWanted?: Choice;
+      readonly isWanted?: ClaimPredicate;
     }
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
   /** Withdraws a pending item that has had `token` grants. */
@@ -146,9 +146,12 @@ export type Request =
   /** Always writes a transaction, whose success proves that the writer has read the whole shard. */
   | OperationOf<'applied'>;
 
-export type RequestOf<Kind extends Request['kind']> = Extract<Request, { kind: Kind }>;
+export type LedgerRequestOf<Kind extends LedgerRequest['kind']> = Extract<
+  LedgerRequest,
+  { kind: Kind }
+>;
 
-export type Outcome =
+export type LedgerOutcome =
   | { readonly kind: 'fence' }
   | {
       readonly kind: 'add';
@@ -163,7 +166,7 @@ export type Outcome =
     }
   | { readonly kind: 'claim'; readonly leases: readonly Lease[] }
   | { readonly kind: 'cancel'; readonly wasLeased: boolean }
-  | { readonly kind: 'moved'; readonly phase: Exclude<Phase, 'leased'> }
+  | { readonly kind: 'moved'; readonly phase: Exclude<ItemPhase, 'leased'> }
   | { readonly kind: 'refused'; readonly refusal: LeaseRefusal };
 
 export interface Writer {
@@ -184,7 +187,7 @@ export interface Writer {
 }
 
 /** The view of this writer's next transaction. */
-export const viewOf = (state: Pick<ShardState, 'view'>, writer: Writer): number =>
+export const writerViewOf = (state: Pick<ShardState, 'view'>, writer: Writer): number =>
   writer.outside === true && state.view > 0 ? state.view : writer.view;
 
 export type Prepared =
@@ -198,7 +201,7 @@ export type Prepared =
       /** Empty when the outcomes need no write. */
       readonly operations: Operation[];
       /** One for each request that fitted, in order. */
-      readonly outcomes: Outcome[];
+      readonly outcomes: LedgerOutcome[];
       /** The effects of the operations. */
       readonly draft: Draft;
     };
@@ -210,7 +213,7 @@ const LISTED_KEY_BYTES = 67;
 const RESULT_BYTES = 1408;
 
 /** Upper bounds of a request's operations and of their bytes in a transaction. */
-const costOf = (request: Request): { operations: number; bytes: number } => {
+const costOf = (request: LedgerRequest): { operations: number; bytes: number } => {
   if (request.kind === 'claim')
     return { operations: request.count, bytes: request.count * OPERATION_BYTES };
   if (request.kind === 'add' || request.kind === 'rank') {
@@ -237,7 +240,7 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
   return { operations: 1, bytes };
 };
 
-const resultBytes = (request: Request): number =>
+const resultBytes = (request: LedgerRequest): number =>
   'result' in request
     ? RESULT_BYTES + inputBytes(request.result ?? {}) + dependencyBytes(request.result ?? {})
     : 0;
@@ -286,7 +289,7 @@ export const REQUEST_BYTES_MAX = TRANSACTION_BYTES_MAX / 2;
 export const prepare = (
   state: ShardState,
   writer: Writer,
-  requests: readonly Request[],
+  requests: readonly LedgerRequest[],
 ): Prepared => {
   const isOutside = writer.outside === true;
   check(
@@ -297,7 +300,7 @@ export const prepare = (
   if ((!isOutside || writer.view > 0) && state.view > writer.view)
     return { ok: false, view: state.view, evicted };
   const draft = new Draft(state, writer.incarnation);
-  const entering = state.view < viewOf(state, writer);
+  const entering = state.view < writerViewOf(state, writer);
   const { selection = 0, stopped = [] } = writer;
   const entry: OperationOf<'view'> = {
     kind: 'view',
@@ -310,7 +313,7 @@ export const prepare = (
   if (!isOutside && !draft.actor.members.has(writer.incarnation))
     return { ok: false, view: writer.view, evicted: true };
   const { operations } = draft;
-  const outcomes: Outcome[] = [];
+  const outcomes: LedgerOutcome[] = [];
   // A new selection must be written even without operations, or the writer would keep claiming the
   // old pending items.
   let fenced = draft.selection > state.selection;
@@ -329,7 +332,7 @@ export const prepare = (
   return { ok: true, operations, outcomes, draft };
 };
 
-const prepareOne = (draft: Draft, request: Request): Outcome => {
+const prepareOne = (draft: Draft, request: LedgerRequest): LedgerOutcome => {
   if (request.kind !== 'applied' && 'position' in request && request.position <= draft.applied)
     return request.kind === 'add'
       ? { kind: 'add', added: 0, again: 0, known: request.items.length, twins: [] }
@@ -369,7 +372,10 @@ const prepareOne = (draft: Draft, request: Request): Outcome => {
   }
 };
 
-const prepareKeep = (draft: Draft, request: RequestOf<'keep' | 'keep-all'>): Outcome => {
+const prepareKeep = (
+  draft: Draft,
+  request: LedgerRequestOf<'keep' | 'keep-all'>,
+): LedgerOutcome => {
   const { items } = draft.base;
   const keeps =
     request.kind === 'keep'
@@ -380,7 +386,10 @@ const prepareKeep = (draft: Draft, request: RequestOf<'keep' | 'keep-all'>): Out
   return { kind: 'fence' };
 };
 
-const prepareAdd = (draft: Draft, { items, cancel, ...rule }: RequestOf<'add'>): Outcome => {
+const prepareAdd = (
+  draft: Draft,
+  { items, cancel, ...rule }: LedgerRequestOf<'add'>,
+): LedgerOutcome => {
   let added = 0;
   let again = 0;
   const twins: NewItem[] = [];
@@ -389,12 +398,12 @@ const prepareAdd = (draft: Draft, { items, cancel, ...rule }: RequestOf<'add'>):
     if (
       known !== undefined &&
       item.isNamed === true &&
-      !draft.isNamed(item.item, identityOf(item))
+      !draft.isNamed(item.item, inputIdentityOf(item))
     ) {
       twins.push(item);
       continue;
     }
-    const operation = namingOf(item, known, draft, rule);
+    const operation = selectionOperationFor(item, known, draft, rule);
     if (operation === null) continue;
     if (operation.kind === 'add') added++;
     if (operation.kind === 'again') again++;
@@ -406,7 +415,7 @@ const prepareAdd = (draft: Draft, { items, cancel, ...rule }: RequestOf<'add'>):
 };
 
 /** The operation that brings an item into the selection; null if it needs none. */
-const namingOf = (
+const selectionOperationFor = (
   found: NewItem,
   known: ItemState | undefined,
   draft: Draft,
@@ -449,10 +458,10 @@ export const selectedInput = (
   // the file.
   const entry = items.doneRow(item);
   const isKnown = entry < 0 || isMarkedWith(items.done.mark(entry), { bytes, modifiedNs, inode });
-  return !isKnown && items.isDoneAs(item, identityOf(found)) ? inputOf(found) : null;
+  return !isKnown && items.isDoneAs(item, inputIdentityOf(found)) ? inputOf(found) : null;
 };
 
-const prepareRank = (draft: Draft, items: readonly NewItem[]): Outcome => {
+const prepareRank = (draft: Draft, items: readonly NewItem[]): LedgerOutcome => {
   for (const { item, rank = 0 } of items) {
     const known = draft.get(item);
     const isOpen = known?.phase === 'pending' || known?.phase === 'leased';
@@ -463,7 +472,10 @@ const prepareRank = (draft: Draft, items: readonly NewItem[]): Outcome => {
   return { kind: 'fence' };
 };
 
-const prepareCancel = (draft: Draft, { item, reason, position }: RequestOf<'cancel'>): Outcome => {
+const prepareCancel = (
+  draft: Draft,
+  { item, reason, position }: LedgerRequestOf<'cancel'>,
+): LedgerOutcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
   const mark = position === undefined ? {} : { request: position };
@@ -472,7 +484,10 @@ const prepareCancel = (draft: Draft, { item, reason, position }: RequestOf<'canc
   return { kind: 'cancel', wasLeased: state.phase === 'leased' };
 };
 
-const prepareRetry = (draft: Draft, { item, position }: RequestOf<'retry'>): Outcome => {
+const prepareRetry = (
+  draft: Draft,
+  { item, position }: LedgerRequestOf<'retry'>,
+): LedgerOutcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
   // A user request may be applied before the next run has selected the item, so it also covers
@@ -499,8 +514,8 @@ const appendClaim = (draft: Draft, item: string, token: number, revision?: numbe
 
 const prepareClaim = (
   draft: Draft,
-  { count, revision, isWanted = () => true }: RequestOf<'claim'>,
-): Outcome => {
+  { count, revision, isWanted = () => true }: LedgerRequestOf<'claim'>,
+): LedgerOutcome => {
   const chosen: (readonly [string, ItemState])[] = [];
   if (count > 0)
     for (const candidate of draft.pending(isWanted)) {
@@ -527,7 +542,10 @@ const prepareClaim = (
 };
 
 /** Only the lease holder can withdraw an unfinished item, so the writer claims it first. */
-const prepareRetract = (draft: Draft, { item, token }: RequestOf<'retract'>): Outcome => {
+const prepareRetract = (
+  draft: Draft,
+  { item, token }: LedgerRequestOf<'retract'>,
+): LedgerOutcome => {
   const claim: Operation = { kind: 'claim', item, token: token + 1 };
   if (draft.append(claim) !== null) return { kind: 'refused', refusal: 'stale' };
   return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 });
@@ -535,8 +553,8 @@ const prepareRetract = (draft: Draft, { item, token }: RequestOf<'retract'>): Ou
 
 const prepareAccept = (
   draft: Draft,
-  { item, token, input, revision, ending }: RequestOf<'accept'>,
-): Outcome => {
+  { item, token, input, revision, ending }: LedgerRequestOf<'accept'>,
+): LedgerOutcome => {
   const state = draft.get(item);
   const isFinished = state?.phase === 'done' || state?.phase === 'failed';
   const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
@@ -550,9 +568,9 @@ const prepareAccept = (
   return prepareMove(draft, ending);
 };
 
-type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' | 'accept' }>;
+type Move = Exclude<Extract<LedgerRequest, { token: number }>, { kind: 'retract' | 'accept' }>;
 
-const prepareMove = (draft: Draft, request: Move): Outcome => {
+const prepareMove = (draft: Draft, request: Move): LedgerOutcome => {
   const prior = draft.get(request.item);
   // A commit may be repeated after a lost reply. It then succeeds without writing anything.
   if (

@@ -9,7 +9,7 @@
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Delay, ItemState, Operation } from '../../../base/records/items/item.ts';
-import { stepOf } from '../../../base/records/items/needs.ts';
+import { limitAtStep } from '../../../base/records/items/needs.ts';
 import type { ShardState } from './ledger.ts';
 
 /**
@@ -69,7 +69,7 @@ export class RetryWaits {
 
   leftMs(item: string, { grants, attempts, delay }: ItemState, nowMs: number): number {
     if (delay === undefined) return 0;
-    const ms = Math.min(delay.ms, Math.ceil(stepOf(this.delaysMs, attempts - 1)));
+    const ms = Math.min(delay.ms, Math.ceil(limitAtStep(this.delaysMs, attempts - 1)));
     return ms === 0 ? 0 : Math.max(0, this.sinceMs(item, grants, delay) + ms - nowMs);
   }
 

@@ -2,7 +2,7 @@
  * Implements `--only`. The run still selects all its inputs, but reruns and claims only those in
  * its scope [P-324].
  */
-import { identityOf } from '../../../base/records/items/item-input.ts';
+import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { countsOf } from './counts.ts';
 import type { ShardState } from './ledger.ts';
 
@@ -22,10 +22,10 @@ export interface ItemScope {
 
 export const isInScope = (
   scope: ItemScope | undefined,
-  input: Parameters<typeof identityOf>[0] | undefined,
+  input: Parameters<typeof inputIdentityOf>[0] | undefined,
 ): boolean => {
   if (scope === undefined) return true;
-  const identity = input === undefined ? null : identityOf(input);
+  const identity = input === undefined ? null : inputIdentityOf(input);
   return identity !== null && scope.identities.has(identity);
 };
 

@@ -13,7 +13,7 @@ import { inputOf, withInput, type ItemInput } from '../../../base/records/items/
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
-import { editedFor, type RerunVerdicts } from './rerun-verdict.ts';
+import { editedFor, type RerunDecisions } from './rerun-decision.ts';
 import { merged } from '../../../base/errors/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
@@ -46,7 +46,7 @@ export interface RerunRule {
    */
   readonly outdated?: ReadonlySet<number> | undefined;
   /** Per-item decisions, which override `outdated`. */
-  readonly verdicts?: RerunVerdicts | undefined;
+  readonly verdicts?: RerunDecisions | undefined;
   /** Items that failed in an earlier selection run again. */
   readonly retriesFailed?: boolean | undefined;
   /** A done item that runs again does not retain its result. */

@@ -15,10 +15,10 @@
 import { SNAPSHOT_ITEM } from '../../../base/records/generated/snapshot-item.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { upgradeDoneRows, type DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
-import { UNTAGGED, type Line } from '../../../base/records/items/snapshot-forms.ts';
+import { UNTAGGED, type SnapshotLine } from '../../../base/records/items/snapshot-forms.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { RECORD_BYTES, STORED_ROW_BYTES, type CapturedRows } from './done-table.ts';
-import { viewOf } from './hash-index.ts';
+import { dataViewOf } from './hash-index.ts';
 import type { ItemTable } from './item-table.ts';
 import { Pack } from './pack.ts';
 
@@ -43,19 +43,22 @@ export interface ParsedLines {
 const rowBytesOf = (hasRecords: boolean): number =>
   STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
 
-function* doneLines({ rows, entries }: CapturedLines, hasRecords: boolean): Generator<Line> {
+function* doneLines(
+  { rows, entries }: CapturedLines,
+  hasRecords: boolean,
+): Generator<SnapshotLine> {
   const rowBytes = rowBytesOf(hasRecords);
   const ofKind = entries.filter((entry) => rows.hasRecord(entry) === hasRecords);
   for (let first = 0; first < ofKind.length; first += ROWS_PER_LINE) {
     const ofLine = ofKind.subarray(first, first + ROWS_PER_LINE);
     const bytes = Buffer.alloc(ofLine.length * rowBytes);
-    const view = viewOf(bytes);
+    const view = dataViewOf(bytes);
     ofLine.forEach((entry, index) => rows.store(entry, view, index * rowBytes));
     yield { tag: hasRecords ? 't' : 'f', bytes };
   }
 }
 
-export function* encodeLines(captured: CapturedLines): Generator<Line> {
+export function* encodeLines(captured: CapturedLines): Generator<SnapshotLine> {
   for (const [item, { phase, ...others }] of captured.items)
     yield { tag: UNTAGGED, bytes: Buffer.from(JSON.stringify({ item, phase, ...others })) };
   for (const encode of captured.packs) yield { tag: 'p', bytes: encode() };
@@ -83,7 +86,7 @@ const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string 
 };
 
 /** Returns why the line is invalid, or ''. */
-export const parseLine = (parsed: ParsedLines, { tag, bytes }: Line): string => {
+export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): string => {
   if (tag === UNTAGGED) {
     const older = upgradeDoneRows(bytes, STORED_ROW_BYTES);
     return older === null ? parseItem(parsed, bytes.toString('utf8')) : parseDone(parsed, older);

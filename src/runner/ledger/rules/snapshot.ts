@@ -15,13 +15,17 @@
  */
 import { createHash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
-import { openText, sealRecord } from '../../../base/records/envelope.ts';
+import { parseSealedRecord, sealRecord } from '../../../base/records/envelope.ts';
 import { SNAPSHOT, type Snapshot } from '../../../base/records/generated/snapshot.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { segmentStart } from '../../../base/records/segment.ts';
-import type { Changes } from './item-table.ts';
-import { beginSelection, emptyShard, type ShardState } from './ledger.ts';
-import { NEWLINE, TEXT, type Form } from '../../../base/records/items/snapshot-forms.ts';
+import type { TableChanges } from './item-table.ts';
+import { startShardSelection, emptyShard, type ShardState } from './ledger.ts';
+import {
+  NEWLINE,
+  TEXT,
+  type SnapshotEncoding,
+} from '../../../base/records/items/snapshot-forms.ts';
 import {
   applyLines,
   encodeLines,
@@ -98,7 +102,7 @@ export const captureShard = (state: ShardState, isPacked = false): CapturedShard
 export const captureChanges = (
   state: ShardState,
   since: string,
-  changes: Changes,
+  changes: TableChanges,
 ): CapturedShard => {
   const { packed, done, leased, committing } = state.items;
   const keys = [...changes.others];
@@ -117,7 +121,7 @@ export const captureChanges = (
 export function* encodeSnapshot(
   captured: CapturedShard,
   incarnation: string,
-  form: Form = TEXT,
+  form: SnapshotEncoding = TEXT,
 ): Generator<void, Uint8Array> {
   const chunks: Buffer[] = [];
   const sum = createHash('sha256');
@@ -145,12 +149,12 @@ export interface ParsedSnapshot extends ParsedLines {
 export function* parseSnapshot(
   bytes: Uint8Array,
   { epoch, shard, shards }: ShardId,
-  form: Form = TEXT,
+  form: SnapshotEncoding = TEXT,
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const end = buffer.indexOf(NEWLINE);
   if (end < 0) return buffer.length === 0 ? 'empty' : 'truncated (no whole header)';
-  const opened = openText(buffer.toString('utf8', 0, end), SNAPSHOT);
+  const opened = parseSealedRecord(buffer.toString('utf8', 0, end), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const header = opened.value;
   if (header.epoch !== epoch) return 'it belongs to another epoch';
@@ -176,7 +180,7 @@ export function* parseSnapshot(
 export function* applySnapshot(state: ShardState, parsed: ParsedSnapshot): Generator<void, void> {
   const { number, last, segment, view, members, features = [] } = parsed.header;
   const { selection = 0, earlier = 0, failedBefore = 0, applied = 0 } = parsed.header;
-  if (selection > state.selection) beginSelection(state, selection);
+  if (selection > state.selection) startShardSelection(state, selection);
   Object.assign(state, { number, last, segment, view, earlier, failedBefore, applied });
   state.rolled = segmentStart(segment) - 1;
   state.members = new Set(members);
@@ -194,7 +198,7 @@ const refuse = (reason: string): Restored => ({ ok: false, reason });
 export function* decodeSnapshot(
   bytes: Uint8Array,
   shardId: ShardId,
-  form: Form = TEXT,
+  form: SnapshotEncoding = TEXT,
 ): Generator<void, Restored> {
   const parsed = yield* parseSnapshot(bytes, shardId, form);
   if (typeof parsed === 'string') return refuse(parsed);

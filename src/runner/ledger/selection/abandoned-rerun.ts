@@ -15,7 +15,7 @@ import { hasRetained } from '../rules/retained.ts';
 import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
 import { endRevision, openRevision, scopeOfRevision } from './revisions.ts';
-import { listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
+import { listWithRetry, type ReadPorts } from '../../../base/async/record-reader.ts';
 
 interface AbandonedRevision {
   readonly revision: number;
@@ -27,13 +27,13 @@ interface AbandonedRevision {
  * Finds the last revision with `--rerun all` and no `--only`, if it was superseded before it
  * finished.
  */
-export const abandonedRevision = async (
+export const findAbandonedRevision = async (
   { directory }: ReadPorts,
   epoch: string,
   revisions: readonly RevisionRequest[],
 ): Promise<AbandonedRevision | null> => {
   if (!revisions.slice(0, -1).some(({ rerun }) => rerun === 'all')) return null;
-  const names = await listNames(directory, layout.revisions(epoch));
+  const names = await listWithRetry(directory, layout.revisions(epoch));
   const revision =
     revisions.findLastIndex(
       ({ rerun }, at) => rerun === 'all' && scopeOfRevision(names, at + 1) === undefined,
@@ -47,7 +47,7 @@ export const abandonedRevision = async (
   };
 };
 
-interface KeptResults {
+interface UnreplacedResults {
   /** The results of the selection that are older than the revision. */
   readonly count: number;
   /** Whether the job has such results outside the selection. */
@@ -56,10 +56,10 @@ interface KeptResults {
   readonly text: string | null;
 }
 
-export const keptResults = (
+export const countUnreplacedResults = (
   states: readonly ShardState[],
   { revision, reported }: AbandonedRevision,
-): KeptResults => {
+): UnreplacedResults => {
   let count = 0;
   let hasOthers = false;
   for (const { items, selection } of states)
@@ -78,7 +78,7 @@ export const markReported = async (
   ports: ReadPorts,
   epoch: string,
   { revision }: AbandonedRevision,
-  { count, hasOthers, text }: KeptResults,
+  { count, hasOthers, text }: UnreplacedResults,
 ): Promise<void> => {
   if (!hasOthers) await endRevision(ports, epoch, revision);
   else if (text !== null)

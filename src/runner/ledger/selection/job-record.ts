@@ -13,7 +13,7 @@ import { JOB, type Job } from '../../../base/records/record-kinds.ts';
 import {
   damagedRecord,
   readRecord,
-  listNames,
+  listWithRetry,
   type ReadPorts,
 } from '../../../base/async/record-reader.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
@@ -42,7 +42,7 @@ export interface JobOptions {
  * creator and created before the job record, so no master can recreate it after compaction has
  * removed it, even with a stale listing.
  */
-export const makeLedger = async (
+export const createLedger = async (
   directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,
   about: { readonly epoch: string; readonly shards: number; readonly origin: string },
 ): Promise<void> => {
@@ -81,11 +81,11 @@ export const ensureJobRecord = async (
   const { epoch, shards, shardsOfNew, configuration, incarnation, items = 'named' } = options;
   const path = layout.job(epoch);
   await directory.makeDirectory(layout.state(epoch));
-  const isThere = (await listNames(directory, layout.state(epoch))).includes('job.json');
+  const isThere = (await listWithRetry(directory, layout.state(epoch))).includes('job.json');
   const isDeferred = options.defersLedger === true;
   if (!isThere && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
   else if (!isThere)
-    await makeLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
+    await createLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
   const bytes = sealRecord({
     schema: JOB.schema,
     epoch,

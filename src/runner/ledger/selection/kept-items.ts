@@ -5,13 +5,18 @@
  */
 import { NamedItems, type KeptShare } from '../rules/kept.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
-import { finishedItemOf, type NewItem, type Outcome, type Request } from '../rules/requests.ts';
+import {
+  finishedItemOf,
+  type NewItem,
+  type LedgerOutcome,
+  type LedgerRequest,
+} from '../rules/requests.ts';
 
 interface KeptLedger {
   readonly stateOf: (shard: number) => ShardState;
   readonly shards: number;
   readonly selection: () => number;
-  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
+  readonly submit: (shard: number, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
 
 /** The batch size for items that must be selected individually. */

@@ -10,9 +10,9 @@ import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { searchEnded } from '../ended-items.ts';
+import { searchFinishedItems } from '../finished-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
-import { listNames } from '../../../base/async/record-reader.ts';
+import { listWithRetry } from '../../../base/async/record-reader.ts';
 import { prefetchTransactions, trimCache } from '../shard/prefetch.ts';
 
 interface Publication {
@@ -43,7 +43,7 @@ export const readRepublished = async (
   epoch: string,
 ): Promise<Publications> => {
   const latest: Publications = new Map();
-  for (const mark of await listNames(directory, layout.republished(epoch))) {
+  for (const mark of await listWithRetry(directory, layout.republished(epoch))) {
     const [, key, time = '', item = ''] = MARK.exec(mark) ?? [];
     if (key !== undefined) note(latest, key, { item, atNs: BigInt(time) });
   }
@@ -82,7 +82,9 @@ export class PublishedNames {
       if (done.size === 0) continue;
       await prefetchTransactions(directory, shard);
       await withRetry(directory, () => {
-        const found = searchEnded(directory, shard, { isWanted: ({ item }) => done.has(item) });
+        const found = searchFinishedItems(directory, shard, {
+          isWanted: ({ item }) => done.has(item),
+        });
         for (const { ending } of found) add(ending.item, ending.result);
       });
       trimCache(shard);

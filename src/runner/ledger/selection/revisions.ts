@@ -11,7 +11,7 @@ import {
   type JobRevision,
   type RevisionRequest,
 } from '../rules/revisions.ts';
-import { readRecord, listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
+import { readRecord, listWithRetry, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import type { ItemScope } from '../rules/scope.ts';
@@ -30,7 +30,7 @@ const lastRevision = async (
   request: RevisionRequest,
   scope: ItemScope | undefined,
 ): Promise<{ last: number; isContinued: boolean }> => {
-  const names = await listNames(ports.directory, layout.revisions(epoch));
+  const names = await listWithRetry(ports.directory, layout.revisions(epoch));
   const last = highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
   if (last === 0) return { last, isContinued: false };
   if (request.rerun !== null && scopeOfRevision(names, last) !== scope?.digest)

@@ -9,7 +9,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
-import { listNames } from '../../../base/async/record-reader.ts';
+import { listWithRetry } from '../../../base/async/record-reader.ts';
 
 export interface JobSelection {
   /** 0 until a run has recorded a selection. */
@@ -25,7 +25,7 @@ export const lastSelection = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
 ): Promise<JobSelection> => {
-  const names = await listNames(directory, layout.selections(epoch));
+  const names = await listWithRetry(directory, layout.selections(epoch));
   const selection = highestNumber(names, /^[1-9][0-9]{0,9}$/);
   return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
 };
@@ -58,7 +58,7 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
  * Creates the selection's marker directory. `inputOptions`, the digest of the input options, is
  * stored as the name of a subdirectory.
  */
-export const beginSelection = (
+export const createSelectionMarker = (
   directory: SharedDirectory,
   epoch: string,
   selection: number,
@@ -78,7 +78,7 @@ export const listInJob = async (
   path: string,
 ): Promise<string[] | null> => {
   const state = layout.state(epoch);
-  const names = await listNames(directory, state);
+  const names = await listWithRetry(directory, state);
   const isThere = names.some((name) => path === `${state}/${name}`);
   return isThere ? withRetry(directory, () => directory.listFresh(path)) : null;
 };
@@ -95,7 +95,7 @@ export const inputOptionsOf = async (
   const numbers = names.map(Number).filter(Number.isInteger);
   const known: { readonly number: number; readonly digest: string }[] = [];
   for (const number of numbers.toSorted((a, b) => a - b)) {
-    const [digest] = await listNames(directory, layout.selection(epoch, number));
+    const [digest] = await listWithRetry(directory, layout.selection(epoch, number));
     if (digest !== undefined) known.push({ number, digest });
   }
   return (selection) => known.find(({ number }) => number >= selection)?.digest;

@@ -11,7 +11,11 @@ import { invariant } from '../../../base/errors/assert.ts';
 import type { OutputFile } from '../../../base/ports/results.ts';
 import type { Log } from '../../../base/ports/log.ts';
 import type { KnownVersion, SelectedList } from '../../../base/ports/inputs.ts';
-import { identityOf, inputOf, type SizeAndTime } from '../../../base/records/items/item-input.ts';
+import {
+  inputIdentityOf,
+  inputOf,
+  type SizeAndTime,
+} from '../../../base/records/items/item-input.ts';
 import { nameDigest, twinKey } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { DigestSet } from '../rules/digest-set.ts';
@@ -20,8 +24,8 @@ import {
   selectedInput,
   type HeldCancel,
   type NewItem,
-  type Outcome,
-  type Request,
+  type LedgerOutcome,
+  type LedgerRequest,
 } from '../rules/requests.ts';
 import { chunksOf, isNewItem } from '../rules/new-items.ts';
 import { positionOf } from '../rules/order.ts';
@@ -246,7 +250,7 @@ export class Selector {
   }
 
   /** Submits a request to the shard of its item. */
-  submit(request: Extract<Request, { item: string }>): Promise<Outcome> {
+  submit(request: Extract<LedgerRequest, { item: string }>): Promise<LedgerOutcome> {
     return this.ledger.submit(this.shardOf(request.item).shard, request);
   }
 
@@ -421,8 +425,8 @@ export class Selector {
     const batch = { position };
     if (position < Infinity) this.arriving.add(batch);
     try {
-      const twins = await this.nameKeyed(items, rule, tally);
-      await this.nameKeyed(twins.map(twinOf), rule, tally);
+      const twins = await this.selectByKey(items, rule, tally);
+      await this.selectByKey(twins.map(twinOf), rule, tally);
       return tally;
     } finally {
       this.arriving.delete(batch);
@@ -442,7 +446,7 @@ export class Selector {
    * Adds or selects items under their given keys. Resolves to those whose key already belongs to
    * another item.
    */
-  private async nameKeyed(
+  private async selectByKey(
     items: readonly NewItem[],
     rule: RerunRule,
     tally: Tally,
@@ -451,7 +455,7 @@ export class Selector {
     const twins: NewItem[] = [];
     const reading = this.options.heldCancels?.() ?? null;
     const held = reading === null ? null : await reading;
-    const cancelled: Promise<Outcome>[] = [];
+    const cancelled: Promise<LedgerOutcome>[] = [];
     for (const item of items) {
       const cancel = item.adopted ? undefined : held?.get(item.name ?? '');
       const { shard, items: table } = this.shardOf(item.item);
@@ -460,7 +464,7 @@ export class Selector {
       else if (known !== undefined && operationFor(item.item, known, this.selection, rule) === null)
         tally.known++;
       else if (cancel !== undefined && !this.wasCancelled(item, cancel))
-        cancelled.push(this.nameCancelled(item, rule, cancel));
+        cancelled.push(this.selectAndCancel(item, rule, cancel));
       else {
         const list = byShard.get(shard) ?? [];
         byShard.set(shard, list);
@@ -496,11 +500,11 @@ export class Selector {
     );
   }
 
-  private async nameCancelled(
+  private async selectAndCancel(
     item: NewItem,
     rule: RerunRule,
     cancel: HeldCancel,
-  ): Promise<Outcome> {
+  ): Promise<LedgerOutcome> {
     const request = { kind: 'add', items: [item], cancel, ...rule } as const;
     const outcome = await this.ledger.submit(this.shardOf(item.item).shard, request);
     const state = this.stateOf(item.item);
@@ -513,7 +517,9 @@ export class Selector {
   private isTwin(item: NewItem): boolean {
     const { items } = this.shardOf(item.item);
     return (
-      item.isNamed === true && items.has(item.item) && !items.isNamed(item.item, identityOf(item))
+      item.isNamed === true &&
+      items.has(item.item) &&
+      !items.isNamed(item.item, inputIdentityOf(item))
     );
   }
 
@@ -534,7 +540,7 @@ export class Selector {
 
 const twinOf = (item: NewItem): NewItem => ({
   ...item,
-  item: twinKey(identityOf(item) ?? '', item.item),
+  item: twinKey(inputIdentityOf(item) ?? '', item.item),
   content: item.item,
   isNamed: false,
 });

@@ -9,12 +9,12 @@ import type { SelectedList } from '../../../base/ports/inputs.ts';
 import { KeyChecksum } from '../rules/key-checksum.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { chunksOf } from '../rules/new-items.ts';
-import { finishedItemOf, type Outcome, type Request } from '../rules/requests.ts';
+import { finishedItemOf, type LedgerOutcome, type LedgerRequest } from '../rules/requests.ts';
 
 export interface Shards {
   /** The state of each shard, as far as its log was read. */
   readonly logs: readonly { readonly state: ShardState }[];
-  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
+  readonly submit: (shard: number, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
 
 export const checksumOf = (states: readonly ShardState[], selection: number): KeyChecksum => {

@@ -19,7 +19,7 @@ import type { Snapshots } from './snapshots.ts';
 import { removeDeltas } from './deltas.ts';
 
 /** The estimated bytes of one item in a snapshot. */
-const KEPT_BYTES = 320;
+const UNPACKED_BYTES = 320;
 const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /**
@@ -100,7 +100,7 @@ export class Compaction {
     if (count < snapshotEvery || this.#working !== null) return false;
     if (ports.clock.now() < this.#notBeforeMs) return false;
     const { notDone, done } = state.items;
-    const keptBytes = this.#isPacked(state) ? PACKED_BYTES : KEPT_BYTES;
+    const keptBytes = this.#isPacked(state) ? PACKED_BYTES : UNPACKED_BYTES;
     const cost = notDone * keptBytes + done.count * DONE_BYTES;
     const isWorth = this.#bytes >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
     if (!isWorth) return false;

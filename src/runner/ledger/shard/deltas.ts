@@ -17,7 +17,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import type { Changes } from '../rules/item-table.ts';
+import type { TableChanges } from '../rules/item-table.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import {
   applySnapshot,
@@ -33,22 +33,22 @@ import type { LedgerContext, ReaderContext } from '../types.ts';
  * The maximum size, over all shards, of the transactions not yet covered by a delta. Replaying this
  * much takes under a second.
  */
-const STRETCHES_BYTES = 2 * 1024 * 1024;
+const UNCOVERED_BYTES_MAX = 2 * 1024 * 1024;
 /** With many shards, shorter ranges would create too many files. */
-const STRETCH_BYTES_MIN = 128 * 1024;
+const RANGE_BYTES_MIN = 128 * 1024;
 /** Opening a transaction file costs about as much as replaying this many bytes. */
 const FILE_BYTES = 1024;
 
 const NAME = /^(0|[1-9][0-9]{0,15})-([1-9][0-9]{0,15})\.jsonl$/;
 
 /** The transactions after `since`, up to `number`. */
-interface Stretch {
+interface TransactionRange {
   readonly since: number;
   readonly number: number;
 }
 
 /** Lists the ranges that have a delta, in log order. */
-export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stretch[] =>
+export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): TransactionRange[] =>
   (unlessFailing(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => {
       const found = NAME.exec(name);
@@ -71,13 +71,17 @@ export const isInLog = (
 };
 
 /** Advances `state` to the end of the range, if the delta is valid and starts at that state. */
-export const applyDelta = (context: ReaderContext, state: ShardState, stretch: Stretch): void => {
-  const path = layout.delta(state.epoch, state.shard, stretch);
+export const applyDelta = (
+  context: ReaderContext,
+  state: ShardState,
+  range: TransactionRange,
+): void => {
+  const path = layout.delta(state.epoch, state.shard, range);
   const bytes = unlessFailing(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
   const parsed = bytes === null ? '' : atOnce(parseSnapshot(bytes, state));
   if (typeof parsed === 'string') return;
   const { header } = parsed;
-  if (header.since !== state.last || header.number !== stretch.number) return;
+  if (header.since !== state.last || header.number !== range.number) return;
   if (isInLog(context, state, header)) atOnce(applySnapshot(state, parsed));
 };
 
@@ -86,16 +90,16 @@ export const removeDeltas = async (
   context: ReaderContext,
   { shard, number }: Pick<ShardState, 'shard' | 'number'>,
 ): Promise<void> => {
-  for (const stretch of listDeltas(context, shard))
-    if (stretch.number <= number && context.ended() === null)
-      await context.ports.directory.remove(layout.delta(context.epoch, shard, stretch));
+  for (const range of listDeltas(context, shard))
+    if (range.number <= number && context.ended() === null)
+      await context.ports.directory.remove(layout.delta(context.epoch, shard, range));
 };
 
-interface OpenStretch {
+interface OpenRange {
   readonly since: number;
   /** The digest of the transaction `since`. */
   readonly sinceDigest: string;
-  readonly changes: Changes;
+  readonly changes: TableChanges;
   number: number;
   bytes: number;
 }
@@ -103,7 +107,7 @@ interface OpenStretch {
 export class DeltaWriter {
   readonly #context: LedgerContext;
   readonly #stretchBytes: number;
-  #open: OpenStretch | null = null;
+  #open: OpenRange | null = null;
   /** The paths of the deltas that existed when the first one was due. */
   #existing: ReadonlySet<string> | null = null;
   #writing = Promise.resolve();
@@ -111,7 +115,7 @@ export class DeltaWriter {
   constructor(context: LedgerContext) {
     this.#context = context;
     this.#stretchBytes =
-      context.stretchBytes ?? Math.max(STRETCH_BYTES_MIN, STRETCHES_BYTES / context.shards);
+      context.stretchBytes ?? Math.max(RANGE_BYTES_MIN, UNCOVERED_BYTES_MAX / context.shards);
   }
 
   /**
@@ -136,7 +140,7 @@ export class DeltaWriter {
     this.#open = null;
     if (isDropped || !writes) return;
     const { epoch, shard } = state;
-    const pathOf = (stretch: Stretch): string => layout.delta(epoch, shard, stretch);
+    const pathOf = (range: TransactionRange): string => layout.delta(epoch, shard, range);
     this.#existing ??= new Set(listDeltas(this.#context, shard).map(pathOf));
     if (this.#existing.has(pathOf(open))) return;
     const captured = captureChanges(state, open.sinceDigest, open.changes);

@@ -12,12 +12,12 @@ import { layout } from '../../../base/records/layout.ts';
 import type { ItemState, Operation } from '../../../base/records/items/item.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import {
-  endingsBetween,
-  endingsOf,
+  readCompletions,
+  completionsOf,
   mentionsAny,
-  type Ending,
-  type EndingsQuery,
-} from '../endings.ts';
+  type CompletionRecord,
+  type CompletionsQuery,
+} from '../completions.ts';
 import type { DoneTable } from '../rules/done-table.ts';
 import { coveredKeys } from '../rules/kept.ts';
 import { emptyShard, type ShardState } from '../rules/ledger.ts';
@@ -40,7 +40,7 @@ export interface EndedItem {
    * Undefined if no command finished, as for a cancelled item, or if the ledger no longer has the
    * record.
    */
-  readonly ending: Ending | undefined;
+  readonly ending: CompletionRecord | undefined;
 }
 
 export type ItemChange =
@@ -64,7 +64,7 @@ export interface ShardPosition {
   readonly hasReopened?: true;
 }
 
-interface Options extends Pick<EndingsQuery, 'mentioning'> {
+interface Options extends Pick<CompletionsQuery, 'mentioning'> {
   readonly position?: ShardPosition | undefined;
 }
 
@@ -81,7 +81,7 @@ const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
   'finish',
 ] as const);
 
-export const hasEnded = (state: ItemState | undefined): boolean =>
+export const isFinishedState = (state: ItemState | undefined): boolean =>
   state !== undefined && (hasResult(state) || state.phase === 'failed');
 
 /**
@@ -122,7 +122,7 @@ export class ShardFollower {
   /** The state, at the saved position, of each item mentioned by a later transaction. */
   readonly #priors = new Map<string, ItemState | undefined>();
   /** Each item's last completion record in the transactions read since the position. */
-  readonly #endings = new Map<string, Ending>();
+  readonly #endings = new Map<string, CompletionRecord>();
   /** The numbers of those transactions. */
   readonly #applied = new Set<number>();
   /**
@@ -130,7 +130,7 @@ export class ShardFollower {
    * the position itself was skipped.
    */
   #skipped: { readonly before: ShardState | null } | null = null;
-  #mentioning: EndingsQuery['mentioning'];
+  #mentioning: CompletionsQuery['mentioning'];
 
   constructor(
     context: ReaderContext,
@@ -277,7 +277,7 @@ export class ShardFollower {
 
   #noteTransaction(transaction: Transaction, { items, selection }: ShardState): void {
     const isWanted = this.#mentioning && mentionsAny(this.#mentioning);
-    for (const ending of endingsOf(transaction))
+    for (const ending of completionsOf(transaction))
       if (isWanted?.(JSON.stringify(ending)) !== false) this.#endings.set(ending.item, ending);
     this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
@@ -293,16 +293,17 @@ export class ShardFollower {
       if (!('item' in operation) || UNREPORTED.has(operation.kind)) continue;
       if (this.#priors.has(operation.item)) continue;
       const prior = items.get(operation.item);
-      if (operation.kind !== 'select' || hasEnded(prior)) this.#priors.set(operation.item, prior);
+      if (operation.kind !== 'select' || isFinishedState(prior))
+        this.#priors.set(operation.item, prior);
     }
   }
 
-  *#newEndings(): Generator<Ending> {
+  *#newEndings(): Generator<CompletionRecord> {
     yield* this.#endings.values();
     yield* this.#skippedEndings();
   }
 
-  #skippedEndings(query: Pick<EndingsQuery, 'checks'> = {}): Iterable<Ending> {
+  #skippedEndings(query: Pick<CompletionsQuery, 'checks'> = {}): Iterable<CompletionRecord> {
     const isKnown = (number: number): boolean => this.#applied.has(number);
     const after = this.#position.number;
     let until = this.state.number;
@@ -311,17 +312,17 @@ export class ShardFollower {
     return this.#stored({ ...query, after, until, isKnown, mentioning: this.#mentioning });
   }
 
-  #stored(query: EndingsQuery): Iterable<Ending> {
-    return endingsBetween(this.#context.ports.directory, this.state, query);
+  #stored(query: CompletionsQuery): Iterable<CompletionRecord> {
+    return readCompletions(this.#context.ports.directory, this.state, query);
   }
 
   /** The item's state, or undefined if this completion record has been superseded. */
-  #endedBy({ item, token }: Ending): ItemState | undefined {
+  #endedBy({ item, token }: CompletionRecord): ItemState | undefined {
     const state = this.state.items.get(item);
-    return state?.grants === token && hasEnded(state) ? state : undefined;
+    return state?.grants === token && isFinishedState(state) ? state : undefined;
   }
 
-  #ended(item: string, state: ItemState, ending?: Ending): EndedItem {
+  #ended(item: string, state: ItemState, ending?: CompletionRecord): EndedItem {
     const { epoch, selection } = this.state;
     const status = state.phase === 'failed' ? 'failed' : 'done';
     const isCurrent = isSelected(state, selection);
@@ -357,10 +358,15 @@ export class ShardFollower {
   #changeOf(item: string, prior: ItemState | undefined, state: ItemState): ItemChange | null {
     const wasWithdrawn = prior?.phase === 'withdrawn';
     if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
-    if (!hasEnded(state)) return hasEnded(prior) || wasWithdrawn ? { kind: 'open', item } : null;
+    if (!isFinishedState(state))
+      return isFinishedState(prior) || wasWithdrawn ? { kind: 'open', item } : null;
     // Tokens alone are not enough: after an old result is restored, a failed attempt's token can be
     // granted again.
-    if (prior?.grants !== state.grants || !hasEnded(prior) || hasResult(prior) !== hasResult(state))
+    if (
+      prior?.grants !== state.grants ||
+      !isFinishedState(prior) ||
+      hasResult(prior) !== hasResult(state)
+    )
       return this.#ended(item, state);
     const isCurrent = isSelected(state, this.state.selection);
     const wasCurrent = isSelected(prior, this.#position.selection);
@@ -377,7 +383,7 @@ export class ShardFollower {
       if (reported.has(item, state)) continue;
       const isCurrent = isSelected(state, this.state.selection);
       if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
-      else if (!hasEnded(state)) yield { kind: 'open', item };
+      else if (!isFinishedState(state)) yield { kind: 'open', item };
       else if (state.cancelled === true) yield this.#ended(item, state);
       else if (state.phase === 'done' && this.#mayHaveRestored) yield this.#ended(item, state);
       else {

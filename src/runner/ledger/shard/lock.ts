@@ -20,7 +20,7 @@ const PAUSE_MS_MAX = 16;
  */
 const ROUND_TRIPS = 4;
 
-const mayGoOnAfter = (error: unknown): boolean =>
+const mayContinueAfter = (error: unknown): boolean =>
   (isFlockstepError(error) && error.code === 'E_NO_SPACE') || isTransientStoreError(error);
 
 export const releaseShardLock = async (
@@ -56,7 +56,7 @@ export const acquireShardLock = async (
   try {
     descriptor = await ports.locks.open(path, { create: true });
   } catch (error) {
-    if (!mayGoOnAfter(error)) throw error;
+    if (!mayContinueAfter(error)) throw error;
     counters.lockTimeouts++;
     return null;
   }
@@ -65,7 +65,7 @@ export const acquireShardLock = async (
     const askedMs = ports.clock.now();
     // With `--lock names`, locking creates a file, and throws if that fails.
     const outcome = await descriptor.tryExclusive().catch((error: unknown) => {
-      if (!mayGoOnAfter(error)) throw error;
+      if (!mayContinueAfter(error)) throw error;
       return null;
     });
     const roundTripMs = ports.clock.now() - askedMs;

@@ -23,7 +23,7 @@ import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
-import { listNames, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
+import { listWithRetry, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 
 const MISSING_TRANSACTION = 'it is missing, although a later transaction or a peer refers to it';
@@ -123,12 +123,12 @@ export class ShardReader {
   async #readDeltas(): Promise<void> {
     const { deltasUntil = 0 } = this.#context;
     if (deltasUntil <= this.state.number) return;
-    const pace = this.snapshots.pacer();
-    for (const stretch of listDeltas(this.#context, this.state.shard)) {
-      if (stretch.number > deltasUntil) continue;
-      if (stretch.since > this.state.number) await this.readListed(stretch.since);
-      if (stretch.since === this.state.number) applyDelta(this.#context, this.state, stretch);
-      await pace();
+    const yieldIfDue = this.snapshots.pacer();
+    for (const range of listDeltas(this.#context, this.state.shard)) {
+      if (range.number > deltasUntil) continue;
+      if (range.since > this.state.number) await this.readListed(range.since);
+      if (range.since === this.state.number) applyDelta(this.#context, this.state, range);
+      await yieldIfDue();
     }
   }
 
@@ -190,7 +190,7 @@ export class ShardReader {
    */
   async readUntil(target: number, isNeedless?: () => boolean): Promise<void> {
     const { clock } = this.#context.ports;
-    const pace = pacer(clock);
+    const yieldIfDue = pacer(clock);
     if (target - this.state.number > FAR_TRANSACTIONS) await this.loadNewerSnapshot();
     while (this.state.number < target && isNeedless?.() !== true) {
       await this.#readNext();
@@ -199,7 +199,7 @@ export class ShardReader {
         await (this.#parallelRead ??= this.#readInParallel(count).finally(
           () => (this.#parallelRead = null),
         ));
-      await pace();
+      await yieldIfDue();
     }
   }
 
@@ -230,13 +230,13 @@ export class ShardReader {
     const { shard } = this.state;
     const number = this.state.number + 1;
     const path = layout.transaction(epoch, this.#state, number);
-    const beganMs = ports.clock.now();
+    const startedMs = ports.clock.now();
     const nextPauseMs = doublingPauses(1, READ_PAUSE_MS_MAX);
     for (;;) {
       let timeoutMs = visibilityTimeoutMs;
       const read = () => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX);
       const bytes = await withRetry(ports.directory, read);
-      this.#readMs = ports.clock.now() - beganMs;
+      this.#readMs = ports.clock.now() - startedMs;
       let reason = MISSING_TRANSACTION;
       if (bytes !== null) {
         const opened = openRecord(bytes, TRANSACTION);
@@ -245,7 +245,7 @@ export class ShardReader {
         reason = opened.reason;
         if (reason !== EMPTY) timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
       }
-      if (ports.clock.now() >= beganMs + timeoutMs) throw this.damaged(path, reason);
+      if (ports.clock.now() >= startedMs + timeoutMs) throw this.damaged(path, reason);
       await ports.clock.sleep(nextPauseMs());
       if (bytes === null) await this.loadNewerSnapshot();
       // The writer loop may have applied this number meanwhile.
@@ -253,8 +253,8 @@ export class ShardReader {
       const ended = this.#context.ended();
       if (ended !== null) throw ended;
       // On some clients only a fresh listing clears the cached absence of a name.
-      const folders = [layout.shard(epoch, shard), this.segmentPath];
-      for (const folder of folders) await listNames(ports.directory, folder);
+      const directories = [layout.shard(epoch, shard), this.segmentPath];
+      for (const directoryPath of directories) await listWithRetry(ports.directory, directoryPath);
     }
   }
 

@@ -16,11 +16,17 @@
  */
 import { invariant } from '../../../base/errors/assert.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
-import { capabilityMark, marksOfValues } from '../../../base/records/capabilities.ts';
+import { capabilityMark, capabilityMarksForValues } from '../../../base/records/capabilities.ts';
 import { openRecord, sealRecord, sealedDigest } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { Draft, ShardState } from '../rules/ledger.ts';
-import { prepare, viewOf, type Outcome, type Request, type Writer } from '../rules/requests.ts';
+import {
+  prepare,
+  writerViewOf,
+  type LedgerOutcome,
+  type LedgerRequest,
+  type Writer,
+} from '../rules/requests.ts';
 import { segmentName, segmentStart } from '../../../base/records/segment.ts';
 import { wasApplied } from '../rules/lease.ts';
 import type { Operation } from '../../../base/records/items/item.ts';
@@ -48,7 +54,7 @@ const UNLOCKED_MAX = 8;
 const LOST_RACES_MAX = 3;
 
 /** The requests that decide the outcome of an attempt or item. */
-const OUTCOMES: ReadonlySet<Request['kind']> = new Set([
+const OUTCOMES: ReadonlySet<LedgerRequest['kind']> = new Set([
   'cancel',
   'commit',
   'complete',
@@ -78,7 +84,7 @@ export class ShardLog {
   readonly #compaction: Compaction;
   readonly #deltas: DeltaWriter;
   /** True during recovery if this writer also backfills missing deltas (incremental snapshots). */
-  #isMending = false;
+  #isBackfillingDeltas = false;
   #queue: Submission[] = [];
   #writer: Writer;
   #running: Promise<void> | null = null;
@@ -159,7 +165,7 @@ export class ShardLog {
     return this.state.view > this.#writer.view && this.state.members.has(this.#writer.incarnation);
   }
 
-  submit(request: Request): Promise<Outcome> {
+  submit(request: LedgerRequest): Promise<LedgerOutcome> {
     return new Promise((resolve, reject) => {
       this.#queue.push({ request, resolve, reject });
       this.wake();
@@ -241,7 +247,7 @@ export class ShardLog {
    */
   async #lock(): Promise<LockDescriptor | null> {
     const { shard } = this.state;
-    const view = viewOf(this.state, this.#writer);
+    const view = writerViewOf(this.state, this.#writer);
     const triesOnce = this.#stuckLockView === view && this.#lostRaces < LOST_RACES_MAX;
     const lock = await acquireShardLock(this.#context, shard, view, triesOnce);
     this.#stuckLockView = lock === null && !this.#context.halted() ? view : null;
@@ -352,7 +358,7 @@ export class ShardLog {
   async #publish(operations: Operation[], draft: Draft): Promise<boolean> {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
-    const view = viewOf(this.state, this.#writer);
+    const view = writerViewOf(this.state, this.#writer);
     const requires = capabilitiesFor(operations);
     const body = {
       schema: TRANSACTION.schema as Transaction['schema'],
@@ -375,7 +381,7 @@ export class ShardLog {
     const path = layout.transaction(epoch, this.state, number + 1);
     const contested = { number: number + 1, digest: '' };
     this.#contested = contested;
-    for (const mark of marksOfValues(operations.filter((each) => each.kind === 'add')))
+    for (const mark of capabilityMarksForValues(operations.filter((each) => each.kind === 'add')))
       await this.#context.ports.directory.makeDirectory(mark);
     for (const name of requires)
       await this.#context.ports.directory.makeDirectory(capabilityMark(name));
@@ -421,7 +427,7 @@ export class ShardLog {
     else this.#othersAtMs = now;
     // Capture the state now, because the next transaction may be applied in the same tick.
     if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
-    this.#deltas.after(transaction, state, bytes, isOwn || this.#isMending);
+    this.#deltas.after(transaction, state, bytes, isOwn || this.#isBackfillingDeltas);
   }
 
   async recover(
@@ -429,9 +435,9 @@ export class ShardLog {
     isDeferred = false,
     shortLog: TransactionFiles | null = null,
   ): Promise<void> {
-    this.#isMending = this.#context.isFollowed?.(this.state.shard) !== false;
+    this.#isBackfillingDeltas = this.#context.isFollowed?.(this.state.shard) !== false;
     await this.#reader.recover(origin, isDeferred, shortLog);
-    this.#isMending = false;
+    this.#isBackfillingDeltas = false;
     this.#compaction.begin(this.state);
     if (this.#writer.outside === true) await this.#deltas.settled();
   }

@@ -16,13 +16,13 @@ import { pacer } from '../../../base/async/pacer.ts';
 import { damagedRecord, listEvenIfNew } from '../../../base/async/record-reader.ts';
 import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
-import { isLackingReason } from '../../../base/records/envelope.ts';
+import { isMissingCapabilityReason } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { type ShardState } from '../rules/ledger.ts';
 import { segmentStart, snapshotNumber } from '../../../base/records/segment.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { decodeSnapshot, encodeSnapshot, type CapturedShard } from '../rules/snapshot.ts';
-import { saveEndings } from '../endings.ts';
+import { saveCompletions } from '../completions.ts';
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 
@@ -90,7 +90,7 @@ export class Snapshots {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
     }
-    if (isLackingReason(reason)) throw damagedRecord(ports.directory, path, reason);
+    if (isMissingCapabilityReason(reason)) throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
     ports.log.warn(fields, 'a snapshot of the job is damaged; an older one is used');
@@ -125,12 +125,12 @@ export class Snapshots {
     const { ports, epoch } = this.#context;
     const { directory } = ports;
     const shard = this.#shard;
-    const pace = this.pacer();
+    const yieldIfDue = this.pacer();
     for (const name of (await this.list()) ?? []) {
       const start = segmentStart(name);
       if (start === 0 || start > number) continue;
       const path = layout.segment(epoch, shard, name);
-      if (await saveEndings(directory, { epoch, shard, segment: name }, pace))
+      if (await saveCompletions(directory, { epoch, shard, segment: name }, yieldIfDue))
         await directory.retire(path, layout.retiredSegment(epoch, shard, name));
       // This is safe even if the segment only appears empty to this client, because the server then
       // refuses to remove it.
@@ -145,7 +145,7 @@ export class Snapshots {
       const path = layout.retiredSegment(epoch, shard, segment);
       for (const leaf of directory.listFresh(path) ?? []) {
         await directory.remove(`${path}/${leaf}`);
-        await pace();
+        await yieldIfDue();
         if (this.#context.ended() !== null) return;
       }
       await directory.removeDirectory(path);
@@ -159,11 +159,11 @@ export class Snapshots {
 
   /** Runs the steps, and yields to timers between slices of time. Throws once the ledger has ended. */
   async inSlices<T>(steps: Generator<void, T>): Promise<T> {
-    const pace = this.pacer();
+    const yieldIfDue = this.pacer();
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
-      await pace();
+      await yieldIfDue();
       const ended = this.#context.ended();
       if (ended !== null) throw ended;
     }

@@ -2,7 +2,10 @@
 import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 
 export type SteeringRequest = StoredRequest['request'];
-export type RequestOf<K extends SteeringRequest['kind']> = Extract<SteeringRequest, { kind: K }>;
+export type SteeringRequestOf<K extends SteeringRequest['kind']> = Extract<
+  SteeringRequest,
+  { kind: K }
+>;
 export type RequestState = StoredRequest['state'];
 
 export const NO_REQUESTS: RequestState = {
@@ -19,7 +22,7 @@ export const NO_REQUESTS: RequestState = {
 };
 
 /** True for requests that change items in the ledger. The others change only the `RequestState`. */
-export const isOnItems = ({ kind }: SteeringRequest): boolean =>
+export const isItemRequest = ({ kind }: SteeringRequest): boolean =>
   kind === 'cancel' || kind === 'add' || kind === 'retry';
 
 /**
@@ -38,7 +41,7 @@ export const stateOfNewJob = (
   ...(removal === undefined ? {} : { removal }),
 });
 
-export const nextState = (
+export const nextRequestState = (
   state: RequestState,
   request: SteeringRequest,
   position: number,
@@ -77,7 +80,7 @@ export const stateOfView = (
   return state.view > opened.view ? null : { ...state, ...opened };
 };
 
-export interface Beginning {
+export interface MasterStart {
   /** The last log position when the master started. */
   readonly position: number;
   /** The last log position when the master's first view opened; null until then. */
@@ -96,7 +99,7 @@ export type Stop = 'leave' | 'drain' | 'now';
  */
 export const stopFor = (
   { lastStop, lastStopNow, stoppedSubmission }: RequestState,
-  { position, memberSince, submission }: Beginning,
+  { position, memberSince, submission }: MasterStart,
 ): Stop | null => {
   if (memberSince !== null && lastStop > memberSince)
     return lastStopNow > memberSince ? 'now' : 'drain';

@@ -1,9 +1,9 @@
 /** Lists the keywords that `Master` and `Executor` pass on as flags, from the flag table. */
-import { UNFIT } from '../../../../src/frontends/executor/job-line.ts';
+import { UNSUPPORTED_FLAGS } from '../../../../src/frontends/executor/configuration.ts';
 import { visibleFlags } from '../../../../src/frontends/cli/help/help.ts';
 import {
   FLAGS,
-  groupsOf,
+  groupFlags,
   type FlagName,
   type FlagSpec,
 } from '../../../../src/library/options/flags.ts';
@@ -47,7 +47,7 @@ const lineOf = (name: FlagName, meanings: Meanings): string => {
 
 /** Leaves out the parameters that the class's `entry` describes. */
 const listOf = (flags: readonly FlagName[], meanings: Meanings, entry: string): string =>
-  groupsOf(flags.filter((name) => !entry.includes(`\n- \`${keywordOf(name)}\` (`)))
+  groupFlags(flags.filter((name) => !entry.includes(`\n- \`${keywordOf(name)}\` (`)))
     .map((group) => [`**${group.title}**\n`, ...group.flags.map((name) => lineOf(name, meanings))])
     .map((lines) => lines.join('\n'))
     .join('\n\n');
@@ -64,8 +64,8 @@ export const masterOptions = (entry: string): string => {
 };
 
 export const executorOptions = (entry: string): string => {
-  const flags = groupsOf(visibleFlags(commandNamed('submit')))
+  const flags = groupFlags(visibleFlags(commandNamed('submit')))
     .flatMap((group) => (GROUPS_OF_ITEMS.includes(group.title) ? [] : group.flags))
-    .filter((name) => !UNFIT.includes(name) && !OF_COMMAND_LINE.includes(name));
+    .filter((name) => !UNSUPPORTED_FLAGS.includes(name) && !OF_COMMAND_LINE.includes(name));
   return listOf(flags, EXECUTOR_MEANINGS, entry);
 };

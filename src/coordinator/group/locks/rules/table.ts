@@ -32,12 +32,12 @@ export const TOKENS_PER_VIEW = 1_000_000_000;
  * The token that follows `last`, or null if the view has none left. View numbers are durable and each
  * view has one root, so tokens increase across roots and runs without being stored.
  */
-export const nextToken = (last: number, view: number): number | null => {
+export const nextLockToken = (last: number, view: number): number | null => {
   const token = Math.max(last, view * TOKENS_PER_VIEW) + 1;
   return token < (view + 1) * TOKENS_PER_VIEW && Number.isSafeInteger(token) ? token : null;
 };
 
-export class LockTable {
+export class NamedLockTable {
   /** The queue of each lock key, in token order. Empty queues are removed. */
   private readonly queues = new Map<string, Set<QueuedRequest>>();
   private readonly members = new Map<string, MemberRequests>();
@@ -57,7 +57,7 @@ export class LockTable {
     const known = this.requestsOf(member).bySerial.get(serial);
     if (known !== undefined) return this.decisionOn(known);
     if (!mayWait && this.queues.has(key)) return { serial, state: 'busy' };
-    const token = nextToken(this.lastToken, view);
+    const token = nextLockToken(this.lastToken, view);
     if (token === null) return { serial, state: 'exhausted' };
     this.lastToken = token;
     const request = { member, serial, key, token };

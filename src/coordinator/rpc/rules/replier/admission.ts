@@ -9,8 +9,8 @@
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import {
-  openBody,
-  openCall,
+  parseReplyBody,
+  parseSealedCall,
   parseMailName,
   PROCEDURE_NULL,
   PROCEDURE_STEPS,
@@ -40,17 +40,17 @@ import {
   isStepSequence,
   type StepSequence,
 } from '../../../../base/records/generated/step-sequence.ts';
-import { judge, type SlotDecision, type SlotRecord } from './judge.ts';
+import { evaluateSlotRequest, type SlotDecision, type SlotRecord } from './slot-decision.ts';
 import {
   applyAndCollect,
   isApplyingFor,
-  type Admission,
-  type Answer,
+  type AdmissionDecision,
+  type ReplierAnswer,
   type Arrival,
   type ReplierState,
   type Addressee,
 } from './state.ts';
-import { ACCEPT, STATUS, type Status } from '../status.ts';
+import { ACCEPT, STATUS, type RpcStatus } from '../status.ts';
 import type { SessionEntry } from './table.ts';
 import { whyUnparsable } from '../../../../base/strings/wire-text.ts';
 import { parseJson } from '../../../../base/strings/json.ts';
@@ -69,15 +69,19 @@ interface Admitted {
   readonly principal: Principal;
 }
 
-const answerWith = (answer: Answer): Admission => ({ kind: 'answer', answer });
+const answerWith = (answer: ReplierAnswer): AdmissionDecision => ({ kind: 'answer', answer });
 
-const noise = (state: ReplierState, reason: string): Admission => {
+const noise = (state: ReplierState, reason: string): AdmissionDecision => {
   state.counters.noise += 1;
   return { kind: 'noise', reason };
 };
 
 /** Counts a refusal that belongs to no slot. Returns false if its sender is at STRAY_REFUSALS_MAX. */
-const allowRefusal = (state: ReplierState, mailName: MailName, { to, name }: Answer): boolean => {
+const allowRefusal = (
+  state: ReplierState,
+  mailName: MailName,
+  { to, name }: ReplierAnswer,
+): boolean => {
   if (mailName.kind === 'slot') {
     const entry = state.table.sessions.get(mailName.session);
     if (entry?.record.requester === to && mailName.slot < entry.slots.length) return true;
@@ -95,7 +99,7 @@ export const refusalWithdrawn = (state: ReplierState, to: string, name: string):
 };
 
 /** Refuses a call that is too large to read, using only its name. */
-const refuseUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): Answer => {
+const refuseUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): ReplierAnswer => {
   const addressee = { from: arrival.from, name: arrival.name, xid: 0, workDigest: '' };
   if (mailName.kind === 'opening')
     return bodyRefused(state, addressee, bodyWith([], STATUS.REQ_TOO_BIG));
@@ -125,7 +129,11 @@ const salvage = (text: string): { xid: number; workDigest: string } | null => {
 };
 
 /** The checks that RFC 5531 requires before a procedure runs. Returns null if all pass. */
-const rpcRefusal = (state: ReplierState, call: Call, addressee: Addressee): Answer | null => {
+const rpcRefusal = (
+  state: ReplierState,
+  call: Call,
+  addressee: Addressee,
+): ReplierAnswer | null => {
   if (call.rpcVersion !== RPC_VERSION) return denied(state, addressee, null);
   if (call.program !== PROGRAM) return acceptedWith(state, addressee, ACCEPT.PROG_UNAVAIL);
   if (call.version !== PROGRAM_VERSION) return acceptedWith(state, addressee, ACCEPT.PROG_MISMATCH);
@@ -137,7 +145,7 @@ const rpcRefusal = (state: ReplierState, call: Call, addressee: Addressee): Answ
 /**
  * The error for a call that does not begin with a header, or null if it may run outside a session.
  */
-const positionFault = (call: Call): Status | null => {
+const headerPositionError = (call: Call): RpcStatus | null => {
   const first = call.steps[0]?.step ?? '';
   if (CONTROL_STEPS.has(first)) return call.steps.length === 1 ? null : STATUS.NOT_ONLY_OP;
   return call.steps.some(({ step }) => step === 'sequence')
@@ -145,12 +153,12 @@ const positionFault = (call: Call): Status | null => {
     : STATUS.OP_NOT_IN_SESSION;
 };
 
-const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): Answer => {
+const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): ReplierAnswer => {
   const { call, addressee } = admitted;
   if (call.procedure === PROCEDURE_NULL) return replied(state, addressee, null, null);
   if (call.steps.length === 0) return replied(state, addressee, null, bodyWith([], STATUS.OK));
-  const fault = call.from === addressee.from ? positionFault(call) : STATUS.CONN_NOT_BOUND;
-  if (fault !== null) return bodyRefused(state, addressee, bodyWith(call.steps, fault));
+  const problem = call.from === addressee.from ? headerPositionError(call) : STATUS.CONN_NOT_BOUND;
+  if (problem !== null) return bodyRefused(state, addressee, bodyWith(call.steps, problem));
   const run = beginRun(state, addressee, admitted.principal, call.steps, null);
   const step = nextStep(state, run, nowMs);
   check(step === null, 'a control step is decided at once');
@@ -177,7 +185,7 @@ const decisionOf = (
     if (shape?.resultBytesMin !== undefined && shape.checkArguments(step.arguments) === '')
       replyBytesMin += shape.resultBytesMin(step.arguments);
   }
-  return judge(
+  return evaluateSlotRequest(
     record,
     { ...limits, slots: entry.slots.length, enforcedHighest },
     {
@@ -198,14 +206,14 @@ const replay = (
   admitted: Admitted,
   address: SlotAddress,
   decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
-): Admission => {
+): AdmissionDecision => {
   if (isApplyingFor(state, admitted.addressee.name))
     return { kind: 'silent', reason: 'its effect is being applied' };
   state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
-      ? openBody(decision.body)
+      ? parseReplyBody(decision.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
   check(body !== null, 'a cached body is valid');
   const answer = replied(state, admitted.addressee, address, body);
@@ -217,10 +225,10 @@ const admitInSession = (
   admitted: Admitted,
   header: StepSequence,
   nowMs: number,
-): Admission => {
+): AdmissionDecision => {
   const { call, addressee } = admitted;
   const { session, slot } = header;
-  const refused = (status: Status): Admission =>
+  const refused = (status: RpcStatus): AdmissionDecision =>
     answerWith(headerRefused(state, addressee, header, status));
   if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
   const entry = state.table.sessions.get(session);
@@ -267,7 +275,7 @@ const admitCall = (
   mailName: MailName,
   call: Call,
   nowMs: number,
-): Admission => {
+): AdmissionDecision => {
   const { from, name, mail } = arrival;
   const addressee = { from, name, xid: call.xid, workDigest: call.workDigest };
   const wrong = rpcRefusal(state, call, addressee);
@@ -277,7 +285,7 @@ const admitCall = (
     return answerWith(denied(state, addressee, authentication.status));
   }
   const { principal } = authentication;
-  const refuseAsGarbage = (): Admission =>
+  const refuseAsGarbage = (): AdmissionDecision =>
     answerWith(acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS));
   if (workDigestOf(call, principal) !== call.workDigest) return refuseAsGarbage();
   const admitted = { call, addressee, bytes: mail.bytes, principal };
@@ -291,8 +299,8 @@ const admitCall = (
 };
 
 /** Parses a call, or returns null if the text is not one. */
-const callOf = ({ text, source }: EnvelopeText): Call | null => {
-  const read = whyUnparsable(text) === '' ? openCall(text, source) : null;
+const parseIncomingCall = ({ text, source }: EnvelopeText): Call | null => {
+  const read = whyUnparsable(text) === '' ? parseSealedCall(text, source) : null;
   return read?.ok === true ? read.value : null;
 };
 
@@ -301,10 +309,10 @@ const admitMail = (
   arrival: Arrival,
   mailName: MailName,
   nowMs: number,
-): Admission => {
+): AdmissionDecision => {
   if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > state.rules.requestBytesMax)
     return answerWith(refuseUnread(state, arrival, mailName));
-  const call = callOf(arrival.mail);
+  const call = parseIncomingCall(arrival.mail);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
     if (saved === null) return noise(state, 'a record of another kind');
@@ -318,7 +326,7 @@ const admitMail = (
 };
 
 /** Decides what to do with one incoming message that claims to be a call to this replier. */
-export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
+export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): AdmissionDecision => {
   const mailName = parseMailName(arrival.name);
   if (mailName === null) return noise(state, 'not a name of mail');
   const admission = admitMail(state, arrival, mailName, nowMs);

@@ -11,27 +11,27 @@ import {
   type StepResult,
   type SlotAddress,
 } from '../envelope.ts';
-import type { Answer, GoneSession, ReplierState, ReplyFields, Addressee } from './state.ts';
+import type { ReplierAnswer, GoneSession, ReplierState, ReplyFields, Addressee } from './state.ts';
 import {
   ACCEPT,
   REJECT,
   STATUS,
   type AcceptStatus,
   type AuthStatus,
-  type Status,
+  type RpcStatus,
 } from '../status.ts';
-import type { Change } from './table.ts';
+import type { CallTableChange } from './table.ts';
 
 type ReplyContent = Partial<Pick<ReplyFields, 'denied' | 'accepted' | 'header' | 'body'>>;
 
 const answer = (
   state: ReplierState,
-  as: Answer['as'],
+  as: ReplierAnswer['as'],
   call: Addressee,
   { denied: refusal = null, accepted = null, header = null, body = null }: ReplyContent,
-  changes: readonly Change[] = [],
+  changes: readonly CallTableChange[] = [],
   gone: readonly GoneSession[] = [],
-): Answer => {
+): ReplierAnswer => {
   const reply: ReplyFields = {
     schema: 'flockstep-reply-v1',
     epoch: state.rules.epoch,
@@ -51,7 +51,7 @@ const answer = (
 /**
  * Builds a reply header. Its limits are zero if the session does not exist or is not the caller's.
  */
-const headerOf = (state: ReplierState, address: SlotAddress, status: Status): ReplyHeader => {
+const headerOf = (state: ReplierState, address: SlotAddress, status: RpcStatus): ReplyHeader => {
   const isKnown = status !== STATUS.BADSESSION && status !== STATUS.CONN_NOT_BOUND;
   const record = isKnown ? state.table.sessions.get(address.session)?.record : undefined;
   return {
@@ -72,7 +72,7 @@ export const denied = (
   state: ReplierState,
   call: Addressee,
   authentication: AuthStatus | null,
-): Answer => {
+): ReplierAnswer => {
   const version = authentication === null ? RPC_VERSION : 0;
   return answer(state, 'refusal', call, {
     denied: {
@@ -88,7 +88,7 @@ export const acceptedWith = (
   state: ReplierState,
   call: Addressee,
   status: AcceptStatus,
-): Answer => {
+): ReplierAnswer => {
   const version = status === ACCEPT.PROG_MISMATCH ? PROGRAM_VERSION : 0;
   return answer(state, 'refusal', call, { accepted: { status, low: version, high: version } });
 };
@@ -98,14 +98,14 @@ export const headerRefused = (
   state: ReplierState,
   call: Addressee,
   address: SlotAddress,
-  status: Status,
-  changes: readonly Change[] = [],
-): Answer => {
+  status: RpcStatus,
+  changes: readonly CallTableChange[] = [],
+): ReplierAnswer => {
   const header = headerOf(state, address, status);
   return answer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
 };
 
-export const result = (step: string, status: Status, text = ''): StepResult => ({
+export const result = (step: string, status: RpcStatus, text = ''): StepResult => ({
   step,
   status,
   result: null,
@@ -113,13 +113,13 @@ export const result = (step: string, status: Status, text = ''): StepResult => (
 });
 
 /** Builds a body that gives `status` for the first step. */
-export const bodyWith = (steps: readonly CallStep[], status: Status, text = ''): ReplyBody => ({
+export const bodyWith = (steps: readonly CallStep[], status: RpcStatus, text = ''): ReplyBody => ({
   status,
   results: steps[0] === undefined ? [] : [result(steps[0].step, status, text)],
 });
 
 /** Refuses a request that has no valid header. */
-export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBody): Answer =>
+export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBody): ReplierAnswer =>
   answer(state, 'refusal', call, { accepted: SUCCESS, body });
 
 /**
@@ -130,8 +130,8 @@ export const inDoubt = (
   state: ReplierState,
   call: Addressee,
   address: SlotAddress,
-  changes: readonly Change[] = [],
-): Answer => headerRefused(state, call, address, STATUS.BADSESSION, changes);
+  changes: readonly CallTableChange[] = [],
+): ReplierAnswer => headerRefused(state, call, address, STATUS.BADSESSION, changes);
 
 /** Builds the reply to a request that was executed, either just now or on an earlier attempt. */
 export const replied = (
@@ -139,9 +139,9 @@ export const replied = (
   call: Addressee,
   address: SlotAddress | null,
   body: ReplyBody | null,
-  changes: readonly Change[] = [],
+  changes: readonly CallTableChange[] = [],
   gone: readonly GoneSession[] = [],
-): Answer => {
+): ReplierAnswer => {
   const header = address === null ? null : headerOf(state, address, STATUS.OK);
   return answer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
 };

@@ -4,24 +4,24 @@
  */
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';
-import type { Change, ClientRecord } from './table.ts';
+import type { CallTableChange, ClientRecord } from './table.ts';
 import { result } from './answers.ts';
-import type { Status } from '../status.ts';
+import type { RpcStatus } from '../status.ts';
 
 /** The result of a control step, and the changes that it makes. */
-export interface Decided {
+export interface ControlStepOutcome {
   readonly result: StepResult;
-  readonly changes: readonly Change[];
+  readonly changes: readonly CallTableChange[];
   readonly gone: readonly GoneSession[];
 }
 
-export const withoutChanges = (made: StepResult): Decided => ({
+export const withoutChanges = (made: StepResult): ControlStepOutcome => ({
   result: made,
   changes: [],
   gone: [],
 });
 
-export const statusOnly = (step: CallStep, status: Status, text = ''): Decided =>
+export const statusOnly = (step: CallStep, status: RpcStatus, text = ''): ControlStepOutcome =>
   withoutChanges(result(step.step, status, text.slice(0, 512)));
 
 export const samePrincipal = (a: Principal, b: Principal): boolean =>
@@ -29,7 +29,7 @@ export const samePrincipal = (a: Principal, b: Principal): boolean =>
 
 export const hex8 = (value: number): string => value.toString(16).padStart(8, '0');
 
-export type Ended = Omit<Decided, 'result'>;
+export type Ended = Omit<ControlStepOutcome, 'result'>;
 
 /** Ends sessions. Returns the changes to apply, and the sessions whose messages must be removed. */
 export const endSessions = (state: ReplierState, sessions: readonly string[]): Ended => {
@@ -43,7 +43,7 @@ export const endSessions = (state: ReplierState, sessions: readonly string[]): E
 
 /** Removes clients with their leases and all their sessions. */
 export const endClients = (state: ReplierState, clients: readonly ClientRecord[]): Ended => {
-  const changes: Change[] = [];
+  const changes: CallTableChange[] = [];
   const gone: GoneSession[] = [];
   for (const { clientId } of clients) {
     const ended = endSessions(state, sessionsOf(state, clientId));

@@ -16,7 +16,7 @@ import {
   withoutChanges,
   endClients,
   endSessions,
-  type Decided,
+  type ControlStepOutcome,
 } from './clients.ts';
 import { STEP_DESTROY_CLIENT } from '../../../../base/records/generated/step-destroy-client.ts';
 import { STEP_DESTROY_SESSION } from '../../../../base/records/generated/step-destroy-session.ts';
@@ -24,9 +24,9 @@ import {
   STEP_EXCHANGE_ID,
   type StepExchangeId,
 } from '../../../../base/records/generated/step-exchange-id.ts';
-import { FREE_SLOT } from './judge.ts';
+import { FREE_SLOT } from './slot-decision.ts';
 import { leastRecentlyUsed, idleMs, isClientBusy } from './leases.ts';
-import { isApplyingFor, sessionsOf, type ReplierState, type Run } from './state.ts';
+import { isApplyingFor, sessionsOf, type ReplierState, type RequestRun } from './state.ts';
 import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
 import { successor } from '../sequence.ts';
@@ -46,12 +46,12 @@ const identified = (step: CallStep, client: ClientRecord): StepResult =>
  */
 const newClient = (
   state: ReplierState,
-  run: Run,
+  run: RequestRun,
   step: CallStep,
   args: StepExchangeId,
   replaced: readonly ClientRecord[],
   nowMs: number,
-): Decided => {
+): ControlStepOutcome => {
   const { table } = state;
   const leaving = [...replaced];
   if (table.clients.size - leaving.length >= state.rules.clientsMax) {
@@ -81,7 +81,12 @@ const holdsState = (state: ReplierState, { clientId }: ClientRecord, nowMs: numb
   (idleMs(state, clientId, nowMs) <= state.rules.leaseMs || isClientBusy(state, clientId));
 
 /** Implements the nine cases of RFC 8881, section 18.35.4. */
-const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number): Decided => {
+const exchangeId = (
+  state: ReplierState,
+  run: RequestRun,
+  step: CallStep,
+  nowMs: number,
+): ControlStepOutcome => {
   const args: unknown = step.arguments;
   if (!STEP_EXCHANGE_ID.is(args)) return statusOnly(step, STATUS.BADXDR, STEP_EXCHANGE_ID.why());
   if ((args.flags & ~UPDATE_CONFIRMED) !== 0)
@@ -107,7 +112,11 @@ const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number
   return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
 
-const destroySession = (state: ReplierState, run: Run, step: CallStep): Decided => {
+const destroySession = (
+  state: ReplierState,
+  run: RequestRun,
+  step: CallStep,
+): ControlStepOutcome => {
   const args: unknown = step.arguments;
   if (!STEP_DESTROY_SESSION.is(args))
     return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_SESSION.why());
@@ -124,7 +133,11 @@ const destroySession = (state: ReplierState, run: Run, step: CallStep): Decided 
   return { result: succeeded(step, {}), ...endSessions(state, [session]) };
 };
 
-const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided => {
+const destroyClient = (
+  state: ReplierState,
+  run: RequestRun,
+  step: CallStep,
+): ControlStepOutcome => {
   const args: unknown = step.arguments;
   if (!STEP_DESTROY_CLIENT.is(args))
     return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_CLIENT.why());
@@ -136,7 +149,12 @@ const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided =
   return { result: succeeded(step, {}), ...endClients(state, [client]) };
 };
 
-type ControlStep = (state: ReplierState, run: Run, step: CallStep, nowMs: number) => Decided;
+type ControlStep = (
+  state: ReplierState,
+  run: RequestRun,
+  step: CallStep,
+  nowMs: number,
+) => ControlStepOutcome;
 
 export const CONTROL_STEPS: ReadonlyMap<string, ControlStep> = new Map([
   ['exchange-id', exchangeId],

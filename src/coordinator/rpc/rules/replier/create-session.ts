@@ -15,20 +15,26 @@ import {
   withoutChanges,
   endClients,
   endSessions,
-  type Decided,
+  type ControlStepOutcome,
   type Ended,
 } from './clients.ts';
-import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
+import {
+  bodyText,
+  parseReplyBody,
+  sortedText,
+  type CallStep,
+  type StepResult,
+} from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
 import {
   STEP_CREATE_SESSION,
   type StepCreateSession,
 } from '../../../../base/records/generated/step-create-session.ts';
-import { judge } from './judge.ts';
+import { evaluateSlotRequest } from './slot-decision.ts';
 import { evictable, renewLease } from './leases.ts';
-import { sessionsOf, type ReplierRules, type ReplierState, type Run } from './state.ts';
+import { sessionsOf, type ReplierRules, type ReplierState, type RequestRun } from './state.ts';
 import { grantSlots } from './resize.ts';
-import { STATUS, type Status } from '../status.ts';
+import { STATUS, type RpcStatus } from '../status.ts';
 import type { ClientRecord, SessionLimits, SessionRecord } from './table.ts';
 import { succeeded } from './answers.ts';
 
@@ -56,7 +62,7 @@ const CREATION_LIMITS = {
 const creationDigestOf = (args: object): string =>
   hash('sha256', `flockstep-call-creation-v1\0${sortedText(args)}`, 'hex');
 
-const argumentFault = (args: StepCreateSession): Status | null => {
+const validateArguments = (args: StepCreateSession): RpcStatus | null => {
   if ((args.flags & ~PERSIST) !== 0) return STATUS.INVAL;
   const isTooSmall =
     args.requestBytes < REQUEST_BYTES_MIN ||
@@ -87,7 +93,7 @@ interface Created extends Ended {
  */
 const create = (
   state: ReplierState,
-  run: Run,
+  run: RequestRun,
   client: ClientRecord,
   args: StepCreateSession,
   leaving: readonly string[],
@@ -138,12 +144,12 @@ const createdResult = (
 /** Phases 3 and 4. Their outcome is cached, even if it is a failure. */
 const confirmAndCreate = (
   state: ReplierState,
-  run: Run,
+  run: RequestRun,
   step: CallStep,
   client: ClientRecord,
   args: StepCreateSession,
   nowMs: number,
-): Decided => {
+): ControlStepOutcome => {
   if (!samePrincipal(client.principal, run.principal))
     return statusOnly(step, STATUS.CLID_INUSE, 'another principal made this client known');
   // Confirming a client removes the owner's previous client, in the same commit.
@@ -167,19 +173,19 @@ const confirmAndCreate = (
 
 export const createSession = (
   state: ReplierState,
-  run: Run,
+  run: RequestRun,
   step: CallStep,
   nowMs: number,
-): Decided => {
+): ControlStepOutcome => {
   const args: unknown = step.arguments;
   if (!STEP_CREATE_SESSION.is(args))
     return statusOnly(step, STATUS.BADXDR, STEP_CREATE_SESSION.why());
   const client = state.table.clients.get(args.clientId);
   if (client === undefined) return statusOnly(step, STATUS.STALE_CLIENTID);
-  const fault = argumentFault(args);
-  if (fault !== null) return statusOnly(step, fault);
+  const problem = validateArguments(args);
+  if (problem !== null) return statusOnly(step, problem);
   const workDigest = creationDigestOf(args);
-  const decision = judge(client.creation, CREATION_LIMITS, {
+  const decision = evaluateSlotRequest(client.creation, CREATION_LIMITS, {
     slot: 0,
     sequence: args.sequence,
     highest: 0,
@@ -191,9 +197,9 @@ export const createSession = (
   });
   if (decision.kind === 'refused') return statusOnly(step, decision.status);
   if (decision.kind === 'replay') {
-    const kept = openBody(decision.body)?.results[0];
-    check(kept !== undefined, 'a cached result of create-session is valid');
-    return withoutChanges(kept);
+    const cached = parseReplyBody(decision.body)?.results[0];
+    check(cached !== undefined, 'a cached result of create-session is valid');
+    return withoutChanges(cached);
   }
   check(
     decision.kind === 'new',
@@ -201,12 +207,12 @@ export const createSession = (
   );
   // DELAY neither advances the slot nor is cached, so the same request may be sent again.
   if (state.isDelaying) return statusOnly(step, STATUS.DELAY);
-  const made = confirmAndCreate(state, run, step, client, args, nowMs);
-  const body = bodyText({ status: made.result.status, results: [made.result] });
+  const outcome = confirmAndCreate(state, run, step, client, args, nowMs);
+  const body = bodyText({ status: outcome.result.status, results: [outcome.result] });
   const moved: ClientRecord = {
     ...client,
-    confirmed: client.confirmed || made.result.status === STATUS.OK,
+    confirmed: client.confirmed || outcome.result.status === STATUS.OK,
     creation: { ...decision.next, state: 'done', body },
   };
-  return { ...made, changes: [...made.changes, { kind: 'client', client: moved }] };
+  return { ...outcome, changes: [...outcome.changes, { kind: 'client', client: moved }] };
 };

@@ -27,16 +27,16 @@ import { markOf, type ProcedureOutcome } from '../procedure.ts';
 import {
   liveSession,
   applyAndCollect,
-  type Answer,
+  type ReplierAnswer,
   type ReplierState,
-  type Run,
+  type RequestRun,
   type StepToRun,
   type Addressee,
 } from './state.ts';
 import { afterUse } from './resize.ts';
-import { STATUS, type Status } from '../status.ts';
-import type { Change } from './table.ts';
-import type { Decided } from './clients.ts';
+import { STATUS, type RpcStatus } from '../status.ts';
+import type { CallTableChange } from './table.ts';
+import type { ControlStepOutcome } from './clients.ts';
 import { renewLease } from './leases.ts';
 
 /** Space reserved in the body while steps remain, so that the next step's refusal always fits. */
@@ -47,7 +47,7 @@ const EMPTY_BODY_BYTES = bodyText({ status: STATUS.OK, results: [] }).length;
 const SPARE_BYTES = 6;
 
 /** The outcome of a step that the driver ran. */
-export type Outcome =
+export type FedStepOutcome =
   | {
       readonly kind: 'outcome';
       readonly outcome: ProcedureOutcome;
@@ -63,8 +63,8 @@ export const beginRun = (
   principal: Principal,
   steps: readonly CallStep[],
   header: StepSequence | null,
-): Run => {
-  const run: Run = {
+): RequestRun => {
+  const run: RequestRun = {
     principal,
     address: header,
     highest: header === null ? 0 : Math.max(header.highest, header.slot),
@@ -91,7 +91,7 @@ export const beginRun = (
  * Whether the session ended during the run, because it was forcibly destroyed or its caller
  * restarted.
  */
-const isGone = (state: ReplierState, run: Run): boolean =>
+const isGone = (state: ReplierState, run: RequestRun): boolean =>
   run.address !== null && state.live.get(run.address.session)?.runs.get(run.address.slot) !== run;
 
 /**
@@ -100,16 +100,16 @@ const isGone = (state: ReplierState, run: Run): boolean =>
  */
 const roomFor = (
   state: ReplierState,
-  run: Run,
-): { readonly bytes: number; readonly status: Status } => {
+  run: RequestRun,
+): { readonly bytes: number; readonly status: RpcStatus } => {
   const entry = run.address === null ? undefined : state.table.sessions.get(run.address.session);
   if (entry === undefined) return { bytes: Infinity, status: STATUS.REP_TOO_BIG };
   const { replyBytesMax, cachedReplyBytesMax } = entry.record.limits;
   const isLast = run.results.length + 1 >= run.steps.length;
-  const kept = isLast ? 0 : REFUSED_STEP_BYTES;
+  const reserved = isLast ? 0 : REFUSED_STEP_BYTES;
   return run.cacheThis && cachedReplyBytesMax < replyBytesMax
-    ? { bytes: cachedReplyBytesMax - kept, status: STATUS.REP_TOO_BIG_TO_CACHE }
-    : { bytes: replyBytesMax - kept, status: STATUS.REP_TOO_BIG };
+    ? { bytes: cachedReplyBytesMax - reserved, status: STATUS.REP_TOO_BIG_TO_CACHE }
+    : { bytes: replyBytesMax - reserved, status: STATUS.REP_TOO_BIG };
 };
 
 const bytesOf = (stepResult: StepResult): number => Buffer.byteLength(JSON.stringify(stepResult));
@@ -117,7 +117,7 @@ const bytesOf = (stepResult: StepResult): number => Buffer.byteLength(JSON.strin
 /**
  * Appends a step's result. If it does not fit, appends the size error instead and returns false.
  */
-const addResult = (state: ReplierState, run: Run, added: StepResult): boolean => {
+const addResult = (state: ReplierState, run: RequestRun, added: StepResult): boolean => {
   const room = roomFor(state, run);
   const separator = run.results.length === 0 ? 0 : 1;
   // The body's status equals that of its last step, so count those digits too.
@@ -138,14 +138,14 @@ const plainText = (text: string): string =>
   Buffer.from(text.replaceAll('\0', ' ').slice(0, TEXT_MAX)).toString();
 
 /** Fails the next step. The text is dropped if it does not fit, because the status matters more. */
-const refuseStep = (state: ReplierState, run: Run, status: Status, text = ''): void => {
+const refuseStep = (state: ReplierState, run: RequestRun, status: RpcStatus, text = ''): void => {
   const step = run.steps[run.results.length]?.step ?? '';
   const stepResult = result(step, status, plainText(text));
   const bytes = run.bytes + bytesOf(stepResult) + SPARE_BYTES;
   addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
 };
 
-const addDecided = (state: ReplierState, run: Run, decided: Decided): void => {
+const addDecided = (state: ReplierState, run: RequestRun, decided: ControlStepOutcome): void => {
   run.isDeciding = true;
   run.changes.push(...applyAndCollect(state, decided.changes));
   run.gone.push(...decided.gone);
@@ -153,7 +153,7 @@ const addDecided = (state: ReplierState, run: Run, decided: Decided): void => {
 };
 
 /** Returns the next step for the driver to run, or null when the run is ready for `finish`. */
-export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRun | null => {
+export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): StepToRun | null => {
   while (!run.hasEnded && !isGone(state, run)) {
     const step = run.steps[run.results.length];
     if (step === undefined) break;
@@ -184,7 +184,12 @@ export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRu
 };
 
 /** Records the outcome of the step that `nextStep` returned. */
-export const feed = (state: ReplierState, run: Run, step: StepToRun, fed: Outcome): void => {
+export const feed = (
+  state: ReplierState,
+  run: RequestRun,
+  step: StepToRun,
+  fed: FedStepOutcome,
+): void => {
   if (isGone(state, run)) return;
   if (fed.kind === 'fault') return refuseStep(state, run, STATUS.SERVERFAULT, fed.text);
   const { outcome, effect } = fed;
@@ -203,7 +208,7 @@ export const feed = (state: ReplierState, run: Run, step: StepToRun, fed: Outcom
   else run.prepared.push({ kind: 'pending', pending: { mark, procedure, effect } });
 };
 
-const release = (state: ReplierState, run: Run): void => {
+const release = (state: ReplierState, run: RequestRun): void => {
   if (run.address !== null) state.live.get(run.address.session)?.runs.delete(run.address.slot);
 };
 
@@ -211,7 +216,11 @@ const release = (state: ReplierState, run: Run): void => {
  * Completes a run: updates the slot, commits the effects and builds the reply. Returns null if the
  * session has ended in the meantime, in which case the request is discarded.
  */
-export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | null => {
+export const finish = (
+  state: ReplierState,
+  run: RequestRun,
+  nowMs: number,
+): ReplierAnswer | null => {
   const status = run.results.at(-1)?.status ?? STATUS.OK;
   const body: ReplyBody = { status, results: run.results };
   if (run.address === null) {
@@ -249,7 +258,7 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
  * Cancels a run whose procedure threw before it had any effect, so that the request can be retried.
  * If the slot was durably marked as running, returns the changes that undo that.
  */
-export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
+export const abandon = (state: ReplierState, run: RequestRun): readonly CallTableChange[] => {
   check(!run.isOutside, 'a run that began an outside step is never abandoned');
   check(!run.isDeciding, 'a run that has changed the table is never abandoned');
   if (run.address === null || isGone(state, run)) return [];
@@ -263,7 +272,7 @@ export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
  * Ends a run whose `outside` effect may or may not have happened: marks the slot in doubt and the
  * session dead.
  */
-export const doubt = (state: ReplierState, run: Run): Answer | null => {
+export const markInDoubt = (state: ReplierState, run: RequestRun): ReplierAnswer | null => {
   if (run.address === null || isGone(state, run)) return null;
   const { session, slot, sequence } = run.address;
   const entry = state.table.sessions.get(session);
@@ -278,5 +287,5 @@ export const doubt = (state: ReplierState, run: Run): Answer | null => {
 };
 
 /** Records that the `marked` effect with this mark has been applied. */
-export const applied = (state: ReplierState, mark: string): readonly Change[] =>
+export const recordApplied = (state: ReplierState, mark: string): readonly CallTableChange[] =>
   applyAndCollect(state, [{ kind: 'applied', mark }]);

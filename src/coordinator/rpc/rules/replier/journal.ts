@@ -11,7 +11,7 @@
 import { sealText } from '../../../../base/records/envelope.ts';
 import { CALL_COMMIT } from '../../../../base/records/generated/call-commit.ts';
 import { CALL_SNAPSHOT } from '../../../../base/records/generated/call-snapshot.ts';
-import type { CallTable, Change } from './table.ts';
+import type { CallTable, CallTableChange } from './table.ts';
 
 /** The clients, sessions and procedures that a line changes. */
 export interface LineScope {
@@ -21,7 +21,7 @@ export interface LineScope {
   readonly procedures: readonly string[];
 }
 
-export const NOTHING: LineScope = { clients: [], sessions: [], procedures: [] };
+export const EMPTY_SCOPE: LineScope = { clients: [], sessions: [], procedures: [] };
 
 /** The number and scope of the last line written, which the next line repeats. */
 export interface JournalPosition {
@@ -29,14 +29,14 @@ export interface JournalPosition {
   readonly scope: LineScope;
 }
 
-export const JOURNAL_START: JournalPosition = { number: 0, scope: NOTHING };
+export const JOURNAL_START: JournalPosition = { number: 0, scope: EMPTY_SCOPE };
 
 export interface JournalLine {
   readonly line: string;
   readonly position: JournalPosition;
 }
 
-export const scopeOf = (changes: readonly Change[]): LineScope => {
+export const scopeOfChanges = (changes: readonly CallTableChange[]): LineScope => {
   const clients = new Set<string>();
   const sessions = new Set<string>();
   const procedures = new Set<string>();
@@ -70,8 +70,11 @@ export const scopeOf = (changes: readonly Change[]): LineScope => {
 /**
  * Serializes one commit: the durable changes of all requests that finished in one event loop turn.
  */
-export const commitLine = (before: JournalPosition, changes: readonly Change[]): JournalLine => {
-  const position = { number: before.number + 1, scope: scopeOf(changes) };
+export const commitLine = (
+  before: JournalPosition,
+  changes: readonly CallTableChange[],
+): JournalLine => {
+  const position = { number: before.number + 1, scope: scopeOfChanges(changes) };
   const line = sealText({
     schema: CALL_COMMIT.schema,
     number: position.number,
@@ -87,7 +90,7 @@ export const commitLine = (before: JournalPosition, changes: readonly Change[]):
  * nothing else.
  */
 export const snapshotLine = (before: JournalPosition, table: CallTable): JournalLine => {
-  const position = { number: before.number + 1, scope: NOTHING };
+  const position = { number: before.number + 1, scope: EMPTY_SCOPE };
   const line = sealText({
     schema: CALL_SNAPSHOT.schema,
     number: position.number,

@@ -11,7 +11,7 @@
  * Only a line at the end of the journal can be a torn write that was never acknowledged. If such a
  * line is entirely unreadable, all sessions are dropped and the procedures' states are retained.
  */
-import { openText } from '../../../../base/records/envelope.ts';
+import { parseSealedRecord } from '../../../../base/records/envelope.ts';
 import { CALL_COMMIT, type CallCommit } from '../../../../base/records/generated/call-commit.ts';
 import {
   CALL_SNAPSHOT,
@@ -19,8 +19,8 @@ import {
 } from '../../../../base/records/generated/call-snapshot.ts';
 import {
   JOURNAL_START,
-  NOTHING,
-  scopeOf,
+  EMPTY_SCOPE,
+  scopeOfChanges,
   type JournalPosition,
   type LineScope,
 } from './journal.ts';
@@ -29,8 +29,8 @@ import {
   emptyTable,
   cachedBytesOf,
   type CallTable,
-  type Change,
-  type Reducer,
+  type CallTableChange,
+  type EffectReducer,
   applyChanges,
 } from './table.ts';
 import type { JournalContents } from '../../../../base/ports/journal.ts';
@@ -53,7 +53,7 @@ export interface RecoveryReport {
   readonly lostClients: readonly string[];
 }
 
-export type Recovery =
+export type JournalRecovery =
   | {
       readonly kind: 'recovered';
       readonly table: CallTable;
@@ -66,7 +66,7 @@ export type Recovery =
 export interface RecoveryOptions {
   /** The journal generation that is starting. It increases each time the journal is opened. */
   readonly life: number;
-  readonly reduce: Reducer;
+  readonly reduce: EffectReducer;
 }
 
 type Item =
@@ -77,13 +77,13 @@ type Item =
 const SNAPSHOT_HEAD = `{"schema":"${CALL_SNAPSHOT.schema}"`;
 const HEADS = new RegExp(`(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`);
 
-const openLine = (text: string, line: number): Item => {
+const parseLine = (text: string, line: number): Item => {
   if (text.startsWith(SNAPSHOT_HEAD)) {
-    const opened = openText(text, CALL_SNAPSHOT);
+    const opened = parseSealedRecord(text, CALL_SNAPSHOT);
     if (opened.ok) return { kind: 'snapshot', line, value: opened.value };
     return { kind: 'damaged', line, reason: opened.reason, text };
   }
-  const opened = openText(text, CALL_COMMIT);
+  const opened = parseSealedRecord(text, CALL_COMMIT);
   if (opened.ok) return { kind: 'commit', line, value: opened.value };
   return { kind: 'damaged', line, reason: opened.reason, text };
 };
@@ -92,16 +92,16 @@ const openLine = (text: string, line: number): Item => {
  * Parses a line. If it is invalid, it may be two records joined by a corrupted newline, so try
  * splitting it. Each part is verified by its own digest.
  */
-const openItems = (text: string, line: number): Item[] => {
-  const item = openLine(text, line);
+const parseItems = (text: string, line: number): Item[] => {
+  const item = parseLine(text, line);
   if (item.kind !== 'damaged') return [item];
   const pieces = text.split(HEADS).filter((piece) => piece !== '');
   if (pieces.length < 2) return [item];
   return pieces.map((piece, index) => {
-    const shorter = openLine(piece.slice(0, -1), line);
+    const shorter = parseLine(piece.slice(0, -1), line);
     return index < pieces.length - 1 && shorter.kind !== 'damaged'
       ? shorter
-      : openLine(piece, line);
+      : parseLine(piece, line);
   });
 };
 
@@ -114,7 +114,7 @@ const CHANGE_KINDS: ReadonlySet<unknown> = new Set([
   'effect',
   'pending',
   'applied',
-] satisfies Change['kind'][]);
+] satisfies CallTableChange['kind'][]);
 
 const isTexts = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((entry) => typeof entry === 'string');
@@ -135,10 +135,11 @@ const readLeniently = (text: string): JournalPosition | null => {
   if (typeof number !== 'number' || !Array.isArray(line.changes) || !scope) return null;
   if (!isTexts(scope.clients) || !isTexts(scope.sessions) || !isTexts(scope.procedures))
     return null;
-  const changes = line.changes as Change[];
-  if (!changes.every((change: Change | null) => CHANGE_KINDS.has(change?.kind))) return null;
+  const changes = line.changes as CallTableChange[];
+  if (!changes.every((change: CallTableChange | null) => CHANGE_KINDS.has(change?.kind)))
+    return null;
   // A damaged change can have any shape, so `scopeOfChanges` may throw.
-  const isSame = callForeign(() => sameScope(scopeOf(changes), scope)).value;
+  const isSame = callForeign(() => sameScope(scopeOfChanges(changes), scope)).value;
   return isSame === true ? { number, scope } : null;
 };
 
@@ -149,7 +150,7 @@ const numberOf = (text: string): number | null => {
 };
 
 /** The state of one recovery. Use each instance once. */
-class Fold {
+class JournalReplay {
   private table: CallTable;
   private position: JournalPosition = JOURNAL_START;
   private gap: DamagedLine[] = [];
@@ -163,7 +164,7 @@ class Fold {
     this.table = emptyTable(options.life);
   }
 
-  recover(input: JournalContents): Recovery {
+  recover(input: JournalContents): JournalRecovery {
     const texts = input.isCut ? input.lines.slice(0, -1) : input.lines;
     const items = itemsSinceSnapshot(texts);
     for (const item of items) {
@@ -199,7 +200,7 @@ class Fold {
         const { life } = item.value;
         if (life >= this.options.life) return `line ${item.line} is of a later life (${life})`;
         this.table = tableOf(item.value, this.options.life);
-        this.position = { number: item.value.number, scope: NOTHING };
+        this.position = { number: item.value.number, scope: EMPTY_SCOPE };
         return null;
       }
       case 'commit':
@@ -257,7 +258,7 @@ class Fold {
    * Whether a change concerns a lost session or client. It is skipped, because it builds on the
    * lost line.
    */
-  private isLost(change: Change): boolean {
+  private isLost(change: CallTableChange): boolean {
     if (change.kind === 'client') return this.lostClients.has(change.client.clientId);
     if (change.kind === 'session') return this.lostSessions.has(change.record.session);
     return change.kind === 'slot' && this.lostSessions.has(change.session);
@@ -282,7 +283,7 @@ class Fold {
       }
     }
     const number = this.position.number + this.gap.length;
-    if (this.gap.length > 0) this.position = { number, scope: NOTHING };
+    if (this.gap.length > 0) this.position = { number, scope: EMPTY_SCOPE };
     return null;
   }
 
@@ -301,7 +302,7 @@ class Fold {
     table.cachedBytes = cachedBytesOf(table.sessions.values());
   }
 
-  private refused(reason: string): Recovery {
+  private refused(reason: string): JournalRecovery {
     return { kind: 'refused', reason, damaged: [...this.damaged, ...this.gap] };
   }
 }
@@ -310,7 +311,7 @@ class Fold {
 const itemsSinceSnapshot = (texts: readonly string[]): Item[] => {
   const items: Item[][] = [];
   for (let index = texts.length - 1; index >= 0; index -= 1) {
-    const opened = openItems(texts[index] as string, index + 1);
+    const opened = parseItems(texts[index] as string, index + 1);
     const start = opened.findLastIndex(({ kind }) => kind === 'snapshot');
     items.push(start < 0 ? opened : opened.slice(start));
     if (start >= 0) break;
@@ -331,8 +332,8 @@ const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
   pending: new Map(snapshot.pending.map((entry) => [entry.mark, entry])),
 });
 
-export const recover = (input: JournalContents, options: RecoveryOptions): Recovery =>
-  new Fold(options).recover(input);
+export const recover = (input: JournalContents, options: RecoveryOptions): JournalRecovery =>
+  new JournalReplay(options).recover(input);
 
 /**
  * Builds the state from a recovered table. A slot that is still `running` may have performed an
@@ -343,20 +344,20 @@ export const restarted = (
   table: CallTable,
   rules: ReplierRules,
   nowMs: number,
-): { readonly state: ReplierState; readonly changes: readonly Change[] } => {
-  const changes: Change[] = [];
+): { readonly state: ReplierState; readonly changes: readonly CallTableChange[] } => {
+  const changes: CallTableChange[] = [];
   for (const { record, slots } of table.sessions.values()) {
     const { session } = record;
     let isInDoubt = false;
-    for (const [slot, kept] of slots.entries()) {
-      if (kept.state === 'running')
+    for (const [slot, stored] of slots.entries()) {
+      if (stored.state === 'running')
         changes.push({
           kind: 'slot',
           session,
           slot,
-          record: { ...kept, state: 'in-doubt', body: '' },
+          record: { ...stored, state: 'in-doubt', body: '' },
         });
-      isInDoubt ||= kept.state === 'running' || kept.state === 'in-doubt';
+      isInDoubt ||= stored.state === 'running' || stored.state === 'in-doubt';
     }
     if (!record.dead && (isInDoubt || rules.afterRestart === 'dead'))
       changes.push({ kind: 'session', record: { ...record, dead: true } });

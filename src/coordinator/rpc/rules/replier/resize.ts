@@ -10,8 +10,8 @@
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { successor } from '../sequence.ts';
-import { applyAndCollect, liveSession, type ReplierState, type Run } from './state.ts';
-import type { Change, SessionEntry, SessionRecord } from './table.ts';
+import { applyAndCollect, liveSession, type ReplierState, type RequestRun } from './state.ts';
+import type { CallTableChange, SessionEntry, SessionRecord } from './table.ts';
 
 /** A session grows by a fifth, and at least by one slot. */
 const GROWTH_SHARE = 5;
@@ -28,8 +28,8 @@ const slotsInUse = (state: ReplierState, except: readonly string[] = []): number
  * Releases the cached replies above a slot. Running and in-doubt slots are left alone, because
  * their `outside` effects may have started.
  */
-const retire = ({ record: { session }, slots }: SessionEntry, above: number): Change[] =>
-  slots.flatMap((record, slot): Change[] =>
+const retire = ({ record: { session }, slots }: SessionEntry, above: number): CallTableChange[] =>
+  slots.flatMap((record, slot): CallTableChange[] =>
     slot > above && (record.state === 'done' || record.state === 'uncached')
       ? [{ kind: 'slot', session, slot, record: { ...record, state: 'free', body: '' } }]
       : [],
@@ -47,7 +47,11 @@ const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
  * The changes to a session after one of its requests has executed: applies a limit that the request
  * acknowledged, or else grows the session if it is full.
  */
-export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Change[] => {
+export const afterUse = (
+  state: ReplierState,
+  entry: SessionEntry,
+  run: RequestRun,
+): CallTableChange[] => {
   const { record } = entry;
   const isCurrent = run.acknowledgedGeneration === record.resizeGeneration;
   const isUnseen = record.acknowledgedGeneration !== record.resizeGeneration;
@@ -73,7 +77,7 @@ export const setTarget = (
   state: ReplierState,
   session: string,
   target: number,
-): readonly Change[] => {
+): readonly CallTableChange[] => {
   const record = state.table.sessions.get(session)?.record;
   if (record === undefined) return [];
   const bounded = Math.max(0, Math.min(Math.floor(target), record.limits.slots - 1));
@@ -83,7 +87,7 @@ export const setTarget = (
 };
 
 /** Lowers the enforced highest slot to the target, for a caller that does not comply. */
-export const enforce = (state: ReplierState, session: string): readonly Change[] => {
+export const enforce = (state: ReplierState, session: string): readonly CallTableChange[] => {
   const record = state.table.sessions.get(session)?.record;
   if (record === undefined || record.enforcedHighest === record.targetHighest) return [];
   const lowered = { ...record, enforcedHighest: record.targetHighest };
@@ -98,7 +102,7 @@ export const grantSlots = (
   state: ReplierState,
   wanted: number,
   leaving: readonly string[],
-): { readonly count: number; readonly changes: readonly Change[] } => {
+): { readonly count: number; readonly changes: readonly CallTableChange[] } => {
   check(wanted >= 1, 'a session has at least one slot');
   const free = state.rules.slotBudget - slotsInUse(state, leaving);
   if (free >= wanted) return { count: wanted, changes: [] };
@@ -106,7 +110,7 @@ export const grantSlots = (
     ({ record }) => !leaving.includes(record.session),
   );
   const share = Math.max(1, Math.floor(state.rules.slotBudget / (others.length + 1)));
-  const changes = others.flatMap(({ record }): Change[] =>
+  const changes = others.flatMap(({ record }): CallTableChange[] =>
     record.targetHighest + 1 > share
       ? [{ kind: 'session', record: withTarget(record, share - 1) }]
       : [],

@@ -15,20 +15,20 @@
 import type { MailReading } from '../../../../base/ports/mail.ts';
 import type {
   CallStep,
-  OpenedCall,
+  UnsealedCall,
   Principal,
   Reply,
   ReplyBody,
   StepResult,
   SlotAddress,
 } from '../envelope.ts';
-import type { SlotRecord } from './judge.ts';
+import type { SlotRecord } from './slot-decision.ts';
 import type { Mark, Procedure } from '../procedure.ts';
 import {
   applyChanges,
   type CallTable,
-  type Change,
-  type Reducer,
+  type CallTableChange,
+  type EffectReducer,
   type SessionLimits,
 } from './table.ts';
 import type { Authenticated } from '../authentication.ts';
@@ -59,9 +59,9 @@ export interface ReplierRules extends ReplierLimits {
   /** Whether there is a journal, so that sessions can be persistent. */
   readonly persistent: boolean;
   readonly shape: (procedure: string) => ProcedureShape | null;
-  readonly reduce: Reducer;
+  readonly reduce: EffectReducer;
   /** Authenticates a call from the mailbox of `from`. */
-  readonly authenticate: (call: OpenedCall, from: string) => Authenticated;
+  readonly authenticate: (call: UnsealedCall, from: string) => Authenticated;
   /** Returns 16 random hex digits. */
   readonly random: () => string;
 }
@@ -79,7 +79,7 @@ export interface LiveSession {
   usedAtMs: number;
   /** The target last set by `setTarget`, which growth does not exceed. A restart resets it. */
   growthCeiling: number;
-  readonly runs: Map<number, Run>;
+  readonly runs: Map<number, RequestRun>;
 }
 
 export interface ReplierState {
@@ -108,7 +108,7 @@ export interface Addressee {
 }
 
 /** A request that is executing, either in a session's slot or outside any session. */
-export interface Run extends Addressee {
+export interface RequestRun extends Addressee {
   readonly principal: Principal;
   /** Null for a request outside any session. */
   readonly address: SlotAddress | null;
@@ -119,9 +119,9 @@ export interface Run extends Addressee {
   readonly steps: readonly CallStep[];
   readonly results: StepResult[];
   /** The changes so far. They are already applied to the table, and are committed with the slot. */
-  readonly changes: Change[];
+  readonly changes: CallTableChange[];
   /** The `marked` effects, which enter the table only with the commit. */
-  readonly prepared: Change[];
+  readonly prepared: CallTableChange[];
   readonly gone: GoneSession[];
   /** The size of the reply's body so far. */
   bytes: number;
@@ -153,29 +153,33 @@ export type ReplyFields = Omit<Reply, 'digest' | 'verifier' | 'body'> & {
 /**
  * An answer to publish, but only after its `changes` and those of all earlier answers are durable.
  */
-export interface Answer {
+export interface ReplierAnswer {
   /** A reply completes its request. A refusal does not, and has a separate file name. */
   readonly as: 'reply' | 'refusal';
   readonly to: string;
   /** The message name of the call that this answers. */
   readonly name: string;
   readonly reply: ReplyFields;
-  readonly changes: readonly Change[];
+  readonly changes: readonly CallTableChange[];
   readonly gone: readonly GoneSession[];
   /** The call's file may still be incomplete, so reread it before publishing this refusal. */
   readonly mayGrow: boolean;
 }
 
-export type Admission =
+export type AdmissionDecision =
   /** Do not answer. Quarantine or remove the message. */
   | { readonly kind: 'noise'; readonly reason: string }
   /** Do not answer yet: the request is executing, or its effect is being applied. */
   | { readonly kind: 'silent'; readonly reason: string }
-  | { readonly kind: 'answer'; readonly answer: Answer; readonly isCached?: boolean }
+  | { readonly kind: 'answer'; readonly answer: ReplierAnswer; readonly isCached?: boolean }
   /**
    * Run the steps with `nextStep`. Any changes in `intent` must be durable before the first step.
    */
-  | { readonly kind: 'execute'; readonly run: Run; readonly intent: readonly Change[] };
+  | {
+      readonly kind: 'execute';
+      readonly run: RequestRun;
+      readonly intent: readonly CallTableChange[];
+    };
 
 export interface Arrival {
   /** The endpoint whose mailbox held the call. */
@@ -205,13 +209,13 @@ export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierS
 export const liveSession = (state: ReplierState, session: string): LiveSession => {
   const known = state.live.get(session);
   if (known !== undefined) return known;
-  const made: LiveSession = {
+  const created: LiveSession = {
     usedAtMs: 0,
     growthCeiling: Infinity,
     runs: new Map(),
   };
-  state.live.set(session, made);
-  return made;
+  state.live.set(session, created);
+  return created;
 };
 
 /**
@@ -220,8 +224,8 @@ export const liveSession = (state: ReplierState, session: string): LiveSession =
  */
 export const applyAndCollect = (
   state: ReplierState,
-  changes: readonly Change[],
-): readonly Change[] => {
+  changes: readonly CallTableChange[],
+): readonly CallTableChange[] => {
   const durable = state.rules.persistent
     ? changes.filter((change) => isDurable(state, change))
     : [];
@@ -229,7 +233,7 @@ export const applyAndCollect = (
   return durable;
 };
 
-const isDurable = (state: ReplierState, change: Change): boolean => {
+const isDurable = (state: ReplierState, change: CallTableChange): boolean => {
   switch (change.kind) {
     case 'session':
       return change.record.persistent;

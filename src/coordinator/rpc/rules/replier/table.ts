@@ -10,7 +10,7 @@
  */
 import { check } from '../../../../base/errors/assert.ts';
 import type { Principal } from '../envelope.ts';
-import { FREE_SLOT, type SlotLimits, type SlotRecord } from './judge.ts';
+import { FREE_SLOT, type SlotLimits, type SlotRecord } from './slot-decision.ts';
 
 /** The limits negotiated when a session is created. They never increase. */
 export type SessionLimits = Omit<SlotLimits, 'enforcedHighest'>;
@@ -99,7 +99,7 @@ export const cachedBytesOf = (sessions: Iterable<SessionEntry>): number => {
 };
 
 /** One change to the table. The order within a commit matters. */
-export type Change =
+export type CallTableChange =
   | { readonly kind: 'client'; readonly client: ClientRecord }
   | { readonly kind: 'client-gone'; readonly clientId: string }
   | { readonly kind: 'session'; readonly record: SessionRecord }
@@ -116,7 +116,7 @@ export type Change =
   | { readonly kind: 'applied'; readonly mark: string };
 
 /** Applies an effect to the state of the named `journal` procedure. */
-export type Reducer = (procedure: string, state: unknown, effect: unknown) => unknown;
+export type EffectReducer = (procedure: string, state: unknown, effect: unknown) => unknown;
 
 const putSession = (table: CallTable, record: SessionRecord): void => {
   const before = table.sessions.get(record.session);
@@ -130,7 +130,7 @@ const putSession = (table: CallTable, record: SessionRecord): void => {
   before.record = record;
 };
 
-const putSlot = (table: CallTable, change: Extract<Change, { kind: 'slot' }>): void => {
+const putSlot = (table: CallTable, change: Extract<CallTableChange, { kind: 'slot' }>): void => {
   const entry = table.sessions.get(change.session);
   // The session may have been destroyed by force while the request ran.
   if (entry === undefined) return;
@@ -147,7 +147,11 @@ const dropSession = (table: CallTable, session: string): void => {
   table.sessions.delete(session);
 };
 
-export const applyChange = (table: CallTable, change: Change, reduce: Reducer): void => {
+export const applyChange = (
+  table: CallTable,
+  change: CallTableChange,
+  reduce: EffectReducer,
+): void => {
   switch (change.kind) {
     case 'client':
       if (!table.clients.has(change.client.clientId)) table.clientsMade += 1;
@@ -181,8 +185,8 @@ export const applyChange = (table: CallTable, change: Change, reduce: Reducer): 
 /** Modifies `table` in place and returns it. */
 export const applyChanges = (
   table: CallTable,
-  changes: readonly Change[],
-  reduce: Reducer,
+  changes: readonly CallTableChange[],
+  reduce: EffectReducer,
 ): CallTable => {
   for (const change of changes) applyChange(table, change, reduce);
   return table;

@@ -13,7 +13,7 @@
  * before the callee lost the session.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
-import { bodyFor, matchAnswer, openAnswer, type Match } from './match.ts';
+import { bodyFor, matchAnswer, parseAnswer, type AnswerMatch } from './match.ts';
 import {
   probeSequence,
   adoptLimits,
@@ -24,7 +24,7 @@ import {
   settleUnknown,
 } from './slots.ts';
 import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
-import type { OpenedReply, ReplyBody, ReplyHeader } from '../envelope.ts';
+import type { UnsealedReply, ReplyBody, ReplyHeader } from '../envelope.ts';
 import { outstandingNamed, type Outstanding, type PendingCall } from './state.ts';
 import { takeOpening } from './handshake.ts';
 import { drain, loseSession } from './end.ts';
@@ -62,7 +62,7 @@ const takeBody = (work: Transition, out: Outstanding, body: ReplyBody): void => 
 };
 
 /** Handles an accepted header: the sequence id is used up, and the body has the outcome. */
-const takeOk = (work: Transition, out: Outstanding, reply: OpenedReply): void => {
+const takeOk = (work: Transition, out: Outstanding, reply: UnsealedReply): void => {
   const isOfHeader = out.original !== null && reply.xid === out.sent.xid;
   const steps = isOfHeader ? [] : (out.call?.steps ?? []);
   const body = bodyFor(reply, steps);
@@ -151,7 +151,7 @@ const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: 
   drain(work, `the peer answered ${name}`);
 };
 
-const matchSlot = (out: Outstanding, reply: OpenedReply): Match => {
+const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {
   const match = matchAnswer(reply, out, out.sent);
   if (match === 'fits' || out.original === null) return match;
   // During a probe, the answer to the original call may still arrive.
@@ -161,7 +161,7 @@ const matchSlot = (out: Outstanding, reply: OpenedReply): Match => {
   return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 
-const takeSlot = (work: Transition, out: Outstanding, reply: OpenedReply): void => {
+const takeSlot = (work: Transition, out: Outstanding, reply: UnsealedReply): void => {
   const match = matchSlot(out, reply);
   if (match === 'ignored') return work.count('ignored');
   if (match === 'other-call') {
@@ -187,7 +187,7 @@ export const takeMail = (work: Transition, name: string, envelope: EnvelopeText)
   const { opening } = work.state;
   const out = outstandingNamed(work.state, name);
   if (out === null && opening?.name !== name) return work.count('ignored');
-  const reply = openAnswer(work.config, envelope);
+  const reply = parseAnswer(work.config, envelope);
   if (reply === null) return work.count('ignored');
   if (out !== null) return takeSlot(work, out, reply);
   if (opening === null) return;

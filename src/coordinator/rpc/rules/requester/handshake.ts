@@ -13,7 +13,7 @@
  * outcome `refused`, because they were never sent.
  */
 import { check } from '../../../../base/errors/assert.ts';
-import { mailNameText, type OpenedReply } from '../envelope.ts';
+import { mailNameText, type UnsealedReply } from '../envelope.ts';
 import { bodyFor, matchAnswer } from './match.ts';
 import {
   isResultCreateSession,
@@ -22,7 +22,7 @@ import {
 import { isResultExchangeId } from '../../../../base/records/generated/result-exchange-id.ts';
 import { sessionLine } from './outbox.ts';
 import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
-import type { Opening, Session } from './state.ts';
+import type { Opening, RequesterSession } from './state.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { STATUS, statusName } from '../status.ts';
 
@@ -131,7 +131,7 @@ const fail = (work: Transition, status: number): void => {
 };
 
 const startSession = (work: Transition, result: ResultCreateSession): void => {
-  const session: Session = {
+  const session: RequesterSession = {
     id: result.session,
     limits: {
       slots: result.slots,
@@ -184,7 +184,7 @@ const takeRefused = (work: Transition, opening: Opening, name: string): void => 
 };
 
 /** Handles an answer that has the name of the outstanding opening. */
-export const takeOpening = (work: Transition, opening: Opening, reply: OpenedReply): void => {
+export const takeOpening = (work: Transition, opening: Opening, reply: UnsealedReply): void => {
   if (matchAnswer(reply, null, opening.sent) !== 'fits') return work.count('ignored');
   const refusal = rpcRefusal(reply);
   if (refusal !== '') return takeRefused(work, opening, refusal);

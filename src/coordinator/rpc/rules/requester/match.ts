@@ -7,10 +7,10 @@
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { ACCEPT, STATUS } from '../status.ts';
 import {
-  openReply,
+  parseSealedReply,
   isSameAddress,
   type CallStep,
-  type OpenedReply,
+  type UnsealedReply,
   type ReplyBody,
   type SlotAddress,
 } from '../envelope.ts';
@@ -18,37 +18,41 @@ import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
 import type { RequesterConfig, Sent } from './state.ts';
 
 /** 'other-call': the session, slot and sequence id match, but another call has used them too. */
-export type Match = 'fits' | 'other-call' | 'ignored';
+export type AnswerMatch = 'fits' | 'other-call' | 'ignored';
 
 /**
  * Parses an answer. Returns null unless its epoch, endpoints and signature are the expected ones.
  */
-export const openAnswer = (
+export const parseAnswer = (
   config: RequesterConfig,
   { text, source }: EnvelopeText,
-): OpenedReply | null => {
-  const opened = openReply(text, source);
+): UnsealedReply | null => {
+  const opened = parseSealedReply(text, source);
   if (!opened.ok) return null;
   const { epoch, from, to } = opened.value;
   const isOurs = epoch === config.epoch && from === config.peer && to === config.endpoint;
   return isOurs && config.isAuthentic(opened.value) ? opened.value : null;
 };
 
-const isOf = (reply: OpenedReply, sent: Sent): boolean =>
+const isOf = (reply: UnsealedReply, sent: Sent): boolean =>
   reply.xid === sent.xid && reply.workDigest === sent.workDigest;
 
 /**
  * Whether the RPC layer refused the call, in which case the callee may have been unable to read the
  * work digest.
  */
-const isRpcRefusal = (reply: OpenedReply): boolean =>
+const isRpcRefusal = (reply: UnsealedReply): boolean =>
   reply.header === null && reply.accepted?.status !== ACCEPT.SUCCESS;
 
 /** Whether the call was refused for its file size, without being read. */
-const isUnread = (reply: OpenedReply): boolean =>
+const isUnread = (reply: UnsealedReply): boolean =>
   reply.header?.status === STATUS.REQ_TOO_BIG && reply.workDigest === '';
 
-export const matchAnswer = (reply: OpenedReply, address: SlotAddress | null, sent: Sent): Match => {
+export const matchAnswer = (
+  reply: UnsealedReply,
+  address: SlotAddress | null,
+  sent: Sent,
+): AnswerMatch => {
   if (isRpcRefusal(reply)) {
     const fits = reply.xid === sent.xid && ['', sent.workDigest].includes(reply.workDigest);
     return fits ? 'fits' : 'ignored';
@@ -60,7 +64,7 @@ export const matchAnswer = (reply: OpenedReply, address: SlotAddress | null, sen
 };
 
 /** Returns the reply's body if it is a valid outcome of these steps, otherwise null. */
-export const bodyFor = (reply: OpenedReply, steps: readonly CallStep[]): ReplyBody | null => {
+export const bodyFor = (reply: UnsealedReply, steps: readonly CallStep[]): ReplyBody | null => {
   if (reply.body === null) return steps.length === 0 ? { status: STATUS.OK, results: [] } : null;
   const body: unknown = reply.body;
   if (!isReplyBody(body) || body.results.length > steps.length) return null;

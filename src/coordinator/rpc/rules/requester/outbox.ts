@@ -10,8 +10,12 @@
  * case the caller registers again with a new session. The outbox holds neither queued calls nor the
  * partial results of a call that continued after DELAY.
  */
-import { openText, sealText, UNKNOWN_VERSION } from '../../../../base/records/envelope.ts';
-import { openCall, type Call } from '../envelope.ts';
+import {
+  parseSealedRecord,
+  sealText,
+  UNKNOWN_VERSION_PREFIX,
+} from '../../../../base/records/envelope.ts';
+import { parseSealedCall, type Call } from '../envelope.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { outstandingIn, type RequesterConfig, type RequesterState } from './state.ts';
 import {
@@ -106,7 +110,7 @@ interface Fold {
 const foldPosted = (fold: Fold, line: CallOutboxPosted): string => {
   if (line.session !== fold.record?.session) return '';
   const text = JSON.stringify(line.call);
-  const opened = openCall(text);
+  const opened = parseSealedCall(text);
   if (!opened.ok) return `posted call: ${opened.reason}`;
   const used = fold.sequences[line.slot];
   if (used === undefined) return 'a slot that was never granted';
@@ -129,20 +133,20 @@ const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
 };
 
 const foldLine = (fold: Fold, text: string): string => {
-  const session = openText(text, CALL_OUTBOX_SESSION);
+  const session = parseSealedRecord(text, CALL_OUTBOX_SESSION);
   if (session.ok) {
     fold.record = session.value;
     fold.sequences = [...session.value.sequences];
     fold.out = new Map();
     return '';
   }
-  const posted = openText(text, CALL_OUTBOX_POSTED);
+  const posted = parseSealedRecord(text, CALL_OUTBOX_POSTED);
   if (posted.ok) return foldPosted(fold, posted.value);
-  const settled = openText(text, CALL_OUTBOX_SETTLED);
+  const settled = parseSealedRecord(text, CALL_OUTBOX_SETTLED);
   if (!settled.ok) {
     // Report the reason from the schema that the line claims to have.
     const reasons = [session.reason, posted.reason, settled.reason];
-    return reasons.find((reason) => !reason.startsWith(UNKNOWN_VERSION)) ?? settled.reason;
+    return reasons.find((reason) => !reason.startsWith(UNKNOWN_VERSION_PREFIX)) ?? settled.reason;
   }
   foldSettled(fold, settled.value);
   return '';

@@ -29,7 +29,7 @@ import {
   type RequesterEffect,
   type RequesterEvent,
   type RequesterState,
-  type Session,
+  type RequesterSession,
   type PendingCall,
 } from './state.ts';
 
@@ -122,7 +122,7 @@ const close = (work: Transition): void => {
   endOpening(work);
 };
 
-const isTrusted = (work: Transition, session: Session): boolean =>
+const isTrusted = (work: Transition, session: RequesterSession): boolean =>
   work.now - session.lastReplyAt <= work.config.timing.trustMs;
 
 /** Assigns free slots to the queued calls, in order. */

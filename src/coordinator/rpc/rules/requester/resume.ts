@@ -11,7 +11,7 @@ import {
   initialRequester,
   type Outstanding,
   type RequesterState,
-  type Session,
+  type RequesterSession,
   type PendingCall,
   type RequesterDraw,
 } from './state.ts';
@@ -75,7 +75,7 @@ export const resumeRequester = (
   if (recovered.kind === 'fresh') return { state: initial, resumed: [] };
   const { record, sequences, out } = recovered;
   const outs = new Map(out.map((entry) => [entry.slot, outstandingOf(record.session, entry)]));
-  const session: Session = {
+  const session: RequesterSession = {
     id: record.session,
     limits: record.limits,
     persistent: record.persistent,

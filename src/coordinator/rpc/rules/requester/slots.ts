@@ -11,7 +11,7 @@ import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type CallStep, type ReplyHeader, type SlotAddress } from '../envelope.ts';
 import { postedLine, settledLine } from './outbox.ts';
 import { sealSteps, type Transition } from './transition.ts';
-import type { Outstanding, Session, PendingCall } from './state.ts';
+import type { Outstanding, RequesterSession, PendingCall } from './state.ts';
 import { successor } from '../sequence.ts';
 
 /**
@@ -24,17 +24,17 @@ const putSlot = (work: Transition, index: number, out: Outstanding | null, used?
   work.state.session = { ...session, slots: session.slots.with(index, { sequence, out }) };
 };
 
-export const highestOut = (session: Session): number =>
+export const highestOut = (session: RequesterSession): number =>
   session.slots.findLastIndex(({ out }) => out !== null);
 
 /**
  * Whether the session was resumed from an outbox and has had no answer yet, so that its current
  * limits are unknown.
  */
-const isUnconfirmed = (session: Session): boolean => session.lastReplyAt === -Infinity;
+const isUnconfirmed = (session: RequesterSession): boolean => session.lastReplyAt === -Infinity;
 
 /** The highest slot that a new call may use. Slot 0 is always usable. */
-export const usableHighest = (session: Session): number =>
+export const usableHighest = (session: RequesterSession): number =>
   isUnconfirmed(session)
     ? 0
     : Math.max(
@@ -43,7 +43,7 @@ export const usableHighest = (session: Session): number =>
       );
 
 /** The lowest usable slot that is free, or -1. */
-export const lowestFree = (session: Session): number => {
+export const lowestFree = (session: RequesterSession): number => {
   const usable = usableHighest(session);
   for (let index = 0; index <= usable; index++)
     if (session.slots[index]?.out === null) return index;
@@ -51,7 +51,7 @@ export const lowestFree = (session: Session): number => {
 };
 
 /** Whether abandoned calls hold at least half of the usable slots. */
-export const isAbandonedByHalf = (session: Session): boolean => {
+export const isAbandonedByHalf = (session: RequesterSession): boolean => {
   let abandoned = 0;
   for (const { out } of session.slots) if (out?.abandoned === true) abandoned += 1;
   return abandoned > 0 && abandoned * 2 >= usableHighest(session) + 1;
@@ -66,7 +66,11 @@ export const adoptLimits = (work: Transition, header: ReplyHeader): void => {
   work.set({ session: { ...session, enforcedHighest, targetHighest, resizeGeneration } });
 };
 
-const headerStep = (session: Session, address: SlotAddress, cacheThis = true): CallStep => ({
+const headerStep = (
+  session: RequesterSession,
+  address: SlotAddress,
+  cacheThis = true,
+): CallStep => ({
   step: 'sequence',
   arguments: {
     session: address.session,
@@ -79,7 +83,7 @@ const headerStep = (session: Session, address: SlotAddress, cacheThis = true): C
 });
 
 /** Whether a header would acknowledge new limits, which requires that no slot above the target is in use. */
-const isReportDue = (session: Session): boolean =>
+const isReportDue = (session: RequesterSession): boolean =>
   session.reportedGeneration !== session.resizeGeneration &&
   highestOut(session) <= session.targetHighest;
 

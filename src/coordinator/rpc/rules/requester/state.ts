@@ -9,8 +9,8 @@ import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import type {
   Call,
   CallStep,
-  OpenedCall,
-  OpenedReply,
+  UnsealedCall,
+  UnsealedReply,
   Principal,
   ReplyBody,
   StepResult,
@@ -57,8 +57,8 @@ export interface RequesterConfig {
   readonly principal: Principal;
   readonly credential: Call['credential'];
   /** Signs a call by filling in its `verifier` field. */
-  readonly sign: (call: OpenedCall) => OpenedCall;
-  readonly isAuthentic: (reply: OpenedReply) => boolean;
+  readonly sign: (call: UnsealedCall) => UnsealedCall;
+  readonly isAuthentic: (reply: UnsealedReply) => boolean;
   readonly asked: SessionLimits;
   readonly persistent: boolean;
   /**
@@ -147,7 +147,7 @@ export interface Slot {
   readonly out: Outstanding | null;
 }
 
-export interface Session {
+export interface RequesterSession {
   readonly id: string;
   readonly limits: SessionLimits;
   readonly persistent: boolean;
@@ -197,7 +197,7 @@ export interface RequesterState {
   readonly xid: number;
   readonly verifier: string;
   readonly client: Client | null;
-  readonly session: Session | null;
+  readonly session: RequesterSession | null;
   readonly opening: Opening | null;
   readonly openAt: number;
   readonly attempts: number;

@@ -13,7 +13,7 @@ import {
   sealCall,
   workDigestOf,
   type CallStep,
-  type OpenedReply,
+  type UnsealedReply,
 } from '../envelope.ts';
 import { NO_VERIFIER } from '../authentication.ts';
 import { successor } from '../sequence.ts';
@@ -25,7 +25,7 @@ import type {
   RequesterState,
   Sealed,
   PendingCall,
-  Session,
+  RequesterSession,
 } from './state.ts';
 
 export class Transition {
@@ -44,7 +44,7 @@ export class Transition {
    * The current session. Use this only where a session must exist, such as when handling an
    * outstanding request.
    */
-  get session(): Session {
+  get session(): RequesterSession {
     check(this.state.session !== null, 'the requester has a session');
     return this.state.session;
   }
@@ -137,7 +137,7 @@ export const sealSteps = (
 };
 
 /** The name of the RPC layer's refusal, or '' if it accepted the call. */
-export const rpcRefusal = (reply: OpenedReply): string => {
+export const rpcRefusal = (reply: UnsealedReply): string => {
   const { denied, accepted } = reply;
   if (denied !== null) {
     return denied.status === REJECT.AUTH_ERROR

@@ -1,6 +1,6 @@
 """Divides the processors of a host among its ranks.
 
-It follows jobs/site/processors.ts, because a single master starts without the runtime.
+It follows jobs/site/cpus.ts, because a single master starts without the runtime.
 """
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ import { constants, openSync } from 'node:fs';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-export class HeldFolder {
+export class HeldDirectory {
   #descriptor: number | null = null;
 
   hold(path: string): void {

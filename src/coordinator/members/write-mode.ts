@@ -8,26 +8,26 @@
  * in rules/write-mode.ts.
  */
 import {
-  carrierReport,
-  chooseCarrier,
+  writeModeReport,
+  chooseWriteMode,
   recordRead,
   NO_MEASUREMENT,
-  type CarrierRead,
+  type WriteModeRead,
   type CarrierOption,
-  type CarrierMeasurement,
-} from './rules/carrier.ts';
+  type WriteModeMeasurement,
+} from './rules/write-mode.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { Reach } from '../../base/ports/reach.ts';
-import type { Peers, CarrierMonitor } from './peers.ts';
+import type { Peers, WriteModeMonitor } from './peers.ts';
 
-export class CarrierControl implements CarrierMonitor {
+export class WriteModeControl implements WriteModeMonitor {
   private readonly clock: Pick<Clock, 'now'>;
   private readonly option: CarrierOption;
   private readonly readsQuickly: () => boolean;
   private isCompared: boolean;
-  private readonly measurements = new Map<string, CarrierMeasurement>();
+  private readonly measurements = new Map<string, WriteModeMeasurement>();
   private elsewhere: number | null = null;
   private peers: Peers | null = null;
 
@@ -47,7 +47,7 @@ export class CarrierControl implements CarrierMonitor {
     this.isCompared = parts.isCompared ?? true;
   }
 
-  recordRead(incarnation: string, read: CarrierRead): void {
+  recordRead(incarnation: string, read: WriteModeRead): void {
     this.measurements.set(
       incarnation,
       recordRead(this.measurements.get(incarnation) ?? NO_MEASUREMENT, read),
@@ -79,12 +79,12 @@ export class CarrierControl implements CarrierMonitor {
       peers === null
         ? [...this.measurements.values()]
         : readers.map(({ incarnation }) => this.measurements.get(incarnation) ?? NO_MEASUREMENT);
-    const sees = carrierReport(measurements, this.clock.now());
+    const sees = writeModeReport(measurements, this.clock.now());
     if (option !== 'auto') return { uses: option, sees };
     const reports = readers.map(({ frame }) => frame?.carrier.sees ?? 'unknown');
     if (!this.isCompared)
       return { uses: reports.includes('fresh-name') ? 'fresh-name' : 'in-place', sees };
-    const uses = chooseCarrier({ elsewhere, readsQuickly: this.readsQuickly(), reports });
+    const uses = chooseWriteMode({ elsewhere, readsQuickly: this.readsQuickly(), reports });
     return { uses, sees };
   }
 }

@@ -6,14 +6,14 @@ import {
   type StoredFailure,
 } from '../../../base/records/items/accepted-ends.ts';
 import type { AttemptResult } from '../../../base/records/items/item.ts';
-import { timeText } from '../../../base/strings/error-text.ts';
+import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { sizeText } from '../../../base/strings/words.ts';
 
 /**
  * The limits of a run. Where an option lists several increasing limits, the last is used. 0 means
  * no limit, and null means that the limit comes from each item's columns.
  */
-export interface LineLimits {
+export interface CommandLimits {
   readonly acceptExit: AcceptedEnds;
   readonly timeout: number | null;
   /** 0 unless the limit is enforced. */
@@ -21,12 +21,12 @@ export interface LineLimits {
 }
 
 /** The last attempt of a finished item. `failure` is present if the item has failed. */
-interface Ended {
+interface FinishedAttempt {
   readonly result: AttemptResult;
   readonly failure?: StoredFailure | undefined;
 }
 
-const TEXT_OF = { timeout: timeText, memory: sizeText };
+const TEXT_OF = { timeout: formatCompactDuration, memory: sizeText };
 const NOUN_OF = { timeout: 'limit', memory: 'memory limit' };
 
 const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
@@ -36,38 +36,42 @@ const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | u
  * The limit at which flockstep killed the attempt, if any. A kill by the kernel's OOM killer does
  * not count.
  */
-const limitReachedBy = ({ result, failure }: Ended): LimitName | null => {
+const limitReachedBy = ({ result, failure }: FinishedAttempt): LimitName | null => {
   if (result.timedOut === true) return 'timeout';
   const isOwn = failure === undefined || failure === 'memory';
   return result.cause === 'memory' && isOwn ? 'memory' : null;
 };
 
-const misfitAtLimit = (
-  { result, failure }: Ended,
+const mismatchAtLimit = (
+  { result, failure }: FinishedAttempt,
   name: LimitName,
-  today: LineLimits,
+  current: CommandLimits,
 ): string | null => {
   const isDone = failure === undefined;
   // Formats 1 to 4 did not record the limit, so use the command's duration as an upper bound.
   const before = limitOf(result, name) ?? result.durationMs;
-  const now = today[name] ?? before;
+  const now = current[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
     return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
   // Even if `--accept-exit` includes the limit, the item may have failed because of its `--makes`
   // paths.
-  if (accepts(today.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;
+  if (accepts(current.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;
   return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
 
-const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number): string | null => {
+const mismatchOfDone = (
+  result: AttemptResult,
+  current: CommandLimits,
+  sinceMs: number,
+): string | null => {
   const { exitStatus, durationMs, usage, startedAt = 0 } = result;
-  if (exitStatus !== null && !accepts(today.acceptExit, exitStatus))
+  if (exitStatus !== null && !accepts(current.acceptExit, exitStatus))
     return `--accept-exit no longer includes its exit status ${exitStatus}`;
-  const { timeout, memory } = today;
+  const { timeout, memory } = current;
   // Report only limits that changed after the attempt. A successful command may slightly overrun
   // its own timeout, or exceed its memory limit between two samples.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
-    return `it exceeded the time limit of ${timeText(timeout)}`;
+    return `it exceeded the time limit of ${formatCompactDuration(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)
     return `it exceeded the memory limit of ${sizeText(memory)}`;
   return null;
@@ -77,13 +81,17 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
  * Returns why the attempt would have ended differently under the current limits, or null. `sinceMs`
  * is when those limits took effect.
  */
-export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): string | null => {
+export const findLimitMismatch = (
+  ended: FinishedAttempt,
+  current: CommandLimits,
+  sinceMs: number,
+): string | null => {
   const { result, failure } = ended;
   const name = limitReachedBy(ended);
-  if (name !== null) return misfitAtLimit(ended, name, today);
-  if (failure === undefined) return misfitOfDone(result, today, sinceMs);
+  if (name !== null) return mismatchAtLimit(ended, name, current);
+  if (failure === undefined) return mismatchOfDone(result, current, sinceMs);
   const { exitStatus } = result;
-  const isAccepted = exitStatus !== null && accepts(today.acceptExit, exitStatus);
+  const isAccepted = exitStatus !== null && accepts(current.acceptExit, exitStatus);
   return isAccepted && failure === 'exit'
     ? `--accept-exit now includes its exit status ${exitStatus}`
     : null;

@@ -31,7 +31,7 @@ const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = consta
 const OWN_NAME = /^[0-9a-f]{64}\.(code|runs|\d+\.partial)$/;
 const CHECKSUM_BYTES = 4;
 /** The cache's size limit, which is enough for all bundles of several installations. */
-const FOLDER_BYTES_MAX = 64 * 2 ** 20;
+const CACHE_BYTES_MAX = 64 * 2 ** 20;
 const UNUSED_MS_MAX = 14 * 24 * 3600 * 1000;
 
 const isPrivate = ({ uid, mode }: Stats): boolean =>
@@ -68,20 +68,20 @@ const checksumOf = (key: string, code: Buffer): Buffer => {
  * Creates this user's cache directory in `parent` if necessary, and returns its path. Returns null
  * if another user could change its content.
  */
-export const openFolder = (parent: string): string | null => {
+export const openCacheDirectory = (parent: string): string | null => {
   if (!protectsEntries(statSync(parent))) return null;
   // The name is hidden because a batch job may work in its TMPDIR, where neither `--input .` nor
   // `*` should select the cache.
-  const folder = join(parent, `.flockstep-code-${process.geteuid?.()}`);
-  unlessFailing(() => mkdirSync(folder, 0o700));
-  const found = lstatSync(folder);
-  return found.isDirectory() && isPrivate(found) ? folder : null;
+  const directory = join(parent, `.flockstep-code-${process.geteuid?.()}`);
+  unlessFailing(() => mkdirSync(directory, 0o700));
+  const found = lstatSync(directory);
+  return found.isDirectory() && isPrivate(found) ? directory : null;
 };
 
 /** Returns null if the file is missing, unreadable or damaged. */
-export const readCode = (folder: string, key: string): Buffer | null => {
+export const readCode = (directory: string, key: string): Buffer | null => {
   const bytes = unlessFailing(() =>
-    withPrivateFile(join(folder, `${key}.code`), O_RDONLY, (file) => readFileSync(file)),
+    withPrivateFile(join(directory, `${key}.code`), O_RDONLY, (file) => readFileSync(file)),
   );
   if (bytes === null) return null;
   const code = bytes.subarray(0, -CHECKSUM_BYTES);
@@ -92,39 +92,39 @@ export const readCode = (folder: string, key: string): Buffer | null => {
  * Writes a cache file atomically. No sync is needed, because the checksum detects a file that a
  * crash left incomplete.
  */
-export const writeCode = (folder: string, key: string, code: Buffer): void => {
-  const partial = join(folder, `${key}.${process.pid}.partial`);
+export const writeCode = (directory: string, key: string, code: Buffer): void => {
+  const partial = join(directory, `${key}.${process.pid}.partial`);
   try {
     writeFileSync(partial, Buffer.concat([code, checksumOf(key, code)]), {
       flag: 'wx',
       mode: 0o600,
     });
-    renameSync(partial, join(folder, `${key}.code`));
+    renameSync(partial, join(directory, `${key}.code`));
   } finally {
     unlessFailing(() => unlinkSync(partial));
   }
 };
 
 /** Increments the run counter and returns its new value, or null on failure. */
-export const countRun = (folder: string, key: string): number | null =>
+export const countRun = (directory: string, key: string): number | null =>
   unlessFailing(() =>
-    withPrivateFile(join(folder, `${key}.runs`), O_WRONLY | O_APPEND | O_CREAT, (file) => {
+    withPrivateFile(join(directory, `${key}.runs`), O_WRONLY | O_APPEND | O_CREAT, (file) => {
       appendFileSync(file, '.');
       return fstatSync(file).size;
     }),
   );
 
 /** Whether there is ample free space. The cache must not use up space that a job may need. */
-export const hasRoom = (folder: string): boolean => {
-  const { bavail, bsize } = statfsSync(folder);
-  return bavail * bsize >= FOLDER_BYTES_MAX;
+export const hasSpaceForCache = (directory: string): boolean => {
+  const { bavail, bsize } = statfsSync(directory);
+  return bavail * bsize >= CACHE_BYTES_MAX;
 };
 
 /** Evicts the least recently used files, to enforce the age and size limits. */
-export const removeOldFiles = (folder: string): void => {
+export const removeOldFiles = (directory: string): void => {
   const find = (name: string): Stats | undefined =>
-    lstatSync(join(folder, name), { throwIfNoEntry: false });
-  const files = readdirSync(folder).flatMap((name) => {
+    lstatSync(join(directory, name), { throwIfNoEntry: false });
+  const files = readdirSync(directory).flatMap((name) => {
     const found = OWN_NAME.test(name) ? find(name) : undefined;
     if (found === undefined) return [];
     const runs = find(name.replace(/code$/, 'runs')) ?? found;
@@ -133,7 +133,7 @@ export const removeOldFiles = (folder: string): void => {
   let bytes = 0;
   for (const { name, size, usedAtMs } of files.toSorted((a, b) => b.usedAtMs - a.usedAtMs)) {
     bytes += size;
-    if (bytes > FOLDER_BYTES_MAX || Date.now() - usedAtMs > UNUSED_MS_MAX)
-      unlessFailing(() => unlinkSync(join(folder, name)));
+    if (bytes > CACHE_BYTES_MAX || Date.now() - usedAtMs > UNUSED_MS_MAX)
+      unlessFailing(() => unlinkSync(join(directory, name)));
   }
 };

@@ -5,9 +5,9 @@
  */
 import { hostname } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
-import { boundProcessors } from './binding.ts';
+import { boundCpus } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
-import { processorQuota, type ReadFile } from '../../host/process/control-group.ts';
+import { cgroupCpuQuota, type ReadFile } from '../../host/process/control-group.ts';
 import { outsideRank } from '../../host/process/rank-variables.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, tasksOnNode, type Launched } from './launcher.ts';
@@ -17,7 +17,7 @@ interface Node {
   readonly read: ReadFile;
 }
 
-const count = (value: string | undefined): number | null =>
+const parseCount = (value: string | undefined): number | null =>
   value !== undefined && /^[1-9][0-9]{0,5}$/.test(value) ? Number(value) : null;
 
 /**
@@ -34,7 +34,7 @@ const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
 };
 
 /** The number of masters that share this host's memory and devices, including this one. */
-export const tasksHere = (environment: Environment, launched: Launched): number => {
+export const localTaskCount = (environment: Environment, launched: Launched): number => {
   const localSize = launched.kind === 'task' ? launched.placement.localSize : null;
   return localSize ?? (isTaskOfStep(environment, launched) ? tasksOnNode(environment) : 1);
 };
@@ -43,10 +43,10 @@ export const tasksHere = (environment: Environment, launched: Launched): number 
  * Each task of a Slurm job step gets its own share of the CPUs. A batch script, or a task started
  * by mpirun, gets all CPUs allocated on the node.
  */
-const ofSlurm = (environment: Environment, launched: Launched): number | null => {
-  const onNode = count(environment['SLURM_CPUS_ON_NODE']);
+const slurmCpus = (environment: Environment, launched: Launched): number | null => {
+  const onNode = parseCount(environment['SLURM_CPUS_ON_NODE']);
   if (!isTaskOfStep(environment, launched)) return onNode;
-  const perTask = count(environment['SLURM_CPUS_PER_TASK']);
+  const perTask = parseCount(environment['SLURM_CPUS_PER_TASK']);
   return perTask ?? (onNode && Math.max(1, Math.floor(onNode / tasksOnNode(environment))));
 };
 
@@ -57,10 +57,10 @@ const ofSlurm = (environment: Environment, launched: Launched): number | null =>
 const slotsOn = (host: string, rows: readonly (readonly string[])[]): number | null => {
   const short = (name: string): string | undefined => name.toLowerCase().split('.')[0];
   const own = rows.filter(([name = '']) => short(name) === short(host));
-  return own.reduce((sum, [, slots = '1']) => sum + (count(slots) ?? 0), 0) || null;
+  return own.reduce((sum, [, slots = '1']) => sum + (parseCount(slots) ?? 0), 0) || null;
 };
 
-const rowsOf = (path: string | undefined, read: ReadFile): string[][] =>
+const readRows = (path: string | undefined, read: ReadFile): string[][] =>
   path === undefined
     ? []
     : read(path)
@@ -72,14 +72,14 @@ const rowsOf = (path: string | undefined, read: ReadFile): string[][] =>
  * file lists a host once per process (mpiprocs); see pbs_resources(7B). Torque does not set NCPUS,
  * and lists a host once per CPU.
  */
-const ofPbs = (
+const pbsCpus = (
   environment: Environment,
   launched: Launched,
   { host, read }: Node,
 ): number | null => {
-  const threads = count(environment['NCPUS']);
-  const processes = slotsOn(host, rowsOf(environment['PBS_NODEFILE'], read));
-  if (threads === null) return processes ?? count(environment['PBS_NUM_PPN']);
+  const threads = parseCount(environment['NCPUS']);
+  const processes = slotsOn(host, readRows(environment['PBS_NODEFILE'], read));
+  if (threads === null) return processes ?? parseCount(environment['PBS_NUM_PPN']);
   // Return the total for the host, because its masters divide that number among themselves.
   if (launched.kind === 'task') return threads * (launched.placement.localSize ?? 1);
   // The job script is task 1. pbsdsh starts a further task for each process.
@@ -88,7 +88,7 @@ const ofPbs = (
 };
 
 /** LSB_MCPU_HOSTS is "alpha 4 beta 8": the slots on each host. */
-const ofLsf = (environment: Environment, host: string): number | null => {
+const lsfCpus = (environment: Environment, host: string): number | null => {
   const pairs = (environment['LSB_MCPU_HOSTS'] ?? '').matchAll(/(\S+)\s+(\S+)/g);
   return slotsOn(
     host,
@@ -114,24 +114,24 @@ export const withTasksOfBlaunch = (
   if (launched.kind !== 'task' || launched.placement.launcher !== 'LSF') return launched;
   const { placement } = launched;
   if (join || (size ?? placement.size) !== placement.size) return launched;
-  return { ...launched, placement: { ...placement, localSize: ofLsf(environment, host) } };
+  return { ...launched, placement: { ...placement, localSize: lsfCpus(environment, host) } };
 };
 
 /**
  * NSLOTS counts the slots on all NHOSTS hosts (qsub(1)). Each line of PE_HOSTFILE begins with a
  * host and its slots in one queue (sge_pe(5)).
  */
-const ofGridEngine = (environment: Environment, { host, read }: Node): number | null => {
-  const slots = count(environment['NSLOTS']);
-  const share = slots && Math.max(1, Math.floor(slots / (count(environment['NHOSTS']) ?? 1)));
-  return slotsOn(host, rowsOf(environment['PE_HOSTFILE'], read)) ?? share;
+const gridEngineCpus = (environment: Environment, { host, read }: Node): number | null => {
+  const slots = parseCount(environment['NSLOTS']);
+  const share = slots && Math.max(1, Math.floor(slots / (parseCount(environment['NHOSTS']) ?? 1)));
+  return slotsOn(host, readRows(environment['PE_HOSTFILE'], read)) ?? share;
 };
 
 /**
  * The number of CPUs that the batch system has allocated on this host, or null if the environment
  * does not specify it.
  */
-export const processorsGiven = (
+export const allocatedCpus = (
   environment: Environment,
   launched: Launched,
   host: string,
@@ -140,14 +140,14 @@ export const processorsGiven = (
   // HTCondor comes first, because its slots may lie within a job of another batch system.
   const ofSlot = condorSlot(environment, 'Cpus', read);
   if (ofSlot !== null) return ofSlot;
-  if (environment['SLURM_JOB_ID'] !== undefined) return ofSlurm(environment, launched);
-  if (environment['PBS_JOBID'] !== undefined) return ofPbs(environment, launched, { host, read });
-  if (environment['LSB_JOBID'] !== undefined) return ofLsf(environment, host);
+  if (environment['SLURM_JOB_ID'] !== undefined) return slurmCpus(environment, launched);
+  if (environment['PBS_JOBID'] !== undefined) return pbsCpus(environment, launched, { host, read });
+  if (environment['LSB_JOBID'] !== undefined) return lsfCpus(environment, host);
   const isGridEngine = environment['JOB_ID'] !== undefined && 'SGE_TASK_ID' in environment;
-  return isGridEngine ? ofGridEngine(environment, { host, read }) : null;
+  return isGridEngine ? gridEngineCpus(environment, { host, read }) : null;
 };
 
-export const processorsHere = (environment: Environment, launched: Launched): number => {
-  const given = processorsGiven(environment, launched, hostname());
-  return Math.min(boundProcessors(launched), processorQuota(), given ?? Infinity);
+export const availableCpus = (environment: Environment, launched: Launched): number => {
+  const given = allocatedCpus(environment, launched, hostname());
+  return Math.min(boundCpus(launched), cgroupCpuQuota(), given ?? Infinity);
 };

@@ -12,14 +12,14 @@
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../../runner/ledger/selection/selector.ts';
 import {
-  KEPT_KEYS_MAX,
-  keptSetOf,
-  keysIn,
-  listedSets,
-  type KeptSet,
-} from '../../runner/steering/rules/kept.ts';
+  REUSED_KEYS_MAX,
+  encodeReusedSet,
+  countListedKeys,
+  splitIntoExplicitSets,
+  type ReusedSet,
+} from '../../runner/steering/rules/reused-set.ts';
 
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 const SHORT_KEYS_MAX = 1_000;
 const WAIT_MS = { least: 30_000, perCall: 1 };
 /**
@@ -28,7 +28,7 @@ const WAIT_MS = { least: 30_000, perCall: 1 };
  */
 const LISTED_KEYS_MAX = 16;
 
-export class KeptCalls {
+export class ReusedCalls {
   private readonly states: () => readonly ShardState[];
   private readonly onDue: () => void;
   /** Every item that this script has added, or will add, to the selection. */
@@ -64,33 +64,33 @@ export class KeptCalls {
   }
 
   /** Returns the current batch and starts a new one. */
-  take(): KeptSet[] {
+  take(): ReusedSet[] {
     const set = this.describe();
     const keys = [...this.keys];
     this.keys = new Set();
     clearInterval(this.timer);
     this.timer = undefined;
-    return keysIn(set) <= KEPT_KEYS_MAX ? [set] : listedSets(keys);
+    return countListedKeys(set) <= REUSED_KEYS_MAX ? [set] : splitIntoExplicitSets(keys);
   }
 
-  private describe(): KeptSet {
+  private describe(): ReusedSet {
     const { keys, named } = this;
     if (keys.size <= LISTED_KEYS_MAX) return { keys: [...keys] };
-    return keptSetOf(this.states(), keys, named);
+    return encodeReusedSet(this.states(), keys, named);
   }
 
   private watch(): NodeJS.Timeout {
-    let [waitedMs, quietLooks, count] = [0, 0, 0];
+    let [waitedMs, quietChecks, count] = [0, 0, 0];
     return setInterval(() => {
       const { size } = this.keys;
-      waitedMs += LOOK_MS;
-      quietLooks = size === count ? quietLooks + 1 : 0;
+      waitedMs += CHECK_INTERVAL_MS;
+      quietChecks = size === count ? quietChecks + 1 : 0;
       count = size;
       const isOverdue = waitedMs >= WAIT_MS.least + size * WAIT_MS.perCall;
       // Require two checks without new calls, because after a long event loop stall, the first may
       // run before pending calls have been read.
-      if (isOverdue || (quietLooks === 2 && keysIn(this.describe()) <= SHORT_KEYS_MAX))
+      if (isOverdue || (quietChecks === 2 && countListedKeys(this.describe()) <= SHORT_KEYS_MAX))
         this.onDue();
-    }, LOOK_MS).unref();
+    }, CHECK_INTERVAL_MS).unref();
   }
 }

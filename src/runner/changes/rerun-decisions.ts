@@ -10,26 +10,26 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathsNow } from '../../base/ports/inputs.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
-import { pathsOf } from '../../base/records/legacy/named-files.ts';
+import { comparedPathsOf } from '../../base/records/legacy/named-files.ts';
 import { upgradeRevisions } from '../../base/records/legacy/revisions.ts';
 import {
-  UNKNOWN_VERSION,
+  CHANGED_PROGRAM_DIGEST,
   type AttemptResult,
   type ComparedPath,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
-import type { RerunVerdict, Doubts } from '../ledger/rules/rerun-verdict.ts';
+import type { RerunDecision, Doubts } from '../ledger/rules/rerun-decision.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
-import { listNames } from '../../base/async/record-reader.ts';
+import { listWithRetry } from '../../base/async/record-reader.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
@@ -49,19 +49,19 @@ export interface Comparison extends PathsNow {
   readonly until?: readonly number[];
   /** Called for each attempt that is read. */
   readonly onAttempt?:
-    ((found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
+    ((found: FoundCompletion, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
 }
 
 /**
  * The `doubts` marker means that some path changed while a command ran, or was too large to
  * compare.
  */
-export type Mark = 'dependencies' | 'doubts';
+export type DependencyMarker = 'dependencies' | 'doubts';
 /**
  * The `patterns` marker means that some directory's record uses patterns to exclude the output of
  * all items.
  */
-export type Need = Mark | 'patterns';
+export type RequiredMarker = DependencyMarker | 'patterns';
 
 /** How many results are compared concurrently. */
 const BATCH = 32;
@@ -72,7 +72,7 @@ export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
 export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,
-  kind: Need,
+  kind: RequiredMarker,
 ): Promise<void> =>
   withRetry(directory, async () => {
     if (kind === 'patterns') return directory.makeDirectory(capabilityMark('output-patterns'));
@@ -83,27 +83,27 @@ export const markDependencies = async (
 export const isMarked = async (
   { directory }: Ports,
   epoch: string,
-  kind: Mark = 'dependencies',
+  kind: DependencyMarker = 'dependencies',
 ): Promise<boolean> => {
-  const folder = layout.revisions(epoch);
-  const names = await listNames(directory, folder);
-  return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
+  const revisionsDirectory = layout.revisions(epoch);
+  const names = await listWithRetry(directory, revisionsDirectory);
+  return names.some((name) => `${revisionsDirectory}/${name}` === layout[`${kind}Mark`](epoch));
 };
 
 /** `visit` may be called twice for the same completion record. */
-export const visitEndings = async (
+export const visitCompletions = async (
   ports: Ports,
   states: readonly ShardState[],
   until: readonly number[],
-  visit: (found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void> | void,
+  visit: (found: FoundCompletion, paths: readonly ComparedPath[]) => Promise<void> | void,
 ): Promise<void> => {
-  const visitWithPaths = (found: FoundEnding): Promise<void> | void => {
+  const visitWithPaths = (found: FoundCompletion): Promise<void> | void => {
     const { ending, state } = found;
     const hasFailed =
       state?.phase === 'failed' && state.cancelled !== true && ending.result.exitStatus !== null;
-    return visit(found, pathsOf(ending.result, hasFailed));
+    return visit(found, comparedPathsOf(ending.result, hasFailed));
   };
-  await visitEnded(ports, states, visitWithPaths, ({ shard }) => ({
+  await visitFinishedItems(ports, states, visitWithPaths, ({ shard }) => ({
     until: until[shard] ?? 0,
     checks: 'digest',
     onDamage: ({ message }) => ports.log.warn({}, message),
@@ -112,7 +112,7 @@ export const visitEndings = async (
 
 /** The absolute paths that `--makes` exempts from the comparison of an attempt. */
 const exemptIn = (
-  { ending: { item, result } }: FoundEnding,
+  { ending: { item, result } }: FoundCompletion,
   recorded: readonly ComparedPath[],
   declaredBy: ReturnType<typeof declaredByAttempts>,
   { absolute }: PathsNow,
@@ -160,10 +160,10 @@ const withLastSetup = async (
   if (!hasSetup(ofRevision)) return ofRevision;
   const periods = new Map<string, { programs: Program[]; from: number; to: number }>();
   for (const shard of states)
-    await visitEndings(ports, [shard], until, ({ ending: { result }, state }) => {
+    await visitCompletions(ports, [shard], until, ({ ending: { result }, state }) => {
       if (state?.phase !== 'done' || !isSelected(state, shard.selection ?? 0)) return;
       const programs = (result.programs ?? []).filter(isFromSetup);
-      if (programs.some(({ sha256 }) => sha256 === UNKNOWN_VERSION)) return;
+      if (programs.some(({ sha256 }) => sha256 === CHANGED_PROGRAM_DIGEST)) return;
       const key = JSON.stringify(programs);
       const start = result.startedAt ?? 0;
       const end = start + result.durationMs;
@@ -183,7 +183,7 @@ class OtherCommands {
   private readonly rule: PathRule;
   private readonly now: PathsNow;
   private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
-  private readonly differing = new Map<string, RerunVerdict>();
+  private readonly differing = new Map<string, RerunDecision>();
 
   constructor(rule: PathRule, now: PathsNow, declaredBy: ReturnType<typeof declaredByAttempts>) {
     this.rule = rule;
@@ -191,7 +191,7 @@ class OtherCommands {
     this.declaredBy = declaredBy;
   }
 
-  async note(found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> {
+  async note(found: FoundCompletion, recorded: readonly ComparedPath[]): Promise<void> {
     this.rule.noteWrites(recorded, null);
     if (found.state?.round === undefined) return;
     const { now } = this;
@@ -206,7 +206,7 @@ class OtherCommands {
     if (edited.length > 0) this.differing.set(item, { token, edited });
   }
 
-  *verdicts(): Generator<[string, RerunVerdict]> {
+  *verdicts(): Generator<[string, RerunDecision]> {
     for (const [item, { token, edited: names }] of this.differing) {
       const edited = names
         .filter((name) => !this.rule.isCreated(name))
@@ -219,10 +219,10 @@ class OtherCommands {
 export interface ComparedResults {
   readonly paths: JobPaths;
   /** Contains only the items whose state cannot be derived from their revision alone. */
-  readonly verdicts: Map<string, RerunVerdict>;
+  readonly verdicts: Map<string, RerunDecision>;
 }
 
-const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts): boolean =>
+const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunDecision & Doubts): boolean =>
   [edited, doubted, unlisted, gone].flat().length > 0;
 
 /**
@@ -232,22 +232,22 @@ const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts
 const covers = (recorded: readonly Program[], present: readonly Program[]): boolean =>
   present.every(({ name }) => recorded.some((each) => each.name === name));
 
-const visitConcurrently: typeof visitEndings = async (ports, states, until, visit) => {
+const visitConcurrently: typeof visitCompletions = async (ports, states, until, visit) => {
   const batch: Parameters<typeof visit>[] = [];
   const flush = (): Promise<void> =>
     forEachConcurrently(batch.splice(0), BATCH, (given) => visit(...given));
-  await visitEndings(ports, states, until, async (...given) => {
+  await visitCompletions(ports, states, until, async (...given) => {
     if (batch.push(given) === BATCH) await flush();
   });
   await flush();
 };
 
-export const readVerdicts = async (
+export const readRerunDecisions = async (
   ports: Ports,
   states: readonly ShardState[],
   { until = states.map(({ number }) => number), ...now }: Comparison,
 ): Promise<ComparedResults> => {
-  const verdicts = new Map<string, RerunVerdict>();
+  const verdicts = new Map<string, RerunDecision>();
   let isUnfinished: boolean | undefined;
   const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
   const compared: ComparedResults = { verdicts, paths: new JobPaths(rule) };
@@ -265,11 +265,14 @@ export const readVerdicts = async (
   const declaredBy = declaredByAttempts(now.revisions);
   const others = new OtherCommands(rule, now, declaredBy);
   const open = new Map<string, ComparedAttempt>();
-  const revisionOf = ({ state }: FoundEnding): typeof last | null => {
+  const revisionOf = ({ state }: FoundCompletion): typeof last | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
     return revision?.sha256 === last.sha256 ? revision : null;
   };
-  const compare = async (found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> => {
+  const compare = async (
+    found: FoundCompletion,
+    recorded: readonly ComparedPath[],
+  ): Promise<void> => {
     const { item, token, result } = found.ending;
     const revision = revisionOf(found);
     await now.onAttempt?.(found, recorded);
@@ -299,14 +302,14 @@ export const readVerdicts = async (
   };
   await visitConcurrently(ports, states, until, compare);
   if (open.size > 0 && rule.needsReads)
-    await visitEndings(ports, states, until, (found, paths) => {
+    await visitCompletions(ports, states, until, (found, paths) => {
       if (revisionOf(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
   for (const [item, attempt] of open) {
-    const verdict = compared.paths.verdictOn(attempt);
-    if (listsAnyPath(verdict)) verdicts.set(item, verdict);
+    const decision = compared.paths.evaluateAttempt(attempt);
+    if (listsAnyPath(decision)) verdicts.set(item, decision);
   }
-  for (const verdict of others.verdicts()) verdicts.set(...verdict);
+  for (const decision of others.verdicts()) verdicts.set(...decision);
   return compared;
 };

@@ -7,7 +7,7 @@
  * advance a slot. No decision depends on a transaction id (xid), a time, a name, or on which of two
  * sequence ids is greater.
  */
-import { STATUS, type Status } from '../status.ts';
+import { STATUS, type RpcStatus } from '../status.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 
 /** The callee's entry for one slot. */
@@ -88,12 +88,12 @@ export type SlotDecision =
    * reply.
    */
   | { readonly kind: 'retired'; readonly next: SlotRecord }
-  | { readonly kind: 'refused'; readonly status: Status };
+  | { readonly kind: 'refused'; readonly status: RpcStatus };
 
-const refused = (status: Status): SlotDecision => ({ kind: 'refused', status });
+const refused = (status: RpcStatus): SlotDecision => ({ kind: 'refused', status });
 
 /** Evaluates a request that repeats the slot's last sequence id. */
-const judgeRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
+const evaluateRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
   // An unused slot has no request to retry, so its initial sequence id counts as misordered.
   if (record.workDigest === '') return refused(STATUS.SEQ_MISORDERED);
   if (record.workDigest !== request.workDigest) return refused(STATUS.SEQ_FALSE_RETRY);
@@ -118,7 +118,7 @@ const judgeRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
  *
  * `record` is null for a slot that was never granted.
  */
-export const judge = (
+export const evaluateSlotRequest = (
   record: SlotRecord | null,
   limits: SlotLimits,
   request: SlotRequest,
@@ -126,7 +126,7 @@ export const judge = (
   if (request.operations > limits.operationsMax) return refused(STATUS.TOO_MANY_OPS);
   if (request.bytes > limits.requestBytesMax) return refused(STATUS.REQ_TOO_BIG);
   if (record === null || request.slot >= limits.slots) return refused(STATUS.BADSLOT);
-  if (request.sequence === record.sequence) return judgeRetry(record, request);
+  if (request.sequence === record.sequence) return evaluateRetry(record, request);
   if (request.sequence !== successor(record.sequence)) return refused(STATUS.SEQ_MISORDERED);
   // A correct caller does not reuse a slot before it has the reply.
   if (record.state === 'running') return refused(STATUS.SEQ_MISORDERED);

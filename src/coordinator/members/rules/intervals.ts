@@ -5,7 +5,7 @@
  */
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
 
-export interface Pace {
+export interface MemberIntervals {
   /** Interval between writes of an unchanged register. */
   readonly beatMs: number;
   /** Longest interval between polls of root's register. */
@@ -26,7 +26,7 @@ const WAIT_SHARE = 1 / 8;
 export const BUSY_POLL_MS = 1_000;
 
 /** `isReadLocal` is true if rereading a register needs no round trip to a server. */
-export const paceFor = (memberTtlMs: number, isReadLocal: boolean): Pace => {
+export const memberIntervalsFor = (memberTtlMs: number, isReadLocal: boolean): MemberIntervals => {
   if (isReadLocal) return { beatMs: HEARTBEAT_MS, pollMs: HEARTBEAT_MS };
   const beatMs = Math.max(HEARTBEAT_MS, Math.min(BEAT_MS_MAX, memberTtlMs * BEAT_SHARE));
   return { beatMs, pollMs: Math.max(HEARTBEAT_MS, beatMs * POLL_SHARE) };
@@ -43,7 +43,7 @@ export const pollMsForViewSize = (masters: number, rank: number | null): number 
 };
 
 /** The heartbeat and liveness poll interval while a large view opens; 0 in a small one. */
-export const largeViewBeatMs = (masters: number, { pollMs }: Pace): number =>
+export const largeViewBeatMs = (masters: number, { pollMs }: MemberIntervals): number =>
   Math.min(pollMs, 8 * pollMsForViewSize(masters, null));
 
 /** The poll interval after waiting for `waitedMs`. */

@@ -7,7 +7,11 @@ import { basename, join } from 'node:path';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import { refuseUsage, asStoreError } from '../../base/errors/errors.ts';
-import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import {
+  ARGUMENTS_PARAMETER,
+  FUNCTION_PARAMETER,
+  PYTHON_DIRECTORY,
+} from '../../base/records/items/python-call.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import { JOB_FLAGS, type FlagName, type FlagValues } from '../../library/options/flags.ts';
 import { readSpec, type Parsed } from '../../library/options/parse.ts';
@@ -32,7 +36,7 @@ const DEFAULTS: JobFlags = {
 /**
  * Flags that an executor rejects, because it controls the inputs, the command and the job itself.
  */
-export const UNFIT: readonly FlagName[] = [
+export const UNSUPPORTED_FLAGS: readonly FlagName[] = [
   'input',
   'each-line',
   'table',
@@ -58,7 +62,7 @@ export const UNFIT: readonly FlagName[] = [
 /**
  * Host-specific flags. They are omitted from join.sh, so that each joining host can choose its own.
  */
-const OF_HOST: readonly FlagName[] = [
+const HOST_FLAGS: readonly FlagName[] = [
   'workers',
   'quiet',
   'progress',
@@ -73,7 +77,7 @@ const nameOf = (option: string): string => /^--([^=]*)/.exec(option)?.[1] ?? '';
 const isFlagOf = (command: string, flag: string): boolean =>
   COMMANDS.some(({ name, flags }) => name === command && flags.some((each) => each === flag));
 
-export class JobLine {
+export class ExecutorConfiguration {
   readonly hasNodes: boolean;
   /** The flag values that the program supplied, without the executor's overrides. */
   readonly values: FlagValues;
@@ -90,7 +94,8 @@ export class JobLine {
     this.hasNodes = names.includes('nodes');
     for (const name of names) {
       const keyword = `${name.replaceAll('-', '_')}=`;
-      if (UNFIT.some((each) => each === name)) refuseUsage(`an executor does not take ${keyword}`);
+      if (UNSUPPORTED_FLAGS.some((each) => each === name))
+        refuseUsage(`an executor does not take ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
         refuseUsage(`${keyword} is for batch jobs: pass nodes= too`);
     }
@@ -99,7 +104,12 @@ export class JobLine {
     this.spec = {
       // The executor decides for each call whether it runs again.
       flags: { ...DEFAULTS, ...given.flags, rerun: undefined, 'retry-failed': undefined },
-      operands: [...given.operands, RESIDENT_MARK, `{${FUNCTION}}`, `{${ARGUMENTS}}`],
+      operands: [
+        ...given.operands,
+        RESIDENT_MARK,
+        `{${FUNCTION_PARAMETER}}`,
+        `{${ARGUMENTS_PARAMETER}}`,
+      ],
     };
     this.values = readSpec(this.commandName, given, exactEnvironment()).values;
     this.output = this.values.output ?? '';
@@ -110,16 +120,16 @@ export class JobLine {
    * --each-line list is an empty file, and only its name matters. A new name sets aside the calls
    * of earlier runs. Reusing the name of `continuedList` leaves them selected.
    */
-  async ofRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
+  async prepareRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);
-    const list = join(this.output, PYTHON_FOLDER, name);
+    const list = join(this.output, PYTHON_DIRECTORY, name);
     await writeJobFile(list, '');
     const spec = { ...this.spec, flags: { ...this.spec.flags, ...more, 'each-line': list } };
     return { ...readSpec(this.commandName, spec, exactEnvironment()), list };
   }
 
   writeJoinScript(): Promise<void> {
-    const shared = JOB_FLAGS.filter((name) => !OF_HOST.includes(name));
+    const shared = JOB_FLAGS.filter((name) => !HOST_FLAGS.includes(name));
     const flags = { join: true, ...pickFlags(this.spec.flags, shared) };
     const master = shellWords([...selfWords(), 'master', ...flagArguments(flags)]);
     const lines = [

@@ -24,9 +24,9 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ExposedFile } from '../../base/ports/results.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import {
-  contentsOf,
+  keptInputDigests,
   ENTRY_INPUTS_MAX,
-  folderOf,
+  keptInputDirectory,
   reportKeyOf,
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
@@ -35,7 +35,12 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { Adoption, type AdoptionContext } from './adoption.ts';
 import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';
 import type { CoverageMap } from './rules/coverage-map.ts';
-import { Discards, judge, type Candidate, type Policy } from './rules/judge.ts';
+import {
+  Discards,
+  evaluateCandidates,
+  type CorpusCandidate,
+  type Policy,
+} from './rules/evaluate.ts';
 
 /**
  * The reserve is the number of pending items below which children that merely combine known
@@ -43,7 +48,7 @@ import { Discards, judge, type Candidate, type Policy } from './rules/judge.ts';
  */
 const RESERVE_MIN = 64;
 
-export interface KeeperContext extends AdoptionContext {
+export interface CorpusWriterContext extends AdoptionContext {
   readonly explore: ExploreOptions;
   readonly epoch: string;
   readonly incarnation: string;
@@ -55,7 +60,7 @@ export interface KeeperContext extends AdoptionContext {
   readonly onEntry?: OnEntry;
 }
 
-export type LocalCandidate = Candidate & { readonly path: string };
+export type LocalCandidate = CorpusCandidate & { readonly path: string };
 
 type Marks = Pick<NewEntry, 'end' | 'remeasured' | 'build'>;
 
@@ -71,12 +76,12 @@ const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => 
   return paths;
 };
 
-export class Keeper {
+export class CorpusWriter {
   /** The discarded files that no log entry has counted yet. */
   readonly discards = new Discards();
   writtenAtMs: number;
   readonly adoption: Adoption;
-  readonly #context: KeeperContext;
+  readonly #context: CorpusWriterContext;
   readonly #log: CoverageLog;
   /** The digest of this run's coverage build. */
   readonly #program: string;
@@ -93,7 +98,7 @@ export class Keeper {
    */
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(context: KeeperContext) {
+  constructor(context: CorpusWriterContext) {
     this.#context = context;
     this.adoption = new Adoption(context);
     this.#log = new CoverageLog(context, context.epoch);
@@ -119,7 +124,7 @@ export class Keeper {
    */
   async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
     const choose = (): LocalCandidate[] => {
-      const { inputs } = judge(this.map, candidates, this.#policy()).entry;
+      const { inputs } = evaluateCandidates(this.map, candidates, this.#policy()).entry;
       const kept = new Set(inputs.flatMap(({ content, finding }) => (finding ? [] : content)));
       return candidates.filter(({ content, source, finding }) =>
         source === 'again' ? !finding && !this.map.bugOf(content) : kept.has(content),
@@ -138,7 +143,7 @@ export class Keeper {
    * Performs all five steps. When this resolves, the kept files are durable and will become items.
    */
   async keep(candidates: readonly LocalCandidate[]): Promise<void> {
-    const { entry, discards } = judge(this.map, candidates, this.#policy());
+    const { entry, discards } = evaluateCandidates(this.map, candidates, this.#policy());
     if (entry.inputs.length + entry.features.length > 0 || this.map.program !== this.#program)
       return this.#batcher.add('', candidates);
     this.discards.add(discards);
@@ -197,13 +202,17 @@ export class Keeper {
     await awaitValidProof();
     await this.#refreshForProgram();
     for (;;) {
-      const { entry, discards, hasNewFinding } = judge(this.map, candidates, this.#policy());
+      const { entry, discards, hasNewFinding } = evaluateCandidates(
+        this.map,
+        candidates,
+        this.#policy(),
+      );
       const { inputs, features } = entry;
       if (inputs.length + features.length === 0) {
         this.discards.add(discards);
         return;
       }
-      const contents = inputs.flatMap(contentsOf);
+      const contents = inputs.flatMap(keptInputDigests);
       const hasUnstored = contents.some((content) => unstored.has(content));
       await Promise.all(contents.map((content) => this.#store(content, unstored)));
       // Other masters may have appended entries while the files were being synced. Refreshing is
@@ -266,9 +275,12 @@ export class Keeper {
 
   async #expose(inputs: readonly KeptInput[]): Promise<void> {
     const shown = inputs.flatMap((input): ExposedFile[] => {
-      const [folder, report] = [folderOf(input), reportKeyOf(input)];
-      if (folder === null) return [];
-      return [{ folder, sha256: input.content, bytes: input.bytes }, ...(report ? [report] : [])];
+      const [directoryName, report] = [keptInputDirectory(input), reportKeyOf(input)];
+      if (directoryName === null) return [];
+      return [
+        { folder: directoryName, sha256: input.content, bytes: input.bytes },
+        ...(report ? [report] : []),
+      ];
     });
     await this.#context.corpus.expose?.(shown);
   }

@@ -11,14 +11,14 @@ import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSy
 import { createRegisterFile } from '../fs/registers/register.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
 import { isAbsent } from '../fs/read.ts';
-import { medianOf, milliseconds, until } from './examination.ts';
+import { medianOf, formatMilliseconds, until } from './examination.ts';
 
 const CAPACITY = 4096;
 const ROUNDS = 15;
 /** The measurement fails (`isBlind`) if a message is not visible within this time. */
 export const ROUND_DEADLINE_MS = 3_000;
 /** No further round starts after this time. */
-const CARRIER_BUDGET_MS = 4_000;
+const WRITE_MODE_BUDGET_MS = 4_000;
 const POLL_MS = 0.5;
 
 /**
@@ -88,9 +88,9 @@ const arrives = async (direction: Direction, sequence: number): Promise<boolean>
   return (await until(() => direction.sees(sequence), ROUND_DEADLINE_MS, POLL_MS)) !== null;
 };
 
-const roundTrip = async (there: Direction, back: Direction): Promise<RoundTrips> => {
+const measureRoundTrips = async (there: Direction, back: Direction): Promise<RoundTrips> => {
   const samples: number[] = [];
-  const untilMs = performance.now() + CARRIER_BUDGET_MS;
+  const untilMs = performance.now() + WRITE_MODE_BUDGET_MS;
   let isBlind = false;
   try {
     for (let round = 1; round <= ROUNDS && performance.now() < untilMs; round++) {
@@ -115,17 +115,17 @@ const roundTrip = async (there: Direction, back: Direction): Promise<RoundTrips>
  * Measures both write modes. `here` and `there` are two paths to the same directory. In the result,
  * `kept` is for rewriting in place and `fresh` for new files.
  */
-export const measureCarriers = async (here: string, there: string) => {
+export const measureWriteModes = async (here: string, there: string) => {
   const measure = (name: string, open: typeof freshDirection): Promise<RoundTrips> =>
-    roundTrip(open(`${name}-there`, here, there), open(`${name}-back`, there, here));
+    measureRoundTrips(open(`${name}-there`, here, there), open(`${name}-back`, there, here));
   const kept = await measure('register', inPlaceDirection);
   return { kept, fresh: await measure('fresh', freshDirection) };
 };
 
-export const toText = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>
+export const formatRoundTrips = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>
   isBlind
     ? `not seen within ${ROUND_DEADLINE_MS / 1000} s (round ${rounds + 1})`
-    : `${milliseconds(medianMs)} (slowest of ${rounds}: ${milliseconds(maxMs)})`;
+    : `${formatMilliseconds(medianMs)} (slowest of ${rounds}: ${formatMilliseconds(maxMs)})`;
 
 /** Creates an empty file. */
 export const touch = (path: string): void => closeSync(openSync(path, 'wx'));

@@ -17,24 +17,24 @@ export interface Doubts {
  * Whether the attempt with this token is outdated. For an attempt without such a decision, only the
  * version of its command is compared.
  */
-export interface RerunVerdict extends Partial<Doubts> {
+export interface RerunDecision extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
 }
 
 /** The decisions, by item key. */
-export type RerunVerdicts = ReadonlyMap<string, RerunVerdict>;
+export type RerunDecisions = ReadonlyMap<string, RerunDecision>;
 
 /**
  * The programs and files edited since the item's last attempt, or undefined if there is no decision
  * for that attempt.
  */
 export const editedFor = (
-  verdicts: RerunVerdicts | undefined,
+  decisions: RerunDecisions | undefined,
   item: string,
   { grants }: Pick<ItemState, 'grants'>,
 ): readonly string[] | undefined => {
-  const verdict = verdicts?.get(item);
-  return verdict?.token === grants ? verdict.edited : undefined;
+  const decision = decisions?.get(item);
+  return decision?.token === grants ? decision.edited : undefined;
 };

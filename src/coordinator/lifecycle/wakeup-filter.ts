@@ -11,7 +11,7 @@ import type { Partners } from '../rpc/index.ts';
 
 type Followed = Pick<Partners, 'all' | 'changed' | 'calling' | 'read'>;
 
-export class NewsCheck {
+export class WakeupFilter {
   private readonly partners: Followed;
   private readonly wakeup: Wakeup;
   private readonly wakeups: number | undefined;
@@ -34,7 +34,7 @@ export class NewsCheck {
    * Whether nothing but RPC traffic has changed. Rereads the registers reported as modified,
    * because the RPC layer reads them only while it has a waiter.
    */
-  findsOnlyMail(): boolean {
+  findsOnlyRpcTraffic(): boolean {
     const { partners, wakeups, frames } = this;
     if (wakeups === undefined || wakeups !== this.wakeup.otherWakeups?.()) return false;
     const { changed } = partners;

@@ -2,7 +2,7 @@
  * A member's heartbeat interval, polling interval and timeouts for detecting lost peers. The
  * intervals come from rules/intervals.ts, and depend on whether reads go to a file server.
  */
-import { pollMsForViewSize, paceFor, type Pace } from './rules/pace.ts';
+import { pollMsForViewSize, memberIntervalsFor, type MemberIntervals } from './rules/intervals.ts';
 import type { ViewMembership } from './membership.ts';
 import type { MembershipOptions } from './options.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
@@ -13,13 +13,13 @@ import type { ControlPorts } from '../../base/ports/master.ts';
  */
 const SILENCE_MS = 8_000;
 
-export const paceOf = ({
+export const memberIntervalsOf = ({
   options,
   ports,
 }: {
   readonly options: Pick<MembershipOptions, 'memberTtlMs'>;
   readonly ports: Pick<ControlPorts, 'readsQuickly'>;
-}): Pace => paceFor(options.memberTtlMs, ports.readsQuickly?.() ?? true);
+}): MemberIntervals => memberIntervalsFor(options.memberTtlMs, ports.readsQuickly?.() ?? true);
 
 /** The minimum poll interval in a large view whose reads reach a server; otherwise 0. */
 export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number =>
@@ -32,7 +32,7 @@ export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number
 const GONE_MS_MIN = 3_000;
 
 const goneMs = (memberTtlMs: number): number =>
-  Math.max(GONE_MS_MIN, 1.5 * paceFor(memberTtlMs, false).beatMs + 1_000);
+  Math.max(GONE_MS_MIN, 1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000);
 
 /** The time until a silent member reaches the next of the two thresholds in `isLost`. */
 export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
@@ -57,26 +57,26 @@ export const isLost = (
  * interval [P-188].
  */
 export class PollBackoff {
-  private news = '';
-  private newsAtMs = 0;
+  private observed = '';
+  private changedAtMs = 0;
   private wasExpecting = false;
 
   /**
    * Records a poll. `observed` is a serialization of all observed state. Returns true if it changed
    * after a long quiet period.
    */
-  note(now: number, news: string, isExpecting: boolean): boolean {
+  note(now: number, observed: string, isExpecting: boolean): boolean {
     const beganExpecting = isExpecting && !this.wasExpecting;
     this.wasExpecting = isExpecting;
-    const isNew = news !== this.news;
-    const isAfterSilence = isNew && this.news !== '' && now - this.newsAtMs >= SILENCE_MS;
-    this.news = news;
+    const isNew = observed !== this.observed;
+    const isAfterSilence = isNew && this.observed !== '' && now - this.changedAtMs >= SILENCE_MS;
+    this.observed = observed;
     // A change makes further changes likely, so it resets the backoff.
-    if (isNew || beganExpecting) this.newsAtMs = now;
+    if (isNew || beganExpecting) this.changedAtMs = now;
     return isAfterSilence;
   }
 
   waitedMs(now: number): number {
-    return now - this.newsAtMs;
+    return now - this.changedAtMs;
   }
 }

@@ -3,7 +3,7 @@
  * own register, the state file that they poll [P-188].
  */
 import { HEARTBEAT_MS, RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
-import { paceOf, PollBackoff } from './pace.ts';
+import { memberIntervalsOf, PollBackoff } from './intervals.ts';
 import {
   NO_TOKEN,
   SEEN_PHASE,
@@ -11,14 +11,14 @@ import {
   type RendezvousMessage,
   type RosterReader,
 } from './roster-reader.ts';
-import { largeViewBeatMs, nextPollMs, type Pace } from './rules/pace.ts';
+import { largeViewBeatMs, nextPollMs, type MemberIntervals } from './rules/intervals.ts';
 
 /** The minimum number of polls within any timeout that the other masters apply to a candidate. */
 const POLLS_PER_TIMEOUT = 16;
 /** A heartbeat is due after this fraction of its interval, to allow for timers that fire early. */
 const BEAT_DUE_SHARE = 0.8;
 
-export class CandidatePace {
+export class CandidatePolling {
   private readonly context: RendezvousContext;
   private readonly backoff = new PollBackoff();
   private writtenText = '';
@@ -53,8 +53,8 @@ export class CandidatePace {
     return clock.sleep(Math.max(RENDEZVOUS_POLL_MS, reader.largeViewPollMs, pollMs));
   }
 
-  private get pace(): Pace {
-    return paceOf({ options: this.context.options, ports: this.context });
+  private get pace(): MemberIntervals {
+    return memberIntervalsOf({ options: this.context.options, ports: this.context });
   }
 
   private longestPollMs({ masters }: RosterReader): number {

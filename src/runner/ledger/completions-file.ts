@@ -18,7 +18,7 @@ const BETWEEN = /,(?=\{"item":")/;
  * Yields the records in chunks, and stops after a damaged chunk. `isWanted` receives the JSON text
  * of one or more records.
  */
-export function* partsOfEndings(
+export function* decodeCompletionsFile(
   bytes: Buffer,
   isWanted?: (json: string) => boolean,
 ): Generator<Part> {

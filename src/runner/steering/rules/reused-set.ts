@@ -7,12 +7,12 @@ import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
 import type { Addition } from '../../../base/records/record-kinds.ts';
 
-export type KeptSet = NonNullable<Addition['kept']>;
+export type ReusedSet = NonNullable<Addition['kept']>;
 
 /** The maximum number of keys in one set, which keeps a stored list far below its size limit. */
-export const KEPT_KEYS_MAX = 1_000_000;
+export const REUSED_KEYS_MAX = 1_000_000;
 
-export const keysIn = ({ keys, since }: KeptSet): number =>
+export const countListedKeys = ({ keys, since }: ReusedSet): number =>
   keys.length + (since?.except.length ?? 0);
 
 const append = (lists: Map<number, string[]>, selection: number, item: string): void => {
@@ -26,11 +26,11 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
  * except these". The set may cover additional items only if they are in `named`. Unfinished items
  * are listed as exceptions too, because they may be done by the time the request is applied.
  */
-export const keptSetOf = (
+export const encodeReusedSet = (
   states: readonly ShardState[],
   keys: ReadonlySet<string>,
   named: ReadonlySet<string>,
-): KeptSet => {
+): ReusedSet => {
   const [wanted, others] = [new Map<number, string[]>(), new Map<number, string[]>()];
   for (const { items } of states)
     for (const [item, { selection = 0 }] of items)
@@ -54,16 +54,16 @@ export const keptSetOf = (
 };
 
 /** Splits `keys` into explicit sets of at most `REUSED_KEYS_MAX` keys each. */
-export const listedSets = (keys: readonly string[]): KeptSet[] =>
-  Array.from({ length: Math.ceil(keys.length / KEPT_KEYS_MAX) }, (_, part) => ({
-    keys: keys.slice(part * KEPT_KEYS_MAX, (part + 1) * KEPT_KEYS_MAX),
+export const splitIntoExplicitSets = (keys: readonly string[]): ReusedSet[] =>
+  Array.from({ length: Math.ceil(keys.length / REUSED_KEYS_MAX) }, (_, part) => ({
+    keys: keys.slice(part * REUSED_KEYS_MAX, (part + 1) * REUSED_KEYS_MAX),
   }));
 
 /**
  * A set with the context needed to apply it, possibly several selections after its request was
  * stored.
  */
-export interface AppliedSet extends KeptSet {
+export interface AppliedSet extends ReusedSet {
   /**
    * Returns true for a selection that a different script started after the request. `since` does
    * not cover the items in such a selection, so that script first stores an explicit list of the
@@ -82,8 +82,8 @@ export function* doneIn(
     for (const [item, state] of items.doneWhere()) {
       const isSince = since !== undefined && isSelected(state, since.selection);
       const isCovered = isSince && isForeign?.(state.selection ?? 0) !== true;
-      const isKept = (isCovered && !except.has(item)) || listed.has(item);
-      if (isKept) yield { item, isCurrent: isSelected(state, selection) };
+      const isReused = (isCovered && !except.has(item)) || listed.has(item);
+      if (isReused) yield { item, isCurrent: isSelected(state, selection) };
     }
 }
 

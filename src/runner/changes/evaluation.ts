@@ -2,26 +2,26 @@
  * Determines which results of a job are outdated or lost. Runs, dry runs and read-only commands all
  * use `evaluateResults`.
  */
-import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
+import type { CheckDeclaredPath, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
-import { decodeFailure } from '../../base/records/items/accepted-ends.ts';
-import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
-import type { FinishedFacts, Misfits } from './rules/finished.ts';
+import { decodeAttemptFailure } from '../../base/records/items/accepted-ends.ts';
+import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
+import type { FinishedFacts, LimitMismatches } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
-import { misfitOf, type LineLimits } from './rules/line-limits.ts';
+import { findLimitMismatch, type CommandLimits } from './rules/command-limits.ts';
 import {
   jobRevisionOf,
   type JobRevision,
   type RevisionRequest,
 } from '../ledger/rules/revisions.ts';
-import { changedLimits } from './limit-marks.ts';
+import { readChangedLimits } from './limit-marks.ts';
 import { finishedItems } from './lost-items.ts';
-import { readVerdicts, visitEndings, type Comparison } from './verdicts.ts';
+import { readRerunDecisions, visitCompletions, type Comparison } from './rerun-decisions.ts';
 import type { JobPaths } from './rules/job-paths.ts';
 import { withDeclaredLosses } from './declared-losses.ts';
 
-type Ports = Parameters<typeof visitEndings>[0];
+type Ports = Parameters<typeof visitCompletions>[0];
 
 /** The inputs of the search for lost results. */
 export interface LossSearch extends Pick<Comparison, 'until'> {
@@ -32,20 +32,20 @@ export interface LossSearch extends Pick<Comparison, 'until'> {
   /** If this is undefined, stored results are not checked for losses. */
   readonly store: Pick<StorePort, 'findLosses'> | undefined;
   /** If this is undefined, declared paths are not checked for losses. */
-  readonly faultOfMade: FaultOfMade | undefined;
+  readonly faultOfMade: CheckDeclaredPath | undefined;
 }
 
-export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
+export interface EvaluationInputs extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
   /**
    * The limits to check finished attempts against. Defaults to those of the last run. Null skips
    * the check, for jobs with their own success rules.
    */
-  readonly limits?: LineLimits | null;
+  readonly limits?: CommandLimits | null;
 }
 
-export interface Judgement extends FinishedFacts, JobRevision {
+export interface ResultsEvaluation extends FinishedFacts, JobRevision {
   readonly paths: JobPaths;
-  readonly verdicts: Map<string, RerunVerdict>;
+  readonly verdicts: Map<string, RerunDecision>;
 }
 
 const untilOf = (states: readonly ShardState[], { until }: LossSearch): readonly number[] =>
@@ -54,7 +54,7 @@ const untilOf = (states: readonly ShardState[], { until }: LossSearch): readonly
 const isNew = (states: readonly ShardState[], search: LossSearch): boolean =>
   untilOf(states, search).every((number) => number === 0);
 
-export const findLosses = async (
+export const findLostResults = async (
   ports: Ports,
   states: readonly ShardState[],
   search: LossSearch,
@@ -69,35 +69,45 @@ export const findLosses = async (
   return withDeclaredLosses(stored ?? new Map(), ports, states, declared);
 };
 
-const findMisfits = async (
+const findLimitMismatches = async (
   ports: Ports,
   states: readonly ShardState[],
-  today: Today,
-): Promise<Misfits> => {
+  current: EvaluationInputs,
+): Promise<LimitMismatches> => {
   const misfits = new Map<string, { token: number; reason: string }>();
-  if (today.limits === null || isNew(states, today)) return misfits;
-  const limits = await changedLimits(ports, today.epoch, today.limits);
+  if (current.limits === null || isNew(states, current)) return misfits;
+  const limits = await readChangedLimits(ports, current.epoch, current.limits);
   if (limits === null) return misfits;
-  await visitEndings(ports, states, untilOf(states, today), ({ ending, state }) => {
+  await visitCompletions(ports, states, untilOf(states, current), ({ ending, state }) => {
     if (state === null || state.cancelled === true) return;
-    const failure = ending.reason === undefined ? undefined : decodeFailure(ending.reason);
-    const reason = misfitOf({ result: ending.result, failure }, limits.today, limits.sinceMs);
+    const failure = ending.reason === undefined ? undefined : decodeAttemptFailure(ending.reason);
+    const reason = findLimitMismatch(
+      { result: ending.result, failure },
+      limits.today,
+      limits.sinceMs,
+    );
     if (reason !== null) misfits.set(ending.item, { token: ending.token, reason });
   });
   return misfits;
 };
 
-export const judgeResults = async (
+export const evaluateResults = async (
   ports: Ports,
   states: readonly ShardState[],
-  today: Today,
-): Promise<Judgement> => {
-  const { revisions, files, programs, onAttempt } = today;
-  const until = untilOf(states, today);
+  current: EvaluationInputs,
+): Promise<ResultsEvaluation> => {
+  const { revisions, files, programs, onAttempt } = current;
+  const until = untilOf(states, current);
   return {
     ...jobRevisionOf(revisions),
-    losses: await findLosses(ports, states, today),
-    ...(await readVerdicts(ports, states, { revisions, ...files, programs, until, onAttempt })),
-    misfits: await findMisfits(ports, states, today),
+    losses: await findLostResults(ports, states, current),
+    ...(await readRerunDecisions(ports, states, {
+      revisions,
+      ...files,
+      programs,
+      until,
+      onAttempt,
+    })),
+    misfits: await findLimitMismatches(ports, states, current),
   };
 };

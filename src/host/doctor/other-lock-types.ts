@@ -10,13 +10,13 @@ import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import {
   answerText,
   askUntilFree,
-  whileHeldElsewhere,
-  witnessBy,
+  withLockInHelper,
+  createLockWitness,
 } from '../fs/locks/lock-witness.ts';
-import { touch } from './carriers.ts';
-import { until, type Measured } from './examination.ts';
+import { touch } from './write-modes.ts';
+import { until, type ProbeMeasurement } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
-import { isListed, lockProcessIn } from './locks.ts';
+import { isInProcLocks, createLockProcess } from './locks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface PeerContext extends LocalContext {
@@ -29,7 +29,7 @@ export const VISIBLE_MS_MAX = 5_000;
 /** Wraps a check as a probe. The check returns the text to display, or throws on failure. */
 const withoutDiagnosis =
   <Context>(check: (context: Context) => Promise<string> | string) =>
-  async (context: Context): Promise<Measured> => {
+  async (context: Context): Promise<ProbeMeasurement> => {
     try {
       return { figure: await check(context) };
     } catch (error) {
@@ -43,10 +43,10 @@ const checkFcntl = async (
   { held, tried, timeoutMs }: { held: string; tried: string; timeoutMs: number },
   whileHeld: () => void = () => undefined,
 ): Promise<void> => {
-  const locks = lockProcessIn(dirname(tried), timeoutMs);
+  const locks = createLockProcess(dirname(tried), timeoutMs);
   try {
-    const witness = witnessBy(locks, basename(tried), 'fcntl');
-    const answer = await whileHeldElsewhere(held, { kind: 'fcntl', timeoutMs }, () => {
+    const witness = createLockWitness(locks, basename(tried), 'fcntl');
+    const answer = await withLockInHelper(held, { kind: 'fcntl', timeoutMs }, () => {
       whileHeld();
       return witness.ask(timeoutMs);
     });
@@ -65,7 +65,7 @@ const checkFcntl = async (
 const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise<string> => {
   await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
     const file = fileStatusOf(statSync(lockFile, { bigint: true }));
-    if (isFuse && isListed(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
+    if (isFuse && isInProcLocks(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
       throw new Error('kept by this kernel alone');
   });
   return 'kept out another process, and was released';

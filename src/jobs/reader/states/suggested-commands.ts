@@ -74,13 +74,13 @@ export class SuggestedCommands {
   commandFor(advice: Advice): string {
     if (this.isOfCalls) return this.scriptText('changed');
     const typed = { isSubmitted: this.command === 'submit', hasRerun: false };
-    return this.shellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
+    return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
   }
 
   /** Returns the text that follows "to remake it, " in a message. */
   remakeText(rerun: 'all' | 'changed'): string {
     if (this.isOfCalls) return this.scriptText(rerun);
-    const line = this.shellCommand(
+    const line = this.buildShellCommand(
       { purpose: 'rerun', options: ['--rerun', rerun] },
       REMAKE_CHARACTERS_MAX,
     );
@@ -93,7 +93,7 @@ export class SuggestedCommands {
     return `run the Python script of ${this.name ?? 'the job'} with rerun="${rerun}"`;
   }
 
-  private shellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
+  private buildShellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
     const { directory } = this;
     if (directory === null) return null;
     const command = purpose === 'keep' ? 'run' : this.command;

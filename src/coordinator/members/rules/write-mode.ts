@@ -16,10 +16,10 @@
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
 /** The write mode that a writer announces for its subsequent frames. */
-export type Carrier = Frame['carrier']['uses'];
+export type WriteMode = Frame['carrier']['uses'];
 /** A reader's report: its preferred write mode, 'either' or 'unknown'. */
-export type CarrierReport = Frame['carrier']['sees'];
-export type CarrierWay = 'in-place' | 'fresh-name';
+export type WriteModeReport = Frame['carrier']['sees'];
+export type SingleWriteMode = 'in-place' | 'fresh-name';
 export const CARRIER_OPTIONS = ['auto', 'in-place', 'fresh-name', 'both'] as const;
 export type CarrierOption = (typeof CARRIER_OPTIONS)[number];
 
@@ -27,15 +27,15 @@ export type CarrierOption = (typeof CARRIER_OPTIONS)[number];
  * A mode is late if a write stays invisible for this long. This is several times the slowest round
  * trip.
  */
-export const CARRIER_LATE_MS = 100;
+export const WRITE_MODE_LATE_MS = 100;
 /**
  * Minimum duration of a comparison: long enough to expose a cache with a lifetime of one second.
  */
-export const CARRIER_WINDOW_MS = 1_000;
+export const COMPARISON_WINDOW_MS = 1_000;
 /** The minimum number of frames that a comparison must see in both modes. */
-export const CARRIER_FRAMES = 4;
+export const COMPARISON_FRAMES = 4;
 
-interface WayDelay {
+interface ModeDelay {
   /** The highest sequence number seen in this mode. */
   readonly shown: number;
   /**
@@ -51,7 +51,7 @@ interface WayDelay {
   readonly totalMs: number;
 }
 
-const NO_DELAY: WayDelay = {
+const NO_DELAY: ModeDelay = {
   shown: 0,
   due: 0,
   dueSinceMs: 0,
@@ -61,9 +61,9 @@ const NO_DELAY: WayDelay = {
 };
 
 /** One reader's measurements of one writer that uses both modes. */
-export interface CarrierMeasurement {
-  readonly inPlace: WayDelay;
-  readonly freshName: WayDelay;
+export interface WriteModeMeasurement {
+  readonly inPlace: ModeDelay;
+  readonly freshName: ModeDelay;
   /** The last frame seen in place that was also written to a frame file. */
   readonly lastInPlace: number;
   /**
@@ -75,7 +75,7 @@ export interface CarrierMeasurement {
   readonly comparedFromMs: number;
 }
 
-export const NO_MEASUREMENT: CarrierMeasurement = {
+export const NO_MEASUREMENT: WriteModeMeasurement = {
   inPlace: NO_DELAY,
   freshName: NO_DELAY,
   lastInPlace: 0,
@@ -85,15 +85,15 @@ export const NO_MEASUREMENT: CarrierMeasurement = {
 };
 
 /** One read in one mode: when it started and ended, and the frame that it found. */
-export interface CarrierRead {
-  readonly way: CarrierWay;
+export interface WriteModeRead {
+  readonly way: SingleWriteMode;
   readonly beganMs: number;
   readonly endedMs: number;
   readonly sequence: number;
-  readonly uses: Carrier;
+  readonly uses: WriteMode;
 }
 
-const afterRead = (measurement: WayDelay, { beganMs, sequence }: CarrierRead): WayDelay => {
+const afterRead = (measurement: ModeDelay, { beganMs, sequence }: WriteModeRead): ModeDelay => {
   const shown = Math.max(measurement.shown, sequence);
   if (measurement.due === 0) return { ...measurement, shown };
   if (shown >= measurement.due)
@@ -112,7 +112,7 @@ const afterRead = (measurement: WayDelay, { beganMs, sequence }: CarrierRead): W
  * Records that `sequence` is known to have been written in this mode, so that a read that misses it
  * counts as a delay.
  */
-const expect = (measurement: WayDelay, sequence: number, sinceMs: number): WayDelay =>
+const expect = (measurement: ModeDelay, sequence: number, sinceMs: number): ModeDelay =>
   measurement.due > 0 || measurement.shown >= sequence
     ? measurement
     : { ...measurement, due: sequence, dueSinceMs: sinceMs };
@@ -123,9 +123,9 @@ const expect = (measurement: WayDelay, sequence: number, sinceMs: number): WayDe
  * its file may not exist yet, but the previous frame's file must.
  */
 export const recordRead = (
-  measurement: CarrierMeasurement,
-  read: CarrierRead,
-): CarrierMeasurement => {
+  measurement: WriteModeMeasurement,
+  read: WriteModeRead,
+): WriteModeMeasurement => {
   const { way, sequence, uses, endedMs } = read;
   if (way === 'fresh-name') {
     const freshName = afterRead(measurement.freshName, read);
@@ -142,26 +142,27 @@ export const recordRead = (
   return compared({ ...measurement, inPlace, freshName, lastInPlace: sequence }, endedMs);
 };
 
-const compared = (measurement: CarrierMeasurement, now: number): CarrierMeasurement => {
+const compared = (measurement: WriteModeMeasurement, now: number): WriteModeMeasurement => {
   const both = Math.min(measurement.inPlace.shown, measurement.freshName.shown);
   if (both <= measurement.comparedTo) return measurement;
   const comparedFromMs = measurement.compared === 0 ? now : measurement.comparedFromMs;
   return { ...measurement, compared: measurement.compared + 1, comparedTo: both, comparedFromMs };
 };
 
-const isSettled = (measurement: CarrierMeasurement, now: number): boolean =>
-  measurement.compared >= CARRIER_FRAMES && now - measurement.comparedFromMs >= CARRIER_WINDOW_MS;
+const isSettled = (measurement: WriteModeMeasurement, now: number): boolean =>
+  measurement.compared >= COMPARISON_FRAMES &&
+  now - measurement.comparedFromMs >= COMPARISON_WINDOW_MS;
 
-const isLate = (measurements: readonly WayDelay[]): boolean =>
-  measurements.some(({ longestMs }) => longestMs >= CARRIER_LATE_MS);
-const lateness = (measurements: readonly WayDelay[]): number =>
+const isLate = (measurements: readonly ModeDelay[]): boolean =>
+  measurements.some(({ longestMs }) => longestMs >= WRITE_MODE_LATE_MS);
+const lateness = (measurements: readonly ModeDelay[]): number =>
   measurements.reduce((sum, { totalMs, delayMs }) => sum + (totalMs + delayMs), 0);
 
 /** A reader's report, from its measurements of all writers that it reads. */
-export const carrierReport = (
-  measurements: readonly CarrierMeasurement[],
+export const writeModeReport = (
+  measurements: readonly WriteModeMeasurement[],
   now: number,
-): CarrierReport => {
+): WriteModeReport => {
   const inPlace = measurements.map((measurement) => measurement.inPlace);
   const freshName = measurements.map((measurement) => measurement.freshName);
   if (isLate(inPlace) && isLate(freshName))
@@ -173,17 +174,21 @@ export const carrierReport = (
     : 'unknown';
 };
 
-export interface CarrierFacts {
+export interface WriteModeFacts {
   /** Number of members on other clients, or null if not yet known. */
   readonly elsewhere: number | null;
   /** True if rereading a register is served locally, without a round trip to a server. */
   readonly readsQuickly: boolean;
   /** The readers' reports. */
-  readonly reports: readonly CarrierReport[];
+  readonly reports: readonly WriteModeReport[];
 }
 
 /** The write mode for a writer's subsequent frames [P-17]. */
-export const chooseCarrier = ({ elsewhere, readsQuickly, reports }: CarrierFacts): Carrier => {
+export const chooseWriteMode = ({
+  elsewhere,
+  readsQuickly,
+  reports,
+}: WriteModeFacts): WriteMode => {
   if (elsewhere === 0) return 'in-place';
   if (elsewhere === null) return readsQuickly ? 'in-place' : 'both';
   if (reports.includes('unknown')) return 'both';

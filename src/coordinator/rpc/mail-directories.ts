@@ -31,7 +31,7 @@ export const NOISE_MAX = 64;
 const NOISE_KNOWN_MAX = 1024;
 const NOISE_NAME_CHARACTERS = 80;
 
-const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
+const SUBDIRECTORIES = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
 const EXTENSION = '.json';
 
 export const endpointOfRank = (rank: number): string => `rank-${rank}`;
@@ -53,7 +53,8 @@ export const stemOf = (kind: MailKind, name: string): string => {
   return parsed.kind === 'slot' ? `${parsed.session}.${parsed.slot}` : `${parsed.tag}.o`;
 };
 
-export const fileOf = (kind: MailKind, name: string): string => `${stemOf(kind, name)}${EXTENSION}`;
+export const mailFileName = (kind: MailKind, name: string): string =>
+  `${stemOf(kind, name)}${EXTENSION}`;
 
 const isRefusalStem = (stem: string): boolean => /^[0-9a-f]{32}\.(o|0|[1-9][0-9]{0,9})$/.test(stem);
 
@@ -63,13 +64,13 @@ const isStem = (kind: MailKind, stem: string): boolean =>
 /** Temporary files of writers and editors, which are ignored. */
 const isTemporary = (name: string): boolean => /^\.|~$|\.tmp$/.test(name);
 
-export interface FoldersContext {
+export interface MailDirectoriesContext {
   readonly epoch: string;
   readonly endpoint: string;
   readonly directory: SharedDirectory;
 }
 
-export interface FolderListing {
+export interface MailDirectoryListing {
   readonly mail: readonly Announcement[];
   /**
    * Files whose names are not valid mail names. Here `name` is the file name with its extension.
@@ -79,7 +80,7 @@ export interface FolderListing {
   readonly repliers: readonly string[];
 }
 
-export class MailFolders {
+export class MailDirectories {
   /** The removals in progress, by path. A write waits for the removal of the same path. */
   private readonly removals = new SerialQueue();
   readonly endpoint: string;
@@ -87,7 +88,7 @@ export class MailFolders {
   private readonly directory: SharedDirectory;
   private readonly made = new Set<SharedPath>();
 
-  constructor(context: FoldersContext) {
+  constructor(context: MailDirectoriesContext) {
     this.endpoint = context.endpoint;
     this.epoch = context.epoch;
     this.directory = context.directory;
@@ -105,9 +106,9 @@ export class MailFolders {
    * Writes a file. Returns 'conflict' and changes nothing if the name exists with other content.
    */
   async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
-    const folder = this.folder(this.endpoint, to, kind);
-    const path = `${folder}/${fileOf(kind, name)}`;
-    await this.removals.run(() => this.make(folder), path);
+    const mailDirectory = this.mailDirectory(this.endpoint, to, kind);
+    const path = `${mailDirectory}/${mailFileName(kind, name)}`;
+    await this.removals.run(() => this.ensureDirectory(mailDirectory), path);
     const bytes = Buffer.from(text, 'utf8');
     const create = (): Promise<{ outcome: 'created' | 'exists' }> =>
       this.directory.createOnce(path, bytes, { durable: false });
@@ -121,8 +122,8 @@ export class MailFolders {
 
   /** Removes a file that this endpoint wrote. */
   async remove(to: string, kind: MailKind, name: string): Promise<void> {
-    const folder = this.folder(this.endpoint, to, kind);
-    const path = `${folder}/${fileOf(kind, name)}`;
+    const mailDirectory = this.mailDirectory(this.endpoint, to, kind);
+    const path = `${mailDirectory}/${mailFileName(kind, name)}`;
     await this.removals.run(() => this.directory.remove(path), path);
   }
 
@@ -132,8 +133,8 @@ export class MailFolders {
   }
 
   read({ from, kind, name }: Announcement, maxBytes: number): MailReading {
-    const folder = this.folder(from, this.endpoint, kind);
-    const path = `${folder}/${fileOf(kind, name)}`;
+    const mailDirectory = this.mailDirectory(from, this.endpoint, kind);
+    const path = `${mailDirectory}/${mailFileName(kind, name)}`;
     let reading = this.directory.examine(path, maxBytes);
     if (reading.kind === 'absent') {
       // The sender announced this file, so "not found" may be a stale cached result. Listing its
@@ -151,13 +152,13 @@ export class MailFolders {
    * selects. Each directory is listed before it is entered, so that the client never caches a
    * failed lookup.
    */
-  list(isMeant: (endpoint: string) => boolean = () => true): FolderListing {
+  list(acceptsSender: (endpoint: string) => boolean = () => true): MailDirectoryListing {
     const mail: Announcement[] = [];
     const noise: Announcement[] = [];
-    const listFolder = (from: string, kind: MailKind): void => {
-      const folder = this.folder(from, this.endpoint, kind);
-      if (!this.names(parentOf(folder)).includes(FOLDERS[kind])) return;
-      for (const file of this.names(folder)) {
+    const listMailDirectory = (from: string, kind: MailKind): void => {
+      const mailDirectory = this.mailDirectory(from, this.endpoint, kind);
+      if (!this.names(parentOf(mailDirectory)).includes(SUBDIRECTORIES[kind])) return;
+      for (const file of this.names(mailDirectory)) {
         if (isTemporary(file)) continue;
         const stem = file.endsWith(EXTENSION) ? file.slice(0, -EXTENSION.length) : '';
         if (isStem(kind, stem)) mail.push({ from, kind, name: stem });
@@ -167,12 +168,12 @@ export class MailFolders {
     const repliers = this.names(layout.calls(this.epoch)).filter(isEndpoint);
     if (repliers.includes(this.endpoint))
       for (const from of this.names(layout.callsTo(this.epoch, this.endpoint)))
-        if (isEndpoint(from) && isMeant(from)) listFolder(from, 'call');
+        if (isEndpoint(from) && acceptsSender(from)) listMailDirectory(from, 'call');
     for (const replier of repliers) {
-      if (!isMeant(replier)) continue;
+      if (!acceptsSender(replier)) continue;
       if (!this.names(layout.callsTo(this.epoch, replier)).includes(this.endpoint)) continue;
-      listFolder(replier, 'reply');
-      listFolder(replier, 'refusal');
+      listMailDirectory(replier, 'reply');
+      listMailDirectory(replier, 'refusal');
     }
     return { mail, noise, repliers };
   }
@@ -208,7 +209,7 @@ export class MailFolders {
     to: string,
     kind: K,
   ): { to: string; kind: K; name: string }[] {
-    return this.names(this.folder(this.endpoint, to, kind))
+    return this.names(this.mailDirectory(this.endpoint, to, kind))
       .filter((file) => file.endsWith(EXTENSION) && !isTemporary(file))
       .map((file) => ({ to, kind, name: file.slice(0, -EXTENSION.length) }));
   }
@@ -218,21 +219,22 @@ export class MailFolders {
    * extension.
    */
   async setAside({ from, kind }: Pick<Announcement, 'from' | 'kind'>, file: string): Promise<void> {
-    const folder = this.folder(from, this.endpoint, kind);
-    const noise = `${parentOf(folder)}/noise`;
-    await this.make(noise);
-    const kept = new Set(this.directory.listFresh(noise) ?? []);
+    const mailDirectory = this.mailDirectory(from, this.endpoint, kind);
+    const noise = `${parentOf(mailDirectory)}/noise`;
+    await this.ensureDirectory(noise);
+    const quarantined = new Set(this.directory.listFresh(noise) ?? []);
     const leaf = `${kind}.${file}`.slice(0, NOISE_NAME_CHARACTERS);
-    for (let count = 0; count < NOISE_MAX && kept.size < NOISE_MAX; count++) {
+    for (let count = 0; count < NOISE_MAX && quarantined.size < NOISE_MAX; count++) {
       const target = count === 0 ? leaf : `${leaf}.${count}`;
-      if (!kept.has(target)) return this.directory.move(`${folder}/${file}`, `${noise}/${target}`);
+      if (!quarantined.has(target))
+        return this.directory.move(`${mailDirectory}/${file}`, `${noise}/${target}`);
     }
-    await this.directory.remove(`${folder}/${file}`);
+    await this.directory.remove(`${mailDirectory}/${file}`);
   }
 
-  private async make(folder: SharedPath): Promise<void> {
-    if (!this.made.has(folder)) await this.directory.makeDirectory(folder);
-    this.made.add(folder);
+  private async ensureDirectory(mailDirectory: SharedPath): Promise<void> {
+    if (!this.made.has(mailDirectory)) await this.directory.makeDirectory(mailDirectory);
+    this.made.add(mailDirectory);
   }
 
   private names(path: SharedPath): readonly string[] {
@@ -243,29 +245,29 @@ export class MailFolders {
    * Whether fresh listings show each component of the path, starting from the `calls` directory.
    */
   private isListed(path: SharedPath): boolean {
-    let folder = layout.calls(this.epoch);
-    for (const name of path.slice(folder.length + 1).split('/')) {
-      if (!this.names(folder).includes(name)) return false;
-      folder = `${folder}/${name}`;
+    let mailDirectory = layout.calls(this.epoch);
+    for (const name of path.slice(mailDirectory.length + 1).split('/')) {
+      if (!this.names(mailDirectory).includes(name)) return false;
+      mailDirectory = `${mailDirectory}/${name}`;
     }
     return true;
   }
 
   /** A call and its answers share one mailbox, under the replier's directory. */
-  private folder(from: string, to: string, kind: MailKind): SharedPath {
+  private mailDirectory(from: string, to: string, kind: MailKind): SharedPath {
     const [replier, requester] = kind === 'call' ? [to, from] : [from, to];
-    return `${layout.mailbox(this.epoch, replier, requester)}/${FOLDERS[kind]}`;
+    return `${layout.mailbox(this.epoch, replier, requester)}/${SUBDIRECTORIES[kind]}`;
   }
 }
 
 /** Quarantines unrecognised files in the background, with one attempt per name. */
-export class NoiseKeeper {
-  private readonly folders: MailFolders;
+export class NoiseQuarantine {
+  private readonly directories: MailDirectories;
   private readonly known = new Set<string>();
   private readonly moves = new SerialQueue();
 
-  constructor(folders: MailFolders) {
-    this.folders = folders;
+  constructor(directories: MailDirectories) {
+    this.directories = directories;
   }
 
   /** The number of unrecognised names seen so far. */
@@ -278,7 +280,7 @@ export class NoiseKeeper {
       const key = `${each.from} ${each.kind} ${each.name}`;
       if (this.known.has(key) || this.known.size >= NOISE_KNOWN_MAX) continue;
       this.known.add(key);
-      const move = (): Promise<void> => this.folders.setAside(each, each.name);
+      const move = (): Promise<void> => this.directories.setAside(each, each.name);
       // A file that cannot be moved is harmless, because it is never read.
       this.moves.run(move).catch(ignoreFailure);
     }

@@ -21,13 +21,13 @@ import {
 } from './rules/replier/journal.ts';
 import { recover, restarted } from './rules/replier/recovery.ts';
 import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
-import { emptyTable, type CallTable, type Change } from './rules/replier/table.ts';
+import { emptyTable, type CallTable, type CallTableChange } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';
 
 /** Called after a journal write fails. It must end the generation, if that is already in use. */
 type OnFailure = (error: unknown) => void;
 
-export class ReplierLife {
+export class ReplierGeneration {
   readonly state: ReplierState;
   private readonly journal: JournalPort | null;
   private readonly failed: OnFailure;
@@ -35,7 +35,7 @@ export class ReplierLife {
   /** Resolves when the latest write is durable or its failure was reported. */
   private written = Promise.resolve();
   /** The changes collected in this event loop turn. `end` appends them to the journal. */
-  private turn: { readonly changes: Change[]; readonly end: () => void } | null = null;
+  private turn: { readonly changes: CallTableChange[]; readonly end: () => void } | null = null;
   private snapshotBytes = 0;
   private isCompacting = false;
   private readonly ending = new AbortController();
@@ -68,7 +68,7 @@ export class ReplierLife {
    * callers must check `hasEnded`. This may write a snapshot of the state, which therefore must
    * contain no other uncommitted change.
    */
-  commit(changes: readonly Change[]): Promise<void> {
+  commit(changes: readonly CallTableChange[]): Promise<void> {
     if (this.journal === null) return this.written;
     if (this.turn === null && changes.length > 0) this.beginTurn(this.journal);
     this.turn?.changes.push(...changes);
@@ -79,7 +79,7 @@ export class ReplierLife {
   }
 
   private beginTurn(journal: JournalPort): void {
-    const changes: Change[] = [];
+    const changes: CallTableChange[] = [];
     this.written = new Promise<void>((resolve) => {
       const end = (): void => {
         if (this.turn?.changes !== changes) return;
@@ -167,17 +167,17 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
 /**
  * Recovers the state from the journal, resolves interrupted requests, and makes the result durable.
  */
-export const beginReplierLife = async (
+export const startReplierGeneration = async (
   context: ReplierContext,
   rules: ReplierRules,
   failed: OnFailure,
-): Promise<ReplierLife> => {
+): Promise<ReplierGeneration> => {
   const { table, position } = await readJournal(context, rules);
   context.onPoint?.('recovery.read');
   // `restarted` has applied its changes to the table, so the snapshot below includes them.
   const { state } = restarted(table, rules, context.clock.now());
   const { journal } = context;
-  const life = new ReplierLife(state, journal, position, failed);
+  const life = new ReplierGeneration(state, journal, position, failed);
   try {
     await life.snapshot();
   } catch (error) {

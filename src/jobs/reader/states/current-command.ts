@@ -11,9 +11,9 @@ import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { locateProgram } from '../../../host/process/locate-program.ts';
 import { jobRevisionOf, type RevisionRequest } from '../../../runner/ledger/rules/revisions.ts';
-import { changedLimits } from '../../../runner/changes/limit-marks.ts';
+import { readChangedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
-import { isMarked } from '../../../runner/changes/verdicts.ts';
+import { isMarked } from '../../../runner/changes/rerun-decisions.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import type { Environment } from '../../../base/records/environment.ts';
@@ -38,7 +38,7 @@ const programNow = async (program: Program, path: string, shell: Environment): P
     : { ...program, sha256 };
 };
 
-export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
+export const jobPathResolver = (job: JobReader, workingDirectory = '.'): PathOf => {
   forgetRenewedNames();
   const base = workingDirectoryOfJob(job) ?? workingDirectory;
   return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
@@ -73,8 +73,8 @@ export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
   if (await isMarked(ports, view.epoch)) return true;
   if ((await readSources(ports, view.epoch)).roots.length > 0) return true;
   if ((await editedLists(job)).names.length > 0) return true;
-  const revisions = await revisionsNow(job, pathsOf(job));
+  const revisions = await revisionsNow(job, jobPathResolver(job));
   if (jobRevisionOf(revisions).changes.size > 0 || revisions.at(-1)?.declared !== undefined)
     return true;
-  return (await changedLimits(ports, view.epoch)) !== null;
+  return (await readChangedLimits(ports, view.epoch)) !== null;
 };

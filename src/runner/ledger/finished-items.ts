@@ -5,7 +5,7 @@
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
-import { endingsBetween, type Ending, type EndingsQuery } from './endings.ts';
+import { readCompletions, type CompletionRecord, type CompletionsQuery } from './completions.ts';
 import type { ShardState } from './rules/ledger.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
@@ -13,13 +13,13 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { prefetchTransactions, trimCache } from './shard/prefetch.ts';
 
 /** By default, the search covers all transactions applied to the shard's state. */
-interface EndedQuery extends Partial<EndingsQuery> {
+interface FinishedItemsQuery extends Partial<CompletionsQuery> {
   /** Filters completion records before the item's state is decoded, which is expensive. */
-  readonly isWanted?: (ending: Ending) => boolean;
+  readonly isWanted?: (ending: CompletionRecord) => boolean;
 }
 
-export interface FoundEnding {
-  readonly ending: Ending;
+export interface FoundCompletion {
+  readonly ending: CompletionRecord;
   /** The item's current state, or null if the item has had a later attempt. */
   readonly state: ItemState | null;
 }
@@ -31,29 +31,29 @@ export interface FoundEnding {
 export const MENTIONS_MAX = 32;
 
 /** Yields newer parts of the log first, and may yield a record twice. */
-export function* searchEnded(
+export function* searchFinishedItems(
   directory: SharedDirectory,
   shard: ShardState,
-  { isWanted, mentioning: texts, ...rest }: EndedQuery,
-): Generator<FoundEnding> {
+  { isWanted, mentioning: texts, ...rest }: FinishedItemsQuery,
+): Generator<FoundCompletion> {
   const mentioning = (texts?.length ?? 0) > MENTIONS_MAX ? undefined : texts;
   const query = { after: 0, until: shard.number, mentioning, ...rest };
-  for (const ending of endingsBetween(directory, shard, query)) {
+  for (const ending of readCompletions(directory, shard, query)) {
     if (isWanted?.(ending) === false) continue;
     const state = shard.items.get(ending.item);
     yield { ending, state: state?.grants === ending.token ? state : null };
   }
 }
 
-/** Like `searchEnded`, with overlapping requests to a file server. */
+/** Like `searchFinishedItems`, with overlapping requests to a file server. */
 export async function* fetchEnded(
   directory: SharedDirectory,
   shard: ShardState,
-  query: EndedQuery,
-): AsyncGenerator<FoundEnding> {
+  query: FinishedItemsQuery,
+): AsyncGenerator<FoundCompletion> {
   await prefetchTransactions(directory, shard, query);
   try {
-    yield* searchEnded(directory, shard, query);
+    yield* searchFinishedItems(directory, shard, query);
   } finally {
     trimCache(shard);
   }
@@ -63,20 +63,20 @@ export async function* fetchEnded(
  * Searches several shards, with retries and without delaying the heartbeat. `visit` may be called
  * twice for a record. Damaged files are skipped.
  */
-export const visitEnded = async (
+export const visitFinishedItems = async (
   { directory, clock }: ReadPorts,
   states: readonly ShardState[],
-  visit: (found: FoundEnding) => Promise<void> | void,
-  queryOf?: (shard: ShardState) => EndedQuery,
+  visit: (found: FoundCompletion) => Promise<void> | void,
+  queryOf?: (shard: ShardState) => FinishedItemsQuery,
 ): Promise<void> => {
-  const pace = pacer(clock);
+  const yieldIfDue = pacer(clock);
   for (const shard of states) {
     const query = { onDamage: (): void => undefined, ...queryOf?.(shard) };
     await prefetchTransactions(directory, shard, query);
     await withRetry(directory, async () => {
-      for (const found of searchEnded(directory, shard, query)) {
+      for (const found of searchFinishedItems(directory, shard, query)) {
         await visit(found);
-        await pace();
+        await yieldIfDue();
       }
     });
     trimCache(shard);

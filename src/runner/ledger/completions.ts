@@ -10,7 +10,7 @@
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { Finding } from '../../base/records/inspection.ts';
+import type { InspectionFinding } from '../../base/records/inspection.ts';
 import { hasValidDigest, openRecord, sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../base/records/limits.ts';
@@ -30,11 +30,11 @@ import {
 import { withRemedy } from '../../base/async/record-reader.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { baseName } from '../../base/strings/paths.ts';
-import { partsOfEndings } from './endings-file.ts';
+import { decodeCompletionsFile } from './completions-file.ts';
 import { cachedTransactions, isRangeCached } from './shard/prefetch.ts';
 import type { ShardState } from './rules/ledger.ts';
 
-export type Ending = Endings['endings'][number];
+export type CompletionRecord = Endings['endings'][number];
 type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
 interface Shard {
@@ -50,17 +50,18 @@ interface Segment {
 }
 
 /** The completion records in one ledger file, or why that file cannot be used. */
-type Reading = { readonly endings: readonly Ending[] } | { readonly damage: Finding };
+type Reading =
+  { readonly endings: readonly CompletionRecord[] } | { readonly damage: InspectionFinding };
 
 const RETIRED = /^retired-/;
 
-const lastOf = (last: string): Pick<Ending, 'last'> => (last === '' ? {} : { last });
+const lastOf = (last: string): Pick<CompletionRecord, 'last'> => (last === '' ? {} : { last });
 
-export const endingsOf = ({
+export const completionsOf = ({
   operations,
   number: transaction,
-}: Pick<Transaction, 'operations' | 'number'>): Ending[] =>
-  operations.flatMap((operation): Ending[] => {
+}: Pick<Transaction, 'operations' | 'number'>): CompletionRecord[] =>
+  operations.flatMap((operation): CompletionRecord[] => {
     switch (operation.kind) {
       case 'complete': {
         const { item, token, result } = operation;
@@ -85,7 +86,7 @@ export const endingsOf = ({
   });
 
 /** Selects the completion records to read. */
-export interface EndingsQuery {
+export interface CompletionsQuery {
   /** The search covers the transactions numbered `after` + 1 through `until`. */
   readonly after: number;
   readonly until: number;
@@ -121,7 +122,7 @@ const ROLL_BYTES_MAX = 1024;
  * Whether a byte search shows that a transaction has no wanted record and does not close its
  * segment.
  */
-const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
+const isIrrelevant = (bytes: Buffer, { mentioning }: CompletionsQuery): boolean => {
   const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
   if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
   // Try 'Status' first, because a search is several times faster if its first letter is rare.
@@ -131,7 +132,7 @@ const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
   return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));
 };
 
-const maySkip = (bytes: Buffer, query: EndingsQuery): boolean =>
+const maySkip = (bytes: Buffer, query: CompletionsQuery): boolean =>
   query.checks !== 'everything' &&
   isIrrelevant(bytes, query) &&
   (query.checks === undefined || hasValidDigest(bytes));
@@ -149,14 +150,14 @@ const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer 
   }
 };
 
-function* readEndingsFile(
+function* readCompletionsFile(
   directory: Readable,
   path: string,
-  { mentioning }: EndingsQuery,
+  { mentioning }: CompletionsQuery,
 ): Generator<Reading> {
   const bytes = readBytes(directory, path, SNAPSHOT_BYTES_MAX);
   if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
-  for (const part of partsOfEndings(bytes, mentioning && mentionsAny(mentioning)))
+  for (const part of decodeCompletionsFile(bytes, mentioning && mentionsAny(mentioning)))
     yield 'reason' in part ? { damage: { path, text: part.reason } } : part;
 }
 
@@ -166,23 +167,23 @@ function* readEndingsFile(
  */
 function* readSegment(
   directory: Readable,
-  { path: folder, start, last }: Segment,
-  query: EndingsQuery,
+  { path: directoryPath, start, last }: Segment,
+  query: CompletionsQuery,
 ): Generator<Reading> {
   const first = Math.max(start, query.after + 1);
   if (first > query.until) return;
-  const listed = last ?? highestNumber(directory.listFresh(folder) ?? [], TRANSACTION_NAME);
+  const listed = last ?? highestNumber(directory.listFresh(directoryPath) ?? [], TRANSACTION_NAME);
   // A writer that lost the race to open a segment leaves an empty directory.
   if (listed === 0) return;
   for (let number = Math.min(first, listed); number <= query.until; number++) {
     if (number < listed && query.isKnown?.(number) === true) continue;
-    const path = `${folder}/${number}.json`;
+    const path = `${directoryPath}/${number}.json`;
     const bytes = readBytes(directory, path, TRANSACTION_BYTES_MAX);
     if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
     if (maySkip(bytes, query)) continue;
     const opened = openRecord(bytes, TRANSACTION);
     if (!opened.ok) return yield { damage: { path, text: opened.reason } };
-    yield { endings: endingsOf(opened.value) };
+    yield { endings: completionsOf(opened.value) };
     if (opened.value.operations.at(-1)?.kind === 'roll') return;
   }
 }
@@ -191,14 +192,18 @@ function* readSegment(
  * For the name of a completions file, returns the first transaction number of its segment. Returns
  * 0 for any other name.
  */
-const endingsStart = (name: string): number =>
+const completionsFileStart = (name: string): number =>
   Number(/^endings-([1-9][0-9]{0,15})\.json$/.exec(name)?.[1] ?? 0);
 
 /** Reads a shard's segments and then its completions files, each newest first. */
-function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Generator<Reading> {
-  const folder = layout.shard(shard.epoch, shard.shard);
+function* readShard(
+  directory: Readable,
+  shard: Shard,
+  query: CompletionsQuery,
+): Generator<Reading> {
+  const directoryPath = layout.shard(shard.epoch, shard.shard);
   const newestFirst = (startOf: (name: string) => number): { name: string; start: number }[] =>
-    (directory.listFresh(folder) ?? [])
+    (directory.listFresh(directoryPath) ?? [])
       .map((name) => ({ name, start: startOf(name) }))
       .filter(({ start }) => start > 0 && start <= query.until)
       .toSorted((a, b) => b.start - a.start);
@@ -207,7 +212,11 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
   let oldest = 0;
   for (const { name, start } of newestFirst((each) => segmentStart(each.replace(RETIRED, '')))) {
     if (start < oldest) break;
-    for (const reading of readSegment(directory, { path: `${folder}/${name}`, start }, query)) {
+    for (const reading of readSegment(
+      directory,
+      { path: `${directoryPath}/${name}`, start },
+      query,
+    )) {
       if (start <= query.after + 1) oldest = start;
       if ('endings' in reading) yield reading;
       // Damage in a retired segment is expected: it is being removed, and its records are already
@@ -216,11 +225,13 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
     }
   }
   // List again, because a segment that was retired during the read now has a completions file.
-  for (const { name, start } of newestFirst((each) => segmentStart(each) || endingsStart(each))) {
+  for (const { name, start } of newestFirst(
+    (each) => segmentStart(each) || completionsFileStart(each),
+  )) {
     const reading = damaged.get(name);
     if (reading !== undefined) yield reading;
-    if (start < oldest || !isEndingsName(name)) continue;
-    yield* readEndingsFile(directory, `${folder}/${name}`, query);
+    if (start < oldest || !isCompletionsFileName(name)) continue;
+    yield* readCompletionsFile(directory, `${directoryPath}/${name}`, query);
     if (start <= query.after + 1) oldest = start;
   }
 }
@@ -229,7 +240,7 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
 const readPrefetched = (
   directory: Readable,
   state: ShardState,
-  query: EndingsQuery,
+  query: CompletionsQuery,
 ): Iterable<Reading> => {
   const files = cachedTransactions(state);
   const cached: Readable = {
@@ -242,7 +253,7 @@ const readPrefetched = (
   return readSegment(cached, { path, start: state.rolled + 1, last: query.until }, query);
 };
 
-const everythingUntil = (until: number): EndingsQuery => ({
+const everythingUntil = (until: number): CompletionsQuery => ({
   after: 0,
   until,
   checks: 'everything',
@@ -252,8 +263,8 @@ const everythingUntil = (until: number): EndingsQuery => ({
 const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
-const damageError = (directory: Readable, { path, text }: Finding): FlockstepError => {
-  const lost = isEndingsName(baseName(path)) ? 'it' : 'its directory';
+const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
+  const lost = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
   const remedy = `restore it from a backup, or move ${lost} away and lose the exit statuses and times recorded there`;
   return new FlockstepError(
     'E_RECORD',
@@ -268,11 +279,11 @@ const damageError = (directory: Readable, { path, text }: Finding): FlockstepErr
  * Yields the wanted completion records, newer segments first and possibly with duplicates. Throws
  * E_RECORD for a damaged file, unless the query has `onDamage`.
  */
-export function* endingsBetween(
+export function* readCompletions(
   directory: Readable,
   shard: Shard | ShardState,
-  query: EndingsQuery,
-): Generator<Ending> {
+  query: CompletionsQuery,
+): Generator<CompletionRecord> {
   const { after, until, mentioning } = query;
   const isWanted = mentioning && mentionsAny(mentioning);
   const readings =
@@ -296,8 +307,8 @@ export function* endingsBetween(
 }
 
 /** Lists the files in a shard whose completion records cannot be read. */
-export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => {
-  const findings: Finding[] = [];
+export const findDamagedCompletions = (directory: Readable, shard: Shard): InspectionFinding[] => {
+  const findings: InspectionFinding[] = [];
   for (const reading of readShard(directory, shard, everythingUntil(lastCovered(directory, shard))))
     if ('damage' in reading) findings.push(reading.damage);
   return findings;
@@ -307,18 +318,18 @@ export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => 
  * Saves the completion records of a closed segment, so that it can be retired. Resolves to false if
  * no transaction is visible in it. `yieldIfDue` lets timers run.
  */
-export const saveEndings = async (
+export const saveCompletions = async (
   directory: SharedDirectory,
   { epoch, shard, segment }: Shard & { readonly segment: string },
-  pace: () => Promise<void>,
+  yieldIfDue: () => Promise<void>,
 ): Promise<boolean> => {
   const start = segmentStart(segment);
-  const folder = layout.segment(epoch, shard, segment);
-  const endings: Ending[] = [];
+  const directoryPath = layout.segment(epoch, shard, segment);
+  const endings: CompletionRecord[] = [];
   let transactions = 0;
   for (const reading of readSegment(
     directory,
-    { path: folder, start },
+    { path: directoryPath, start },
     everythingUntil(Infinity),
   )) {
     if ('damage' in reading) {
@@ -330,7 +341,7 @@ export const saveEndings = async (
     }
     endings.push(...reading.endings);
     transactions += 1;
-    await pace();
+    await yieldIfDue();
   }
   if (endings.length === 0) return transactions > 0;
   const path = layout.endings(epoch, shard, start);
@@ -345,4 +356,4 @@ export const saveEndings = async (
   throw damageError(directory, { path, text });
 };
 
-export const isEndingsName = (name: string): boolean => endingsStart(name) > 0;
+export const isCompletionsFileName = (name: string): boolean => completionsFileStart(name) > 0;

@@ -16,7 +16,7 @@ import { groupFailure } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { withoutUnusedReducers } from './reductions.ts';
-import { nameIn, type Roster } from './rosters.ts';
+import { describeRosterMember, type Roster } from './rosters.ts';
 
 export const GROUP = 'flockstep.group';
 const RETRY_MS = 1_000;
@@ -26,12 +26,12 @@ const RETRY_MS = 1_000;
  */
 const NOTICE_MS = 200;
 
-export type Outcome = Extract<GroupReply, { state: 'done' }>['outcome'];
+export type RoundOutcome = Extract<GroupReply, { state: 'done' }>['outcome'];
 export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
-export type Known = Extract<GroupReply, { state: 'known' }>;
+export type KnownRoundState = Extract<GroupReply, { state: 'known' }>;
 type Give = Extract<GroupRequest, { type: 'give' }>;
 type Recover = Extract<GroupRequest, { type: 'recover' }>;
-export type ToRoot = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
+export type RootRequest = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
 export type Part = Give['part'];
 
 interface Survivor {
@@ -49,7 +49,7 @@ export interface Regrouping {
 
 /** Root's own side of the collectives. */
 interface OwnSide {
-  readonly knowledge: Known;
+  readonly knowledge: KnownRoundState;
   readonly former: Roster;
 }
 
@@ -62,13 +62,13 @@ export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 
 const isPlainBarrier = (part: Part): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
 
-export const replyOf = (result: object): GroupReply => {
+export const parseGroupReply = (result: object): GroupReply => {
   if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} received an invalid answer`);
   return result;
 };
 
 /** Whether the member took part in this outcome but has not yet received it. */
-export const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
+export const isUnseenOutcome = ({ after, firstView }: Position, outcome: RoundOutcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
 
 const describe = ({ kind, root }: Part): string =>
@@ -85,19 +85,19 @@ const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null
   if (refusing !== undefined) {
     if (parts.every(({ part }) => part.refused !== undefined)) return null;
     const { id, part } = refusing;
-    const text = `${nameIn(roster, id)} could not take part in ${part.kind}: ${part.refused}`;
+    const text = `${describeRosterMember(roster, id)} could not take part in ${part.kind}: ${part.refused}`;
     return { reason: 'broken', text: boundedText(text) };
   }
   const first = parts.find(({ part }) => part.root !== null) ?? parts[0];
   const other = parts.find(({ part }) => !areAlike(first?.part ?? part, part));
   if (first === undefined || other === undefined) return null;
   const [one, another] = [first, other].map(
-    ({ id, part }) => `${nameIn(roster, id)} began ${describe(part)}`,
+    ({ id, part }) => `${describeRosterMember(roster, id)} began ${describe(part)}`,
   );
   return { reason: 'mismatch', text: boundedText(`${one}, and ${another}`) };
 };
 
-export class RoundKeeper {
+export class RoundCoordinator {
   private readonly context: GroupContext;
   private readonly own: OwnSide;
   private readonly changed = new Condition();
@@ -114,7 +114,7 @@ export class RoundKeeper {
    */
   private readonly expected = new Set<string>();
   private roster: Roster;
-  private last: Outcome | null = null;
+  private last: RoundOutcome | null = null;
   private fault: Fault | null = null;
   /** The highest number of failed rounds that any member has reported since the last outcome. */
   private attempt = 0;
@@ -179,14 +179,14 @@ export class RoundKeeper {
    * Returns the reply, or null if the request must wait. Called again with the same request after
    * every state change.
    */
-  private decide(request: ToRoot, from: string): GroupReply | null {
+  private decide(request: RootRequest, from: string): GroupReply | null {
     const { position } = request;
     if (request.type === 'withdraw') {
       this.gives.delete(from);
       this.recoveries.delete(from);
       if (request.fault !== null) this.fail(request.fault);
     }
-    if (this.last !== null && isNewsTo(position, this.last))
+    if (this.last !== null && isUnseenOutcome(position, this.last))
       return { state: 'done', outcome: this.last };
     if (request.type === 'withdraw') return { state: 'withdrawn' };
     if (position.members !== this.roster.digest)
@@ -235,7 +235,7 @@ export class RoundKeeper {
   private recover(recover: Recover, from: string): null {
     this.fail({
       reason: 'broken',
-      text: boundedText(`${nameIn(this.roster, from)} is recovering`),
+      text: boundedText(`${describeRosterMember(this.roster, from)} is recovering`),
     });
     if (!this.recoveries.has(from)) void this.noticeSoon();
     this.recoveries.set(from, recover);
@@ -271,7 +271,7 @@ export class RoundKeeper {
     this.changed.notifyAll();
   }
 
-  private complete(kind: Outcome['kind'], json: unknown): void {
+  private complete(kind: RoundOutcome['kind'], json: unknown): void {
     const { rosters, store } = this.context;
     const { view } = rosters;
     this.gives.clear();
@@ -305,19 +305,19 @@ export class RoundKeeper {
       if (last !== null && last.number > (this.last?.number ?? 0)) this.last = last;
     // A recovery clears all faults, so ignore a fault reported by a member that has not yet
     // received the last recovery.
-    const counts = ({ last }: Known): boolean =>
+    const counts = ({ last }: KnownRoundState): boolean =>
       this.last?.kind !== 'recovery' || last?.number === this.last.number;
     this.fault ??= known.find((each) => each.fault !== null && counts(each))?.fault ?? null;
     this.hasTakenOver = true;
   }
 
   /** Null if the member is gone. */
-  private async ask(id: string): Promise<Known | null> {
+  private async ask(id: string): Promise<KnownRoundState | null> {
     const args = { type: 'ask', view: this.context.rosters.view };
     for (;;) {
       const result = await callMember(this.context, id, GROUP, args);
       if (result === null) return null;
-      const reply = replyOf(result);
+      const reply = parseGroupReply(result);
       if (reply.state === 'known') return reply;
     }
   }

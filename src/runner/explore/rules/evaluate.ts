@@ -9,7 +9,7 @@
  */
 import {
   shortHash,
-  type Examination,
+  type CrashExamination,
   type SanitizerCrash,
   type BugState,
 } from '../../../base/records/exploration/bugs.ts';
@@ -29,11 +29,11 @@ import {
 } from '../../../base/records/exploration/features.ts';
 import {
   BugTable,
-  hasRoom,
+  canKeepMoreInputs,
   needsSample,
   signalGroupOf,
-  type Group,
-  type Sample,
+  type FindingGroup,
+  type BugSample,
   type BugStates,
 } from './bug-table.ts';
 import type { CoverageMap } from './coverage-map.ts';
@@ -43,14 +43,15 @@ export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3, failingSeed:
 
 const COUNTERS = { crash: 'crashes', unreproduced: 'crashes', hang: 'hangs' } as const;
 
-export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'name' | 'bytes'> {
+export interface CorpusCandidate
+  extends Measurement, Pick<KeptInput, 'content' | 'name' | 'bytes'> {
   readonly parent: string | null;
   /**
    * `again` is an existing item that was kept under a previous build and is being remeasured.
    * `former-finding` is a file that crashed or hung a previous build.
    */
   readonly source: KeptInput['source'] | 'again' | 'former-finding';
-  readonly examination?: Examination;
+  readonly examination?: CrashExamination;
   /** Set if the file crashes the sanitizer build but not the coverage build. */
   readonly sanitizerCrash?: SanitizerCrash | undefined;
   /** A seed that has just been executed. */
@@ -61,7 +62,7 @@ export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'nam
   readonly ungrouped?: KeptInput['finding'];
 }
 
-const STORED_SOURCES: Readonly<Record<Candidate['source'], KeptInput['source']>> = {
+const STORED_SOURCES: Readonly<Record<CorpusCandidate['source'], KeptInput['source']>> = {
   seed: 'seed',
   child: 'child',
   import: 'import',
@@ -118,7 +119,7 @@ export class Discards {
   }
 }
 
-export interface BatchVerdict {
+export interface BatchDecision {
   /** The contents of the next log entry, excluding the discard counts. */
   readonly entry: Pick<CoverageEntry, 'inputs' | 'features' | 'totals' | 'bugs'>;
   readonly discards: Discards;
@@ -126,19 +127,19 @@ export interface BatchVerdict {
   readonly hasNewFinding: boolean;
 }
 
-const groupOf = (finding: Finding, { examination }: Candidate): Group => {
+const groupOf = (finding: Finding, { examination }: CorpusCandidate): FindingGroup => {
   if (examination === 'unreproduced') return { ...signalGroupOf(finding), kind: 'unreproduced' };
   if (typeof examination !== 'object') return signalGroupOf(finding);
   const { type, frames, isCheck } = examination;
   return { kind: 'crash', type, frames, ...(isCheck && { isCheck }) };
 };
 
-const sampleOf = ({ bytes, examination }: Candidate): Sample => ({
+const sampleOf = ({ bytes, examination }: CorpusCandidate): BugSample => ({
   bytes,
   line: typeof examination === 'object' ? examination.frames[0]?.line : undefined,
 });
 
-const reportOf = ({ examination }: Candidate): Partial<KeptInput['finding']> => {
+const reportOf = ({ examination }: CorpusCandidate): Partial<KeptInput['finding']> => {
   if (typeof examination !== 'object') return {};
   const { report, isOfSanitizerBuild, variables } = examination;
   return {
@@ -152,7 +153,7 @@ const reportOf = ({ examination }: Candidate): Partial<KeptInput['finding']> => 
  * A finding's deduplication key. It includes the bug, because two bugs may cover the same edges. If
  * the crash was not re-examined, only its signal distinguishes it.
  */
-const signatureOf = (finding: Finding, candidate: Candidate, bug: string): string => {
+const signatureOf = (finding: Finding, candidate: CorpusCandidate, bug: string): string => {
   const path = findingSignature(finding, candidate);
   if (candidate.examination !== undefined) return shortHash(`${bug} ${path}`);
   return (candidate.features === null ? candidate.ungrouped?.signature : undefined) ?? path;
@@ -185,7 +186,7 @@ class Draft {
     this.bugs = new BugTable(map.bugs, map.program);
   }
 
-  take(candidate: Candidate): void {
+  take(candidate: CorpusCandidate): void {
     const { source, content, features, finding } = candidate;
     if (source === 'former-finding') return this.#takeFormerFinding(candidate);
     if (source === 'again' && finding === undefined) return this.#cover(features);
@@ -203,7 +204,7 @@ class Draft {
    * Call this after `take`. The file also stays in the corpus, so that an error visible only to a
    * sanitizer does not block exploration of the code beyond it.
    */
-  takeSanitizerCrash(candidate: Candidate): void {
+  takeSanitizerCrash(candidate: CorpusCandidate): void {
     const { content, sanitizerCrash } = candidate;
     if (sanitizerCrash === undefined) return;
     const last = this.inputs.findLast((input) => input.content === content);
@@ -214,7 +215,7 @@ class Draft {
   }
 
   /** Seeds are already items. Keeping one makes it available to the fuzzers. */
-  #takeSeed(candidate: Candidate): void {
+  #takeSeed(candidate: CorpusCandidate): void {
     const { features, bytes } = candidate;
     const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
     if (isMeasured && features.every((feature) => this.#has(feature))) {
@@ -228,7 +229,7 @@ class Draft {
     this.#keep(candidate, {});
   }
 
-  #takeFormerFinding(candidate: Candidate): void {
+  #takeFormerFinding(candidate: CorpusCandidate): void {
     const { content, finding, examination, ungrouped, bytes } = candidate;
     const former = this.#map.bugOf(content);
     // A dropped root and its successor may both report the same file.
@@ -252,7 +253,7 @@ class Draft {
    * Keeps an input that no longer crashes. Identical children are discarded as duplicates, so the
    * fixed code would otherwise go unexplored.
    */
-  #takeFixed(candidate: Candidate, bug: string | undefined): void {
+  #takeFixed(candidate: CorpusCandidate, bug: string | undefined): void {
     if (bug !== undefined) this.bugs.release(bug);
     const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;
     this.#cover(candidate.features);
@@ -260,7 +261,7 @@ class Draft {
   }
 
   /** Null if the file is not worth running. */
-  #rankOf(features: Candidate['features']): number | null {
+  #rankOf(features: CorpusCandidate['features']): number | null {
     if (features === null) return RANKS.nothing;
     const fresh = features.filter((feature) => !this.#has(feature));
     if (fresh.some((feature) => !this.#hasEdge(edgeOf(feature)))) return RANKS.edge;
@@ -272,7 +273,7 @@ class Draft {
   }
 
   /** The features of a finding stay out of the map, so that a passing input with them is still new. */
-  #takeFinding(candidate: Candidate, finding: Finding, isKnown: boolean): void {
+  #takeFinding(candidate: CorpusCandidate, finding: Finding, isKnown: boolean): void {
     const { content, source, examination } = candidate;
     if (this.#decided.has(content) || this.#map.bugOf(content) !== undefined)
       return this.#discard(candidate);
@@ -287,12 +288,12 @@ class Draft {
   }
 
   /** Adds a finding to its bug. Returns the bug's id, or null if the finding is only counted. */
-  #admit(candidate: Candidate, finding: Finding): string | null {
+  #admit(candidate: CorpusCandidate, finding: Finding): string | null {
     const { bytes } = candidate;
     const bug = this.bugs.find(groupOf(finding, candidate), bytes);
     const signature = signatureOf(finding, candidate, bug.bug);
     const isNewPath = !this.#signatures.has(signature) && !this.#map.hasFinding(signature);
-    if (!needsSample(bug, sampleOf(candidate)) && !(isNewPath && hasRoom(bug))) {
+    if (!needsSample(bug, sampleOf(candidate)) && !(isNewPath && canKeepMoreInputs(bug))) {
       this.discards.addFinding(bug.bug);
       return null;
     }
@@ -302,7 +303,7 @@ class Draft {
   }
 
   #keepFinding(
-    candidate: Candidate,
+    candidate: CorpusCandidate,
     finding: Finding,
     bug: string,
     ranked: Pick<KeptInput, 'rank'>,
@@ -323,7 +324,7 @@ class Draft {
     return this.#map.hasEdge(edge) || this.#edges.has(edge);
   }
 
-  #cover(features: Candidate['features']): void {
+  #cover(features: CorpusCandidate['features']): void {
     if (features === null) return;
     for (const feature of [...features, signatureFeature(features)]) {
       if (this.#has(feature)) continue;
@@ -335,7 +336,10 @@ class Draft {
     }
   }
 
-  #keep(candidate: Candidate, about: Pick<KeptInput, 'rank' | 'finding' | 'isRedundant'>): void {
+  #keep(
+    candidate: CorpusCandidate,
+    about: Pick<KeptInput, 'rank' | 'finding' | 'isRedundant'>,
+  ): void {
     const { content, bytes, parent } = candidate;
     const source = STORED_SOURCES[candidate.source];
     const name = Array.from(candidate.name).slice(-INPUT_NAME_CHARACTERS_MAX).join('') || content;
@@ -344,7 +348,7 @@ class Draft {
     if (about.rank !== undefined) this.totals[source === 'import' ? 'imported' : 'kept'] += 1;
   }
 
-  #discard({ source }: Candidate): void {
+  #discard({ source }: CorpusCandidate): void {
     if (source === 'child') this.discards.children += 1;
   }
 }
@@ -353,11 +357,11 @@ class Draft {
  * Evaluates a batch of files against the map. The caller must set `totals.newEdgeAt` in the
  * returned entry.
  */
-export const judge = (
+export const evaluateCandidates = (
   map: CoverageMap,
-  candidates: readonly Candidate[],
+  candidates: readonly CorpusCandidate[],
   policy: Policy,
-): BatchVerdict => {
+): BatchDecision => {
   const draft = new Draft(map, policy);
   for (const candidate of candidates) {
     draft.take(candidate);

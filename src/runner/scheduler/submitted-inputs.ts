@@ -2,10 +2,10 @@
 import { PublishedNames } from '../ledger/selection/published-names.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
-import type { Brought, BroughtInput } from '../../base/ports/workers.ts';
+import type { SubmitInputOutcome, SubmittedInput } from '../../base/ports/workers.ts';
 import type { WorkContext } from './context.ts';
 import { isDraining } from './rules/gate.ts';
-import type { Work } from './work.ts';
+import type { Scheduler } from './work.ts';
 
 type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock' | 'epoch'> & {
   readonly directory: SharedDirectory;
@@ -30,15 +30,15 @@ const withdrawIfFailed = async (
  * Returns a function that adds an input, deduplicated by content. The item is durable when the
  * function's promise resolves.
  */
-export const inputBringer = (
-  work: Work,
+export const createInputSubmitter = (
+  work: Scheduler,
   context: Context,
-): ((input: BroughtInput) => Promise<Brought>) => {
+): ((input: SubmittedInput) => Promise<SubmitInputOutcome>) => {
   const { corpus, ledger, clock, directory, epoch } = context;
   const names = new PublishedNames(directory, epoch);
   const byName = new SerialQueue();
   let loaded: Promise<void> | undefined;
-  const add = async ({ name, content }: BroughtInput): Promise<Brought> => {
+  const add = async ({ name, content }: SubmittedInput): Promise<SubmitInputOutcome> => {
     const kept = await corpus.keep(content);
     if ('refused' in kept) return { kind: 'refused', text: kept.refused };
     const { id: item, bytes } = kept;
@@ -57,9 +57,9 @@ export const inputBringer = (
     return { kind: added > 0 ? 'added' : 'known', item, bytes };
   };
   return async (input) => {
-    const inOrder = (): Promise<Brought> =>
+    const inOrder = (): Promise<SubmitInputOutcome> =>
       input.name === null ? add(input) : byName.run(() => add(input), input.name);
-    const brought = work.runIf((gate) => !isDraining(gate), inOrder);
-    return brought ?? { kind: 'refused', text: 'the job is being stopped' };
+    const submitted = work.runIf((gate) => !isDraining(gate), inOrder);
+    return submitted ?? { kind: 'refused', text: 'the job is being stopped' };
   };
 };
