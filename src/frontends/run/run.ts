@@ -281,6 +281,20 @@ const createReporters = (
   return { terminal, outputs, monitoring, endedItems, figures };
 };
 
+/** Guards a master against hangs, and handles Ctrl-Z. Call the result when the master has ended. */
+const installGuards = (
+  settings: Settings,
+  stop: ReturnType<typeof listenForStopRequests>,
+): (() => void) => {
+  guardStop(stop, settings.master.killGraceMs);
+  const releaseEventLoop = guardEventLoop();
+  const endSuspensions = suspendWithCommands(settings.parent);
+  return () => {
+    releaseEventLoop();
+    endSuspensions();
+  };
+};
+
 const runOne = async (
   settings: Settings,
   wanted: RequestedOutput,
@@ -299,9 +313,7 @@ const runOne = async (
     ...settings,
     mayLead: (master.rank ?? 0) === 0,
   });
-  guardStop(stop, master.killGraceMs);
-  const releaseEventLoop = guardEventLoop();
-  const endSuspensions = suspendWithCommands(settings.parent);
+  const releaseGuards = installGuards(settings, stop);
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
@@ -333,8 +345,7 @@ const runOne = async (
   }
   hooks.onOutcome?.(outcome);
   stop.dispose();
-  releaseEventLoop();
-  endSuspensions();
+  releaseGuards();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
   let handedOver: string[];

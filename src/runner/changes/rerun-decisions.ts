@@ -242,6 +242,14 @@ const visitConcurrently: typeof visitCompletions = async (ports, states, until, 
   await flush();
 };
 
+const classifyItem = (
+  { ending, state }: FoundCompletion,
+  states: readonly ShardState[],
+): Pick<ComparedAttempt, 'isDone' | 'isSelected'> => {
+  const selection = states[shardOf(ending.item, states.length)]?.selection ?? 0;
+  return { isDone: state?.phase !== 'failed', isSelected: isSelected(state ?? {}, selection) };
+};
+
 export const readRerunDecisions = async (
   ports: Ports,
   states: readonly ShardState[],
@@ -283,7 +291,7 @@ export const readRerunDecisions = async (
     const differing = (await now.differing(paths)).filter(
       ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
     );
-    const { round: number = 0, phase } = found.state ?? {};
+    const { round: number = 0 } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
     const edited = editedPrograms([...revision.programs, ...(result.programs ?? [])], programs)
       .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
@@ -292,11 +300,7 @@ export const readRerunDecisions = async (
       verdicts.set(item, { token, edited });
     const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));
     const missing = paths.filter((path) => now.isGone?.(path) === true);
-    const selection = states[shardOf(item, states.length)]?.selection ?? 0;
-    const state = {
-      isDone: phase !== 'failed',
-      isSelected: isSelected(found.state ?? {}, selection),
-    };
+    const state = classifyItem(found, states);
     if (differing.length + same.length + missing.length > 0)
       open.set(item, { token, edited, differing, same, missing, revision: number, ...state });
   };
