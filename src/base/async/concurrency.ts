@@ -1,14 +1,21 @@
 /** Loops whose iterations overlap, with the results and the error that a plain loop would have. */
 import type { Concurrency } from '../ports/concurrency.ts';
 
-/**
- * Starts the calls in order. After a failure no new call starts, the running ones finish, and the error
- * of the earliest value is thrown.
- */
-export const forEachConcurrently = async <T>(
+type Work<T> = (value: T, index: number) => Promise<void> | void;
+
+/** Most items have a single file or a local disk, and should not pay for lanes that they cannot use. */
+const canOverlap = (values: Iterable<unknown>, concurrency: Concurrency): boolean =>
+  concurrency !== 1 && !(Array.isArray(values) && values.length <= 1);
+
+const runInSequence = async <T>(values: Iterable<T>, work: Work<T>): Promise<void> => {
+  let index = 0;
+  for (const value of values) await work(value, index++);
+};
+
+const runInLanes = async <T>(
   values: Iterable<T>,
   concurrency: Concurrency,
-  work: (value: T, index: number) => Promise<void> | void,
+  work: Work<T>,
 ): Promise<void> => {
   const lanes = typeof concurrency === 'number' ? { spare: concurrency - 1 } : concurrency;
   const iterator = values[Symbol.iterator]();
@@ -45,6 +52,19 @@ export const forEachConcurrently = async <T>(
   throw failure.error;
 };
 
+/**
+ * Starts the calls in order. After a failure no new call starts, the running ones finish, and the error
+ * of the earliest value is thrown.
+ */
+export const forEachConcurrently = <T>(
+  values: Iterable<T>,
+  concurrency: Concurrency,
+  work: Work<T>,
+): Promise<void> =>
+  canOverlap(values, concurrency)
+    ? runInLanes(values, concurrency, work)
+    : runInSequence(values, work);
+
 /** Like `forEachConcurrently`. The results are in the order of the values. */
 export const mapConcurrently = async <T, Result>(
   values: Iterable<T>,
@@ -52,7 +72,11 @@ export const mapConcurrently = async <T, Result>(
   work: (value: T) => Promise<Result> | Result,
 ): Promise<Result[]> => {
   const results: Result[] = [];
-  await forEachConcurrently(values, concurrency, async (value, index) => {
+  if (!canOverlap(values, concurrency)) {
+    for (const value of values) results.push(await work(value));
+    return results;
+  }
+  await runInLanes(values, concurrency, async (value, index) => {
     results[index] = await work(value);
   });
   return results;

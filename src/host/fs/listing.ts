@@ -103,6 +103,7 @@ export const examineEach = <Entry, Status>(
   examine: (entry: Entry) => Promise<Status>,
 ): Promise<[Entry, Status][]> =>
   mapConcurrently(entries, fileLanes, async (entry): Promise<[Entry, Status]> => {
-    await yieldIfDue();
+    const pause = yieldIfDue();
+    if (pause !== undefined) await pause;
     return [entry, await examine(entry)];
   });

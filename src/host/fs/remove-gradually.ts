@@ -108,7 +108,8 @@ export class TreeRemoval {
       if (this.#expected.has(entry)) directories.push(entry);
       else if (!(await this.#unlinkUnexamined(entry))) await this.#remove(entry);
     // The kernel makes one change at a time in a directory, so only subdirectories can overlap.
-    await forEachConcurrently(directories, lanesFor(this.#calls), (entry) => this.#remove(entry));
+    if (directories.length > 0)
+      await forEachConcurrently(directories, lanesFor(this.#calls), (entry) => this.#remove(entry));
     return this.#calls.rmdir(path).then(() => true, onFailure(false));
   }
 
