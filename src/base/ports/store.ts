@@ -26,7 +26,10 @@ export type ItemEntries = Iterable<readonly [string, ItemState]>;
 export interface FinishedItems {
   readonly failed: () => ItemEntries;
   readonly done: () => ItemEntries;
-  /** A digest of the set of done items. */
+  /**
+   * A digest of the done items' successful attempts. It changes whenever an item becomes done or
+   * stops being done.
+   */
   readonly digest: () => string;
 }
 

@@ -9,11 +9,11 @@
  * fields of a frame, and malformed announcements from a peer are ignored.
  *
  * An instance serves one of two kinds of endpoint:
- * - A rank endpoint lasts for one view. It neither sends nor receives while the master is suspended
- *   (`mayAct` is false). It also accepts calls from processes outside the view, which it finds by
+ * - A rank endpoint lasts for one view. It neither sends nor receives while `mayAct` is false,
+ *   as during a suspension. It also accepts calls from processes outside the view, which it finds by
  *   listing directories periodically.
- * - A member endpoint is addressed by the master's id, and survives view changes. While the master
- *   is suspended, it only withholds new answers.
+ * - A member endpoint is addressed by the master's id, and survives view changes. While `mayAct`
+ *   is false, it only withholds new answers.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {

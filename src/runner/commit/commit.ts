@@ -20,7 +20,8 @@
  * too large for the ledger, which step 1 stages durably. Early builds of 0.1.0 stored the files in
  * step 3, so a master that repeats that step takes any missing file from the stage.
  *
- * A failure, or a success without output, is a single ledger transaction that is never replayed.
+ * A failure, or a success with neither output nor files, is a single ledger transaction that is
+ * never replayed.
  * The output directory is therefore updated first:
  *
  * 1. Supersede: durably remove earlier records. After a crash, the item is still leased and runs
@@ -31,7 +32,7 @@
  *
  * A failure record lists the attempt's files, but they never become items. A failure that will be
  * retried takes only steps 3 and 4. Lines cannot be removed from a result table, so an item that
- * may have such a line gets a newer record even if it produced no output.
+ * may have such a line gets a newer record even if it produced no output or files.
  *
  * `--touch` republishes a done item's record under a new token. The files are already stored, so
  * step 1 only verifies them, and step 2 reopens, claims and commits the item in one transaction.
@@ -208,7 +209,7 @@ export class CommitPath {
     return this.unfinished >= UNFINISHED_MAX || waitedMs >= UNFINISHED_MS_MAX;
   }
 
-  /** Performs steps 1 to 4 of a success, or all steps if there was no output. */
+  /** Performs steps 1 to 4 of a success, or all steps if it gets no record. */
   async success(
     attempt: CommittableAttempt,
     files: readonly OutputFile[],

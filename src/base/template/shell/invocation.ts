@@ -150,7 +150,7 @@ const SSH_TAKES_VALUE = /^-[^BbcDEeFIiJLlmOoPpQRSWw]*[BbcDEeFIiJLlmOoPpQRSWw]$/;
 
 /**
  * The indexes at which ssh's options and its remote command start, or null if the command is not
- * ssh.
+ * ssh. The words of the remote command are joined and passed to the remote shell.
  */
 export const remoteCommandIn = (
   words: readonly string[],

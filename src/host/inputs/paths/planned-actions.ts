@@ -1,5 +1,5 @@
 /**
- * Collects, for a dry run, the backups and deletions that a real run would perform on the items'
+ * Collects, for a dry run, what a real run would back up, delete or overwrite at the items'
  * `--makes` paths.
  */
 import type { ConflictOf, ListedItem } from '../../../base/ports/inputs.ts';

@@ -126,7 +126,8 @@ export const markRefused = async (
 
 /**
  * Returns the first message about an input that was rejected from the latest selection. Returns
- * null if none was rejected, or '' if this host cannot read the message.
+ * null if none was rejected, or '' if this host cannot read the message. A rejected input has no
+ * item in the selection.
  */
 export const readRefusal = async (
   directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,

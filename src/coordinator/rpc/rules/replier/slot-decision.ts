@@ -68,8 +68,8 @@ export interface SlotRequest {
 
 export type SlotDecision =
   /**
-   * Execute the request. `next` is the only record that may be written to the slot while the
-   * request runs.
+   * Execute the request. While it runs, the slot holds `next`, and no other record may be written
+   * to it.
    */
   | { readonly kind: 'new'; readonly next: SlotRecord }
   /** Replay the cached body. */
