@@ -141,7 +141,7 @@ export class LedgerFollower {
       const logs = isAbsent
         ? []
         : await fetchShortLogs(
-            directory,
+            this.#ports,
             shards.map(({ state }) => state),
             job.incarnation,
           );
@@ -170,7 +170,7 @@ export class LedgerFollower {
       const hasRead = this.#shards.some(({ position }) => position.number > 0);
       const isAbsent = !hasRead && (await lacksLedger(this.#ports.directory, job));
       const unread = hasRead || isAbsent ? [] : this.states();
-      const logs = await fetchShortLogs(this.#ports.directory, unread, job.incarnation);
+      const logs = await fetchShortLogs(this.#ports, unread, job.incarnation);
       for (const shard of isAbsent ? [] : this.#shards) {
         await shard.read(job.incarnation, logs.shift());
         this.#isListing ||= isIncomplete || shard.state.selection > selection;

@@ -55,14 +55,14 @@ type Recoverable = Pick<ShardReader, 'recover' | 'state'>;
 
 /** Recovers the shards in order, after fetching their short logs together. */
 export const recoverEach = async (
-  { directory, clock }: LedgerPorts,
+  ports: LedgerPorts,
   shards: readonly Recoverable[],
   origin: string,
   isDeferred: (state: ShardState) => boolean,
 ): Promise<void> => {
   const wanted = shards.map(({ state }) => state).filter((state) => !isDeferred(state));
-  const logs = await fetchShortLogs(directory, wanted, origin);
-  const pace = pacer(clock);
+  const logs = await fetchShortLogs(ports, wanted, origin);
+  const pace = pacer(ports.clock);
   for (const shard of shards) {
     const log = logs[wanted.indexOf(shard.state)] ?? null;
     await shard.recover(origin, isDeferred(shard.state), log);

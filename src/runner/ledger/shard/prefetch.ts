@@ -16,6 +16,7 @@ import {
   TRANSACTION_NAME,
 } from '../../../base/records/segment.ts';
 import type { ShardState } from '../rules/ledger.ts';
+import type { LedgerPorts } from '../types.ts';
 
 /** The contents of transactions, by path. */
 export type TransactionFiles = ReadonlyMap<string, Uint8Array>;
@@ -75,14 +76,17 @@ const fetchFiles = async (
  * incomplete. `origin` is the creator of the job.
  */
 export const fetchShortLogs = async (
-  directory: Directory,
+  { directory, knownStates }: LedgerPorts,
   states: readonly ShardState[],
   origin: string,
 ): Promise<(TransactionFiles | null)[]> => {
   const prefetcher = directory.prefetcher?.() ?? null;
   if (prefetcher === null) return states.map(() => null);
+  const known = knownStates?.() ?? [];
   const first = segmentName(1, origin);
   return mapConcurrently(states, prefetcher.lanes, async ({ epoch, shard, shards, number }) => {
+    // A shard that this process has already read is copied from memory instead.
+    if ((known[shard]?.number ?? 0) > 0) return null;
     const segments = number === 0 ? await prefetcher.list(layout.shard(epoch, shard)) : null;
     if (segments?.length !== 1 || segments[0] !== first) return null;
     const segment = layout.segment(epoch, shard, first);
