@@ -51,8 +51,8 @@ const pathOf = (file) => join(compiled, `${file}.test.js`);
 process.env.FLOCKSTEP_TEST_PATTERNS = JSON.stringify(
   Object.fromEntries(
     [...selection]
-      .filter(([, patterns]) => patterns.length > 0)
-      .map(([file, patterns]) => [pathOf(file), patterns.map(String)]),
+      .filter(([, tags]) => tags.length > 0)
+      .map(([file, tags]) => [pathOf(file), tags]),
   ),
 );
 if (options['update-golden']) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';

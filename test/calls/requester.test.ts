@@ -29,7 +29,7 @@ for (const [group, suffix] of [
 
 // A replier does not judge a refused call again while it stays posted.
 for (const level of LEVELS)
-  test(`a call is withdrawn after each DELAY, not only the first (${level})`, async () => {
+  test(`a call is withdrawn after each DELAY, not only the first (${level}) @mutants`, async () => {
     const world = openWorld(level, {});
     let delays = 0;
     world.replier.script = ({ steps }) => {

@@ -30,7 +30,7 @@ with tempfile.NamedTemporaryFile(dir="/dev/shm") as file:
 describe('a client with caches', { skip: lyingMissing }, () => {
   const mount = pairsForSuite();
 
-  it('sees a new name and a new size with a fresh look alone', async (t) => {
+  it('sees a new name and a new size with a fresh look alone @mutants', async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     const path = `${b.point}/folder/file`;
     assert.equal(freshStatus(path), null);
@@ -71,7 +71,7 @@ describe('a client with caches', { skip: lyingMissing }, () => {
 });
 
 describe('a client of FUSE', { skip: bindfsMissing }, () => {
-  it('sees an edit in old output, although an open does not renew its status', async (t) => {
+  it('sees an edit in old output, although an open does not renew its status @mutants', async (t) => {
     const fixture = new MountFixture(t);
     mkdirSync(`${fixture.root}/server`);
     const client = fixture.bindfs('server', 'client', [

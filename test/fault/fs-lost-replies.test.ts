@@ -50,7 +50,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(`${root}/tmp`), []);
     });
 
-  it('does not say created when link says so and nothing was done', async (test) => {
+  it('does not say created when link says so and nothing was done @mutants', async (test) => {
     const root = await freshRoot(test);
     const rulesFile = `${temporaryDirectory(test)}/rules`;
     const rules = ['link grant - 1 views/', 'open delay 1 * views/1.json'];
@@ -63,7 +63,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });
 
-  it('does not say created when link says so over somebody else', async (test) => {
+  it('does not say created when link says so over somebody else @mutants', async (test) => {
     const root = await freshRoot(test);
     writeFileSync(`${root}/views/1.json`, 'theirs\n');
     assert.equal(valueOf(under(root, ['link grant - 1 views/'], create(root))), 'theirs\n');

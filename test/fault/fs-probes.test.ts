@@ -91,7 +91,7 @@ describe('local probes under faults', { skip: shimMissing }, () => {
     assert.ok(probe(test, ['rmdir fail EBUSY * .flockstep-probe-']).answer.ok);
   });
 
-  it('lists a directory again that is not empty after its listing', (test) => {
+  it('lists a directory again that is not empty after its listing @gate', (test) => {
     const { answer, stateRoot, publicationRoot } = probe(test, ['unlink grant - 1 /right/']);
     assert.ok(answer.ok);
     assert.deepEqual([...readdirSync(stateRoot), ...readdirSync(publicationRoot)], []);

@@ -74,7 +74,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     ...inLongForm([{ flock: 'ENOSYS' }, 'auto', 'fcntl'], [{ flock: 'hang' }, 'fcntl', 'fcntl']),
   ];
   for (const [settings, option, kind] of FINISHING)
-    it(`${JSON.stringify(settings)}: --lock ${option} finishes with ${kind}`, async (test) => {
+    it(`${JSON.stringify(settings)}: --lock ${option} finishes with ${kind} @gate`, async (test) => {
       const pair = await mountPair(test, settings);
       const { statuses, report } = await runJob(test, pair, ['--lock', option, ...ECHO]);
       assert.deepEqual(
@@ -119,49 +119,53 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
       expectEnded(await ending, 70, cause);
     });
 
-  it('a group without items reports its broken lock', { skip: pythonMissing }, async (test) => {
-    const pair = await mountPair(test);
-    const [here, there] = [`${pair.a.point}/job`, `${pair.b.point}/job`];
-    const python = spawn('python3', ['-c', PYTHON_MEMBER, there, process.execPath, main], {
-      env: {
-        ...process.env,
-        PYTHONPATH: `${repository}/docs/examples/python`,
-        PYTHONDONTWRITEBYTECODE: '1',
-      },
-    });
-    test.after(() => python.kill('SIGKILL'));
-    const printed = capture(python).ended;
-    const warn = test.mock.method(process, 'emitWarning', () => undefined);
-    const place = { dir: here, output: `${here}-out`, create: true, size: 2, rank: 0 };
-    await using member = await join({ ...place, renewIntervalMs: 1_000, memberTtlMs: 180_000 });
-    await member.barrier();
-    pair.set({ locks: 'local' });
-    const { exitCode, failedRenewal } = await member.ended;
-    assert.deepEqual([exitCode, failedRenewal?.failures], [70, 1]);
-    const { stdout, stderr } = await printed;
-    assert.deepEqual(JSON.parse(stdout || 'null'), ['E_CONTROL', 70, failedRenewal], stderr);
-    assert.equal((await member.leave()).exitCode, 70);
-    const warnings = warn.mock.calls.map((call) => String(call.arguments[0]));
-    assert.match(warnings.join('\n'), /^this member has failed: .*E_CONTROL.*, failures 1$/);
+  it(
+    'a group without items reports its broken lock @gate',
+    { skip: pythonMissing },
+    async (test) => {
+      const pair = await mountPair(test);
+      const [here, there] = [`${pair.a.point}/job`, `${pair.b.point}/job`];
+      const python = spawn('python3', ['-c', PYTHON_MEMBER, there, process.execPath, main], {
+        env: {
+          ...process.env,
+          PYTHONPATH: `${repository}/docs/examples/python`,
+          PYTHONDONTWRITEBYTECODE: '1',
+        },
+      });
+      test.after(() => python.kill('SIGKILL'));
+      const printed = capture(python).ended;
+      const warn = test.mock.method(process, 'emitWarning', () => undefined);
+      const place = { dir: here, output: `${here}-out`, create: true, size: 2, rank: 0 };
+      await using member = await join({ ...place, renewIntervalMs: 1_000, memberTtlMs: 180_000 });
+      await member.barrier();
+      pair.set({ locks: 'local' });
+      const { exitCode, failedRenewal } = await member.ended;
+      assert.deepEqual([exitCode, failedRenewal?.failures], [70, 1]);
+      const { stdout, stderr } = await printed;
+      assert.deepEqual(JSON.parse(stdout || 'null'), ['E_CONTROL', 70, failedRenewal], stderr);
+      assert.equal((await member.leave()).exitCode, 70);
+      const warnings = warn.mock.calls.map((call) => String(call.arguments[0]));
+      assert.match(warnings.join('\n'), /^this member has failed: .*E_CONTROL.*, failures 1$/);
 
-    const why = await command(['why', here]);
-    assert.doesNotMatch(why.stdout, /resumes\s(where|at)/);
-    const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
-      ([, line = '']) => line.split(' '),
-    );
-    assert.match((await command(inspect)).stdout, /lock +flock\n[^]*NOT proved/);
-    const proofs = [here, there].map((dir) => {
-      const words = qualify.map((word) => word.replace(here, dir).replace(/^flock$/, 'names'));
-      return flockstep(test, words).ended;
-    });
-    for (const proof of await Promise.all(proofs)) assert.equal(proof.status, 0, proof.stderr);
+      const why = await command(['why', here]);
+      assert.doesNotMatch(why.stdout, /resumes\s(where|at)/);
+      const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
+        ([, line = '']) => line.split(' '),
+      );
+      assert.match((await command(inspect)).stdout, /lock +flock\n[^]*NOT proved/);
+      const proofs = [here, there].map((dir) => {
+        const words = qualify.map((word) => word.replace(here, dir).replace(/^flock$/, 'names'));
+        return flockstep(test, words).ended;
+      });
+      for (const proof of await Promise.all(proofs)) assert.equal(proof.status, 0, proof.stderr);
 
-    const status = await command(['status', here]);
-    assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
-    assert.equal((await command(['wait', here])).status, 70);
-    const verified = await command(['verify', here]);
-    assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof failed.*1 failed/);
-  });
+      const status = await command(['status', here]);
+      assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
+      assert.equal((await command(['wait', here])).status, 70);
+      const verified = await command(['verify', here]);
+      assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof failed.*1 failed/);
+    },
+  );
 
   const ADVICE: readonly (readonly [LyingSettings, string, number])[] = [
     [{ flock: 'local' }, 'fcntl', 1],

@@ -75,7 +75,7 @@ describe('a lock process', () => {
     assert.equal(Buffer.from(await lock.read()).toString(), 'later');
   });
 
-  it('killed while it holds a lock: the descriptor is dead, the lock free, a new one serves', async (test) => {
+  it('killed while it holds a lock: the descriptor is dead, the lock free, a new one serves @gate', async (test) => {
     const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });

@@ -70,7 +70,7 @@ const withoutSyncs = (recording: Recording): Recording => ({
 
 describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
   for (const job of jobsTried)
-    it(`job ${job.name} loses nothing at any of its calls`, async () => {
+    it(`job ${job.name} loses nothing at any of its calls @mutants`, async () => {
       const recording = await recordJob(job);
       const stored = STORED_CRASHES[job.name];
       const isSampled = isLong || stored === undefined;
@@ -102,7 +102,7 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
       }
     });
 
-  it('flat files and an unlisted {out} keep their names at any call after they were told', async () => {
+  it('flat files and an unlisted {out} keep their names at any call after they were told @mutants', async () => {
     const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
     assert.equal(Math.max(...cases.map(({ crash }) => crash.reported.items.size)), 2);
     for (const { crash, last, loss } of cases) {
@@ -126,7 +126,7 @@ describe(
   { skip: isTraceable() ? shimMissing() : 'strace traces nothing here' },
   () => {
     for (const [name, failingSync] of failingSyncs)
-      it(`job ${name} loses nothing after a failed sync of step ${failingSync}`, async () => {
+      it(`job ${name} loses nothing after a failed sync of step ${failingSync} @mutants`, async () => {
         const job = jobs.find((each) => each.name === name);
         assert.ok(job !== undefined);
         const recording = await recordJob(job, { failingSync });

@@ -116,7 +116,7 @@ const membersNow = ({ fixture }: Parted): number[] =>
 describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();
 
-  test('P-174: for longer: the one cut off joins again once it is healed', async (context) => {
+  test('P-174: for longer: the one cut off joins again once it is healed @gate', async (context) => {
     const parted = await startParted(context, await pairs(context));
     const { far, near, heal, cut } = parted;
     cut();

@@ -20,6 +20,7 @@ import {
   type Running,
 } from '../support/processes.ts';
 import { waitUntil } from '../support/wait.ts';
+import { tagIf } from '../support/tags.ts';
 
 const TIMING = '--member-ttl 12 --outage-timeout 1h';
 const WAIT_MS = 120_000;
@@ -131,7 +132,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
   });
 
   for (const when of ['after', 'before'])
-    it(`P-334: repairs a late write that lands ${when} the other host has finished`, async (t) => {
+    it(`P-334: repairs a late write that lands ${when} the other host has finished${tagIf(when === 'after', '@mutants')}`, async (t) => {
       const site = siteOf(t);
       const line = `master --create --join --output out ${TIMING} --makes {}.txt ${site.command} ::: x`;
       const cutOff = site.start('a', line);

@@ -112,7 +112,7 @@ const FILES: readonly FileBreak[] = [
     text: /publication root filesystem identity changed|directories of the job cannot be read/,
   },
   {
-    name: 'lock file replaced by a copy, within a generation',
+    name: 'lock file replaced by a copy, within a generation @gate',
     masters: 2,
     settings: { pause: 'at the end' },
     strike: replaceLock,

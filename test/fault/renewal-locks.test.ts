@@ -30,7 +30,7 @@ interface Fault {
 
 const FAULTS: readonly Fault[] = [
   {
-    name: 'one client is granted every try',
+    name: 'one client is granted every try @gate',
     masters: 2,
     rule: `flock grant - * ${LOCK}`,
     ranks: [1],

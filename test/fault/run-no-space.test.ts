@@ -72,7 +72,7 @@ const fillAndResume = async (
 /** 100 kB of {out} that differs from item to item, and one line of standard output. */
 const LARGE = ['sh', '-c', 'yes "$(cat "$1")" | head -c 100000 >"$2/large" && cat "$1"', 'sh'];
 
-test('row 24: results fill it in mid-run', async (t) => {
+test('row 24: results fill it in mid-run @gate', async (t) => {
   const small = smallWorld(t, 'size=1200k', [...LARGE, '{}', '{out}']);
   if (small === null) return;
   await fillAndResume(t, { ...small, words: { ...small.words, size: 3 } }, 'size=64m');

@@ -74,7 +74,7 @@ test('masters that all leave end soon, and one of them reports', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) await play(seed);
 });
 
-test('also when the last one is asked while root links the view without itself', () =>
+test('also when the last one is asked while root links the view without itself @mutants', () =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     const { command, begun } = endless(world, 300);
     const options = { size: 2, memberTtlMs: TTL_MS };

@@ -197,7 +197,7 @@ for (const [what, rank, damage] of [
   ['a directory', 1, null],
   ['too large a file', 1, largerThan(REGISTER_BOUND)],
 ] as const)
-  test(`every master names a live register that is replaced by ${what}`, () =>
+  test(`every master names a live register that is replaced by ${what} @mutants`, () =>
     withJob(async (job, { files }) => {
       job.commandMs = 60_000;
       const masters = job.start(2);
@@ -239,7 +239,7 @@ for (const [what, first, second, cause] of [
   ['were told different sizes', {}, { size: 3 }, /--size [23]|gave up/],
   ['were told different options', {}, { maxAttempts: 7 }, /different options|gave up/],
 ] as const)
-  test(`masters that ${what} all say so, and are not in the way of the next run`, () =>
+  test(`masters that ${what} all say so, and are not in the way of the next run @mutants`, () =>
     withJob(async (job) => {
       await assertRefused(job.start(2, first, second), 'E_RENDEZVOUS', cause);
       await job.complete(2);

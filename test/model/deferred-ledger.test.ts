@@ -19,6 +19,7 @@ import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/testing/sim/
 import { amount } from '../support/long.ts';
 import { RequestFollower } from '../../src/runner/steering/follower.ts';
 import { createLedgerOpener } from '../../src/runner/steering/ledger-opener.ts';
+import { tagIf } from '../support/tags.ts';
 
 const STRIDE = amount('FLOCKSTEP_SWEEP_STRIDE', 7, 1);
 const TTL_MS = 4_000;
@@ -93,14 +94,14 @@ test('P-321: members of a fixed view that publish at once open the ledger once',
     },
   ));
 
-test('P-321: one item makes all owners fence their shards', () =>
+test('P-321: one item makes all owners fence their shards @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 1).publish({ content: 'a' });
     await cluster.sleep(TTL_MS);
     assert.equal(ledgerPaths(world).filter((path) => path.endsWith('/1.json')).length, SHARDS);
   }));
 
-test('P-320: a stale listing brings back no retired segment, and a lost shard is not empty', () =>
+test('P-320: a stale listing brings back no retired segment, and a lost shard is not empty @mutants', () =>
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
@@ -139,7 +140,7 @@ test('P-320: a ledger that has lost all its shards is not empty', () =>
     assert.equal(await lacksLedger(ports.directory, await readJob(ports, epoch)), false);
   }));
 
-test('P-321: a ledger that a later view has opened stays closed for an earlier one', () =>
+test('P-321: a ledger that a later view has opened stays closed for an earlier one @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 0).publish({ content: 'a' });
     await cluster.sleep(1_000);
@@ -225,7 +226,7 @@ const strikeAt = async (
 
 for (const [name, fault] of Object.entries(FAULTS))
   for (const rank of [0, 1])
-    test(`P-321: rank ${rank} ${name} at each step of opening the ledger`, async () => {
+    test(`P-321: rank ${rank} ${name} at each step of opening the ledger${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
       let point = (2 * rank) % STRIDE;
       while (await strikeAt(fault, rank, point)) point += STRIDE;
       assert.ok(point > 3 * SHARDS, 'the sweep has passed the creation of the shards');

@@ -213,7 +213,7 @@ test(
 );
 
 test(
-  'P-140: stages stay whose grant the ledger does not show, as do those of another job',
+  'P-140: stages stay whose grant the ledger does not show, as do those of another job @mutants',
   inWorld(1, async (world) => {
     await killWhileRunning(world);
     const [own = ''] = stages(world);

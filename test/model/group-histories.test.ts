@@ -15,6 +15,7 @@ import { drawProgram, PROGRAMS } from './groups/programs/programs.ts';
 import { range, Stage } from './groups/programs/stage.ts';
 import { runScenario } from './groups/run.ts';
 import { drawScenario } from './groups/scenario.ts';
+import { tagIf } from '../support/tags.ts';
 
 /** Together these reach every case, and expose each mutant that names this file. */
 const STORED_SEEDS = [3, 5, 10, 12, 13, 17, 18, 20, 26, 31, 32, 38, 60];
@@ -51,13 +52,13 @@ for (const seed of SEEDS) {
   const scenario = drawScenario(seed);
   const isSplit = scenario.blows.some(({ kind }) => kind === 'kill-after-first-answer');
   const what = `${scenario.style}${isSplit ? ' with a split outcome' : ''}`;
-  test(`seed ${seed}: a group of the style ${what} keeps the four rules`, () =>
+  test(`seed ${seed}: a group of the style ${what} keeps the four rules @mutants`, () =>
     checkScenario(seed));
 }
 
 for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
   const draw = drawProgram(seed);
-  test(`seed ${seed} without faults: nothing fails or waits for ever with ${draw.program.name}`, async () => {
+  test(`seed ${seed} without faults: nothing fails or waits for ever with ${draw.program.name}${tagIf(seed === 8, '@mutants')}`, async () => {
     const { violations, cases } = await Stage.run(draw);
     if (violations.length > 0) assert.fail([...new Set(violations)].join('\n'));
     count(cases);

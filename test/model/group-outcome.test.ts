@@ -45,7 +45,7 @@ test('P-314: a large outcome is one file, which root removes when all have read 
 });
 
 for (const fate of ['lives', 'dies'])
-  test(`P-314: a slow member gets an outcome whose file is damaged, if root ${fate}`, async (t) => {
+  test(`P-314: a slow member gets an outcome whose file is damaged, if root ${fate} @mutants`, async (t) => {
     const { cluster, files, payloads } = await start(t, 3);
     const [root, slow, quick] = cluster.members as [TestMember, TestMember, TestMember];
     const late = slow.broadcast(null);
@@ -58,7 +58,7 @@ for (const fate of ['lives', 'dies'])
     assert.equal(await late, MEDIUM);
   });
 
-test('P-314: a member gets an outcome whose file appears late, although root leaves at once', async (t) => {
+test('P-314: a member gets an outcome whose file appears late, although root leaves at once @mutants', async (t) => {
   const { cluster } = await start(t, 2);
   const [root, slow] = cluster.members as [TestMember, TestMember];
   const visibleAtMs = cluster.now + 1_200;

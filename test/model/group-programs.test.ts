@@ -232,7 +232,7 @@ test('an older communicator learns of a message that was dropped after a recover
   });
 });
 
-test('P-304: slow calls hold up no collective or message, and a call that waits for its turn keeps its deadline', async (context) => {
+test('P-304: slow calls hold up no collective or message, and a call that waits for its turn keeps its deadline @mutants', async (context) => {
   const gate = deferred();
   const procedures = { slow: { effect: 'outside', run: () => gate.promise } } as const;
   const { cluster, a, b } = await start(context, 2, { memberOf: () => ({ procedures }) });

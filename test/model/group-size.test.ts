@@ -95,7 +95,7 @@ const msToSend = async (from: TestMember, to: TestMember, now: () => number): Pr
   return now() - beganMs;
 };
 
-test('P-305: a first call is found through root, and without root too', async (t) => {
+test('P-305: a first call is found through root, and without root too @mutants', async (t) => {
   // In a smaller view, all members read all others anyway while root is silent.
   const { cluster, members } = await start(t, 18);
   const [root, caller, ...callees] = members as [TestMember, TestMember, ...TestMember[]];
@@ -153,7 +153,7 @@ test('P-308: messages that wait for one receiver travel together, in their order
   assert.equal(await receiver.probe(), null);
 });
 
-test('P-308: a send that has timed out behind a full inbox never arrives, and the later ones do', async (t) => {
+test('P-308: a send that has timed out behind a full inbox never arrives, and the later ones do @mutants', async (t) => {
   const { cluster, members } = await start(t, 2);
   const [receiver, sender] = members.map((member) => member.communicator());
   assert.ok(receiver && sender);
@@ -171,7 +171,7 @@ test('P-308: a send that has timed out behind a full inbox never arrives, and th
   await Promise.all(sends);
 });
 
-test('a large message whose send was given up on its way arrives with its value', async (t) => {
+test('a large message whose send was given up on its way arrives with its value @mutants', async (t) => {
   const { cluster, members } = await start(t, 2);
   const [receiver, sender] = members as [TestMember, TestMember];
   const value = Buffer.alloc(100_000, 7);

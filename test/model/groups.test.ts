@@ -137,7 +137,7 @@ test('a value is copied when it is passed, so the program may change it at once'
 });
 
 for (const damage of ['changed', 'cut short', 'removed'])
-  test(`a value whose file is ${damage} is an error, and recovery says that a member is behind`, async (context) => {
+  test(`a value whose file is ${damage} is an error, and recovery says that a member is behind @mutants`, async (context) => {
     const { cluster, world, a, b, valueFiles } = await start(context, 2);
     const sent = a.broadcast(new Uint8Array(50_000));
     await cluster.sleep(500);
@@ -177,7 +177,7 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   assert.equal((await fromLast).data, 'again');
 });
 
-test('a recovery ends the wait for a recovering member, and separates the messages before it', async (context) => {
+test('a recovery ends the wait for a recovering member, and separates the messages before it @mutants', async (context) => {
   const { a, b, c, d } = await start(context, 4);
   const [middle, last] = [c.communicator(), d.communicator()];
   await last.send(2, 0, 'border of the failed round');

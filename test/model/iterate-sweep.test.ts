@@ -8,6 +8,7 @@ import { deferred } from '../../src/base/async/queues.ts';
 import type { TestMember } from '../../src/testing/index.ts';
 import { amount, inLongForm } from '../support/long.ts';
 import { TTL_MS, withTrial, type Outcome, type Trial } from './iterate/program.ts';
+import { tagIf } from '../support/tags.ts';
 
 const STRIDE = amount('FLOCKSTEP_SWEEP_STRIDE', 12, 1);
 const SWEPT_ROUND = 3;
@@ -100,9 +101,15 @@ const strikeAt = async ({ masters, strike }: Fault, bytes: number, point: number
   return changed;
 };
 
+const CATCH_MUTANTS = new Set([
+  'all hosts lose power',
+  'the only host loses power',
+  'the only member is stopped and replaced',
+]);
+
 for (const [name, fault] of Object.entries(FAULTS))
   for (const bytes of [FILE, ...inLongForm(0)])
-    test(`${name} at each step of a round, with a state of ${bytes} bytes`, async (context) => {
+    test(`${name} at each step of a round, with a state of ${bytes} bytes${tagIf(CATCH_MUTANTS.has(name), '@mutants')}`, async (context) => {
       const changed = await strikeAt(fault, bytes, -1);
       const isStored = (point: number): boolean => changed[point]?.includes('iterations/') === true;
       const points = [...changed.keys()].filter(

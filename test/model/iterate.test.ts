@@ -139,7 +139,7 @@ for (const rank of [0, 2])
       assert.match(trial.notices.join(), /^the computation resumes from .* round 2$/);
     }));
 
-test('a round is not stored if a member throws after its last collective', () =>
+test('a round is not stored if a member throws after its last collective @mutants', () =>
   withTrial({ masters: 2 }, async ({ cluster }) => {
     const begun: number[] = [];
     const run = (member: Cluster, failing: number) =>

@@ -133,7 +133,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
   await log?.submit({ kind: 'applied', position: view });
 };
 
-test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged', async (t) => {
+test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged @mutants', async (t) => {
   const totals = { deaths: 0, skipped: 0, retired: 0, images: 0, restored: 0, regranted: 0 };
   const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
@@ -199,7 +199,7 @@ test('a reader replays only what no delta covers, and the next master writes the
   assert.equal(await replayed(), 0);
 });
 
-test('a delta does not count once its last transaction was moved away or replaced', async () => {
+test('a delta does not count once its last transaction was moved away or replaced @mutants', async () => {
   const world = new World(1);
   const size = async () => (await read(world, { shards: 1 })).states[0]?.items.size;
   await added(world, 1, [[1], [2, 3, 4]]);

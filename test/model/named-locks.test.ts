@@ -110,7 +110,7 @@ test('a cancelled or expired wait leaves no lock behind, even if it crosses the 
 });
 
 for (const end of ['kill', 'leave'] as const)
-  test(`P-267: holders and the order of waiters survive a join and root's ${end}`, async (context) => {
+  test(`P-267: holders and the order of waiters survive a join and root's ${end} @mutants`, async (context) => {
     const { cluster, root, second, third } = await start(context);
     const names = Array.from({ length: 60 }, (_, index) => `${index}`);
     const held = await Promise.all(names.map((name) => hold(third, name)));
@@ -129,7 +129,7 @@ for (const end of ['kill', 'leave'] as const)
   });
 
 for (const who of ['root', 'second'] as const)
-  test(`P-269: the block of an evicted holder fails, even if it ends first (${who})`, async (context) => {
+  test(`P-269: the block of an evicted holder fails, even if it ends first (${who}) @mutants`, async (context) => {
     const members = await start(context);
     const [early, late] = [await hold(members[who], 'a'), await hold(members[who], 'b')];
     members[who].pause(5 * TTL_MS);

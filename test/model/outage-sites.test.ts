@@ -101,7 +101,7 @@ const eachSiteOnce = (struck: Set<string>, step = 1): ((outage: Outage) => boole
   };
 };
 
-test('P-98: an outage of two seconds ends no master, at whichever call it begins', async (t) => {
+test('P-98: an outage of two seconds ends no master, at whichever call it begins @mutants', async (t) => {
   const struck = new Set<string>();
   for (let isNew = true; isNew;) {
     const { statuses, outages, about } = await run(OUTAGE_MS, eachSiteOnce(struck));

@@ -58,7 +58,7 @@ const printed = (events: readonly MasterEvent[]): string => {
 };
 
 for (const failFast of [false, true])
-  test(`root begins no renewal that its time limit cannot hold (fail-fast: ${failFast})`, () =>
+  test(`root begins no renewal that its time limit cannot hold (fail-fast: ${failFast}) @mutants`, () =>
     simulate({ seed: 1, clients: 2 }, async (world) => {
       const maxTime = { ms: 30_000, why: 'the test says so' };
       const masters = start(world, 2, { maxTime, failFast });

@@ -170,7 +170,7 @@ test('P-330: a pause of all hosts restarts no command, whenever it begins', () =
     await site.assertSurvived();
   }));
 
-test('P-333: a host that recovers 100 s after its peer is not evicted', () =>
+test('P-333: a host that recovers 100 s after its peer is not evicted @mutants', () =>
   onSite(async (site, seed) => {
     await pauseAll(site, seed, 100_000);
     await site.assertSurvived();
@@ -206,7 +206,7 @@ test('P-183: fail-fast with an outage timeout still ends the job when a host die
     { ...ONCE, failFast: true, outageTimeoutMs: 600_000 },
   ));
 
-test('P-332: the permits of a host that is cut off end before its eviction, for good', () =>
+test('P-332: the permits of a host that is cut off end before its eviction, for good @mutants', () =>
   onSite(async (site, seed) => {
     const { world } = site;
     const cutOff = site.hosts[seed % 2]?.master;
@@ -225,7 +225,7 @@ test('P-332: the permits of a host that is cut off end before its eviction, for 
     assert.equal(published(world).length, ITEMS);
   }));
 
-test('P-332: a heartbeat that begins in time and ends too late needs a new view', () =>
+test('P-332: a heartbeat that begins in time and ends too late needs a new view @mutants', () =>
   onSite(
     async (site) => {
       await site.atWork();
@@ -241,7 +241,7 @@ test('P-332: a heartbeat that begins in time and ends too late needs a new view'
     { ...ONCE, renewIntervalMs: 0 },
   ));
 
-test('P-97: a lock that is broken after the outage ends every master, and no command resumes', () =>
+test('P-97: a lock that is broken after the outage ends every master, and no command resumes @mutants', () =>
   onSite(async (site) => {
     const { world } = site;
     await site.atWork();

@@ -103,7 +103,7 @@ const afterKills = (count: number, announce: (started: Started) => void) =>
     return { done: summary?.done, attempts };
   });
 
-test('P-136: ten evictions cost an item no attempt, unlike deaths that nothing has announced', async () => {
+test('P-136: ten evictions cost an item no attempt, unlike deaths that nothing has announced @mutants', async () => {
   const attempts = Array.from({ length: 11 }, (_, index) => index + 1);
   assert.deepEqual(await afterKills(10, ({ leave }) => leave.abort()), { done: 1, attempts });
   assert.deepEqual(await afterKills(3, () => {}), { done: 0, attempts: [1, 2, 3] });

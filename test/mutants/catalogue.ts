@@ -15,8 +15,8 @@ export interface Mutant {
   readonly replacement: string;
   /** Paths below test, without `.test.ts`. They run in this order until one fails. */
   readonly tests: readonly [string, ...string[]];
-  /** Selects tests by title, for the gate too. It must match a test in each file. */
-  readonly pattern?: RegExp;
+  /** Runs only the tests with this tag, in the gate too. Each file must have one. */
+  readonly tag?: '@mutants';
 }
 
 export const MUTANTS: readonly Mutant[] = [
@@ -26,7 +26,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'freshStatus(parent)',
     replacement: 'cachedStatus(parent)',
     tests: ['fault/client-caches'],
-    pattern: /a new name and a new size/,
+    tag: '@mutants',
   },
   {
     name: 'committed-call-is-refused-after-a-leave',
@@ -41,7 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (this.silence !== null) return;',
     replacement: '',
     tests: ['model/server-pauses'],
-    pattern: /cut off/,
+    tag: '@mutants',
   },
   {
     name: 'late-heartbeat-hides-the-silence',
@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (isPermitting) this.checkSilence();',
     replacement: '',
     tests: ['model/server-pauses'],
-    pattern: /ends too late/,
+    tag: '@mutants',
   },
   {
     name: 'reconnecting-host-is-evicted',
@@ -57,7 +57,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'this.moves < moves',
     replacement: 'false',
     tests: ['model/server-pauses'],
-    pattern: /recovers 100 s/,
+    tag: '@mutants',
   },
   {
     name: 'broken-lock-counts-as-an-outage',
@@ -65,7 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'return isUnanswered(failure) ||',
     replacement: 'return true ||',
     tests: ['model/server-pauses'],
-    pattern: /broken after/,
+    tag: '@mutants',
   },
   {
     name: 'fenced-command-gets-term',
@@ -73,7 +73,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (this.activeFence !== null) return this.killFenced(cause);',
     replacement: 'if (this.activeFence !== null) this.resume();',
     tests: ['process/host/run-permit'],
-    pattern: /killed without running/,
+    tag: '@mutants',
   },
   {
     name: 'late-write-is-not-repaired',
@@ -81,7 +81,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await ledger.selector.repeat(suspect.input);',
     replacement: '',
     tests: ['fault/paused-mounts'],
-    pattern: /lands after/,
+    tag: '@mutants',
   },
   {
     name: 'stale-declared-path-counts-as-made',
@@ -89,7 +89,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'old !== null && isLeftAlone(old, now)',
     replacement: 'false',
     tests: ['unit/host/made-paths'],
-    pattern: /count as made/,
+    tag: '@mutants',
   },
   {
     name: 'changed-declared-file-is-not-lost',
@@ -97,7 +97,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '!(await fileDiffers(path, file, status))',
     replacement: 'true',
     tests: ['unit/host/made-paths'],
-    pattern: /is lost once/,
+    tag: '@mutants',
   },
   {
     name: 'two-items-share-a-declared-path',
@@ -105,7 +105,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '=> owner !== undefined && owner.identity !== item.identity',
     replacement: '=> owner !== undefined && false',
     tests: ['unit/base/declared-paths'],
-    pattern: /a watched job refuses/,
+    tag: '@mutants',
   },
   {
     name: 'late-declaration-keeps-overwritten-output',
@@ -113,7 +113,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.writers.hasLaterAttempt(name, result)',
     replacement: 'false',
     tests: ['process/runner/declared-paths'],
-    pattern: /without --makes/,
+    tag: '@mutants',
   },
   {
     name: 'directories-above-a-file-are-not-renewed',
@@ -121,7 +121,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await closeWith(calls, await openWith(calls, directory, FLAGS));',
     replacement: ';',
     tests: ['unit/host/name-cache'],
-    pattern: /once/,
+    tag: '@mutants',
   },
   {
     name: 'call-is-withdrawn-only-after-its-first-delay',
@@ -130,7 +130,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'isBackingOff: false,\n    retryAt: work.backOff(out.retries + 1),',
     replacement: 'retryAt: work.backOff(out.retries + 1),',
     tests: ['calls/requester'],
-    pattern: /after each DELAY/,
+    tag: '@mutants',
   },
   {
     name: 'closed-register-skips-its-last-sync',
@@ -138,7 +138,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (isDue && error === null)',
     replacement: 'if (isDue && error === null && this.#descriptor !== null)',
     tests: ['unit/host/fs-medium'],
-    pattern: /synced behind/,
+    tag: '@mutants',
   },
   {
     name: 'burst-write-keeps-the-length',
@@ -146,7 +146,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' || this.#length <= syncedLength',
     replacement: '',
     tests: ['unit/host/fs-register'],
-    pattern: /changes the length/,
+    tag: '@mutants',
   },
   {
     name: 'silent-register-is-never-read-by-name',
@@ -154,7 +154,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '>= BURST_GAP_MS',
     replacement: '>= Infinity',
     tests: ['unit/coordinator/bursts'],
-    pattern: /a silent register/,
+    tag: '@mutants',
   },
   {
     name: 'dropped-member-opens-the-ledger',
@@ -162,7 +162,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' || state.view > view',
     replacement: '',
     tests: ['model/deferred-ledger'],
-    pattern: /stalled and dropped/,
+    tag: '@mutants',
   },
   {
     name: 'late-ledger-is-not-fenced',
@@ -170,7 +170,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'job.fenceIfNeeded();',
     replacement: '',
     tests: ['model/deferred-ledger'],
-    pattern: /all owners/,
+    tag: '@mutants',
   },
   {
     name: 'lost-shard-passes-for-no-ledger',
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'shards.every(isEmpty)',
     replacement: '[].every(isEmpty)',
     tests: ['model/deferred-ledger'],
-    pattern: /lost shard/,
+    tag: '@mutants',
   },
   {
     name: 'dropped-member-writes-to-a-later-ledger',
@@ -186,7 +186,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'Infinity) <= view',
     replacement: 'Infinity) <= view + 1',
     tests: ['model/deferred-ledger'],
-    pattern: /later view/,
+    tag: '@mutants',
   },
   {
     name: 'failed-member-keeps-its-work',
@@ -194,7 +194,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'lifecycle.work.abandon(error);',
     replacement: '',
     tests: ['model/coordinator-alone'],
-    pattern: /fail closed/,
+    tag: '@mutants',
   },
   {
     name: 'gc-frees-files-without-recording-it',
@@ -202,7 +202,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.record(parts.flatMap(({ lines }) => lines));',
     replacement: '',
     tests: ['process/jobs/store-model'],
-    pattern: /gc --files may be killed/,
+    tag: '@mutants',
   },
   {
     name: 'run-leaves-the-bin-of-a-stalled-gc',
@@ -210,7 +210,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await endRemoval(files, clock, removal);',
     replacement: '',
     tests: ['process/jobs/store-model'],
-    pattern: /gc --files may be killed/,
+    tag: '@mutants',
   },
   {
     name: 'started-item-returns-to-its-result',
@@ -274,7 +274,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'for (const name of requires)',
     replacement: 'for (const name of [])',
     tests: ['model/unchanged-runs'],
-    pattern: /1 masters/,
+    tag: '@mutants',
   },
   {
     name: 'delta-spans-a-keep',
@@ -282,7 +282,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "kind === 'keep'",
     replacement: "kind === 'roll'",
     tests: ['model/ledger-deltas'],
-    pattern: /every fast answer/,
+    tag: '@mutants',
   },
   {
     name: 'code-cache-removes-any-file',
@@ -290,7 +290,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'OWN_NAME.test(name)',
     replacement: 'true',
     tests: ['process/host/code-cache'],
-    pattern: /only those of the cache/,
+    tag: '@mutants',
   },
   {
     name: 'failure-is-recorded-without-its-lost-files',
@@ -306,7 +306,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await corpus.settle();',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /loses nothing at any/,
+    tag: '@mutants',
   },
   {
     name: 'content-is-committed-before-its-data-is-synced',
@@ -314,7 +314,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await fsyncDescriptor(descriptor, String(path));',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'content-is-committed-before-its-name-is-synced',
@@ -322,7 +322,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '    );\n    await this.#contentNames.sync();',
     replacement: '    );',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'result-of-another-version-is-replaced',
@@ -330,7 +330,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true',
     replacement: 'true',
     tests: ['unit/host/corpus-publish'],
-    pattern: /a damaged published record/,
+    tag: '@mutants',
   },
   {
     name: 'new-folder-is-never-synced-into-its-parent',
@@ -338,7 +338,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '    this.noteName(path);\n',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'long-output-of-a-failure-is-dropped',
@@ -346,7 +346,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "hasContents || directory === 'results'",
     replacement: 'true',
     tests: ['unit/host/result-store'],
-    pattern: /is looked for/,
+    tag: '@mutants',
   },
   {
     name: 'large-record-is-committed-before-its-name-is-synced',
@@ -354,7 +354,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'noteName(attempt);\n    await this.#directories.sync();',
     replacement: 'noteName(attempt);',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'content-of-a-released-stage-gets-no-durable-name',
@@ -362,7 +362,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'files to `files/`.\n    await this.#contentNames.sync();',
     replacement: 'files to `files/`.',
     tests: ['fault/losses'],
-    pattern: /job upgraded loses/,
+    tag: '@mutants',
   },
   {
     name: 'record-is-visible-with-unsynced-data',
@@ -370,7 +370,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await withSyncSlot(() => fsyncDescriptor(descriptor, path));',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'large-record-is-committed-before-its-data-is-synced',
@@ -378,7 +378,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '{ durable: true, isOwn: true }',
     replacement: '{ durable: false, isOwn: true }',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'item-fails-before-its-record-name-is-synced',
@@ -386,7 +386,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'failures.sync();\n    await this.#directories.sync();',
     replacement: 'failures.sync();',
     tests: ['fault/losses'],
-    pattern: /job failed loses/,
+    tag: '@mutants',
   },
   {
     name: 'item-fails-before-its-table-is-synced',
@@ -394,7 +394,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.#tables?.failures.sync();',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /job failures-table loses/,
+    tag: '@mutants',
   },
   {
     name: 'item-is-done-before-its-table-is-synced',
@@ -402,7 +402,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();",
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /job failures-table loses/,
+    tag: '@mutants',
   },
   {
     name: 'superseded-record-is-not-synced-away',
@@ -410,7 +410,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (hadResult || hadFailure) await this.#directories.sync();',
     replacement: 'void [hadResult, hadFailure];',
     tests: ['fault/losses'],
-    pattern: /job hushed loses/,
+    tag: '@mutants',
   },
   {
     name: 'item-is-done-before-its-record-name-is-synced',
@@ -418,7 +418,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'failed.\n    await this.#directories.sync();',
     replacement: 'failed.',
     tests: ['fault/losses'],
-    pattern: /job upgraded loses/,
+    tag: '@mutants',
   },
   {
     name: 'copy-is-committed-before-its-data-is-synced',
@@ -426,7 +426,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await withSyncSlot(() => fsyncDescriptor(writer, target));',
     replacement: ';',
     tests: ['fault/losses'],
-    pattern: /job two loses nothing/,
+    tag: '@mutants',
   },
   {
     name: 'existing-content-is-trusted-without-a-sync',
@@ -434,7 +434,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.#files.syncFile(target, { hashes: false });',
     replacement: ';',
     tests: ['fault/losses'],
-    pattern: /job upgraded loses/,
+    tag: '@mutants',
   },
   {
     name: 'flat-file-gets-no-durable-name',
@@ -442,7 +442,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.#directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /keep their names/,
+    tag: '@mutants',
   },
   {
     name: 'unlisted-out-gets-no-durable-name',
@@ -450,7 +450,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
-    pattern: /keep their names/,
+    tag: '@mutants',
   },
   {
     name: 'out-that-was-made-again-passes-as-intact',
@@ -458,7 +458,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'stillExists(markerFileIn(this.#layout.attempt(item, token)))',
     replacement: 'isDirectory(parentOf(markerFileIn(this.#layout.attempt(item, token))))',
     tests: ['unit/host/corpus-publish'],
-    pattern: /a removal is noticed/,
+    tag: '@mutants',
   },
   {
     name: 'changed-file-keeps-its-remembered-digest',
@@ -466,7 +466,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' && known.version === (await this.files.versionOf(path))',
     replacement: '',
     tests: ['unit/host/corpus-publish'],
-    pattern: /after the inventory/,
+    tag: '@mutants',
   },
   {
     name: 'replayed-result-loses-its-children',
@@ -481,7 +481,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'return verify(request, null, true);',
     replacement: "return { outcome: 'created' };",
     tests: ['fault/fs-lost-replies'],
-    pattern: /does not say created/,
+    tag: '@mutants',
   },
   {
     name: 'gc-removes-the-stage-of-an-unseen-grant',
@@ -489,7 +489,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' || token > state.grants',
     replacement: '',
     tests: ['model/gc'],
-    pattern: /grant the ledger does not show/,
+    tag: '@mutants',
   },
   {
     name: 'gc-removes-a-stage-that-it-could-not-revoke',
@@ -504,7 +504,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (this.belongsToUser(path)) this.kept.add(path);',
     replacement: 'if (!this.digests.has(path)) this.kept.add(path);',
     tests: ['process/jobs/export'],
-    pattern: /user's files/,
+    tag: '@mutants',
   },
   {
     name: 'export-links-small-files-to-the-store',
@@ -513,7 +513,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'status.size > SMALL_CONTENT_BYTES_MAX &&',
     replacement: '',
     tests: ['process/display/outputs'],
-    pattern: /listed and exported/,
+    tag: '@mutants',
   },
   {
     name: 'cancel-is-recorded-without-a-proof',
@@ -529,7 +529,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (isInLog(context, state, header)) ',
     replacement: '',
     tests: ['model/ledger-deltas'],
-    pattern: /moved away or replaced/,
+    tag: '@mutants',
   },
   {
     name: 'leaving-masters-wait-for-a-root-that-has-left',
@@ -538,7 +538,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "'stopping' && root.stop !== null",
     replacement: "'stopping'",
     tests: ['model/all-leave'],
-    pattern: /while root links/,
+    tag: '@mutants',
   },
   {
     name: 'root-cannot-leave-while-renewals-time-out',
@@ -547,7 +547,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (joined.length + left.length + evicted.length === 0) return false;',
     replacement: '',
     tests: ['model/storm-findings'],
-    pattern: /every renewal times out/,
+    tag: '@mutants',
   },
   {
     name: 'nfs-with-all-locks-local-is-accepted',
@@ -562,7 +562,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'lastedMs, memberTtlMs, failures }',
     replacement: 'lastedMs, memberTtlMs: 0, failures }',
     tests: ['model/outage-sites'],
-    pattern: /outage of two seconds/,
+    tag: '@mutants',
   },
   {
     name: 'mpi-message-overtakes',
@@ -570,7 +570,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'bisect.bisect_right(page.tags, tag)',
     replacement: 'bisect.bisect_left(page.tags, tag)',
     tests: ['process/python/mpi-memory'],
-    pattern: /with 1 masters/,
+    tag: '@mutants',
   },
   {
     name: 'mpi-accumulate-is-not-atomic',
@@ -581,7 +581,7 @@ export const MUTANTS: readonly Mutant[] = [
       'op == REPLACE or op.Reduce_local(origin, old); ' +
       'self.Put(origin if op == REPLACE else old, target_rank, target)',
     tests: ['process/python/mpi-random'],
-    pattern: /in 1 masters/,
+    tag: '@mutants',
   },
   {
     name: 'mpi-wildcard-matches-a-collective',
@@ -589,7 +589,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'self._number = context.number + 1',
     replacement: 'self._number = context.number',
     tests: ['process/python/mpi-random'],
-    pattern: /in 1 masters/,
+    tag: '@mutants',
   },
   {
     name: 'value-with-another-digest-is-delivered',
@@ -597,7 +597,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'verifier.finish();',
     replacement: '',
     tests: ['model/groups'],
-    pattern: /whose file is changed/,
+    tag: '@mutants',
   },
   {
     name: 'recovery-keeps-the-messages-of-the-failed-round',
@@ -605,7 +605,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' || filter.recovery >= message.oldSince',
     replacement: '',
     tests: ['model/groups'],
-    pattern: /separates the messages/,
+    tag: '@mutants',
   },
   {
     name: 'python-takes-a-value-with-another-digest',
@@ -613,7 +613,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if checksums.fields()[name] != wanted:',
     replacement: 'if False:',
     tests: ['unit/python/python-packing'],
-    pattern: /rules of values/,
+    tag: '@mutants',
   },
   {
     name: 'frame-with-a-known-state-is-not-checked',
@@ -628,7 +628,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '< VISIBILITY_DEADLINE_MS',
     replacement: '< 0 * VISIBILITY_DEADLINE_MS',
     tests: ['model/group-outcome'],
-    pattern: /appears late/,
+    tag: '@mutants',
   },
   {
     name: 'group-goes-on-with-fewer-members-untold',
@@ -636,7 +636,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'rosters.at(expectedView)',
     replacement: 'rosters.current',
     tests: ['model/group-histories'],
-    pattern: /^seed 1?\d:/,
+    tag: '@mutants',
   },
   {
     name: 'group-pairs-a-failed-round-with-a-later-one',
@@ -644,7 +644,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.giveUp(error).catch(ignoreRequestFailure);',
     replacement: '',
     tests: ['model/group-histories'],
-    pattern: /style skip/,
+    tag: '@mutants',
   },
   {
     name: 'first-collective-counts-a-newcomer',
@@ -652,7 +652,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'Math.min(view ?? Infinity, grown.view)',
     replacement: 'grown.view',
     tests: ['model/group-histories'],
-    pattern: /cut their shares/,
+    tag: '@mutants',
   },
   {
     name: 'root-names-no-caller',
@@ -660,7 +660,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "if (paired.length === 0) return '';",
     replacement: "if (paired.length >= 0) return '';",
     tests: ['model/group-size'],
-    pattern: /a first call/,
+    tag: '@mutants',
   },
   {
     name: 'dropped-member-takes-a-later-outcome',
@@ -675,7 +675,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ' || contentDigest(bytes) !== digest',
     replacement: '',
     tests: ['model/group-outcome'],
-    pattern: /if root lives/,
+    tag: '@mutants',
   },
   {
     name: 'first-call-depends-on-root',
@@ -683,7 +683,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '{ usually: 1, withoutRoot: MASTERS_INLINE_MAX }',
     replacement: '{ usually: 0, withoutRoot: 0 * MASTERS_INLINE_MAX }',
     tests: ['model/group-size'],
-    pattern: /a first call/,
+    tag: '@mutants',
   },
   {
     name: 'batch-passes-a-refused-message',
@@ -691,7 +691,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'refused < 0 ? messages.length : refused',
     replacement: 'refused < 0 ? messages.length : refused + 1',
     tests: ['model/group-size'],
-    pattern: /behind a full inbox/,
+    tag: '@mutants',
   },
   {
     name: 'given-up-send-removes-its-file',
@@ -699,7 +699,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'first.mayHaveArrived = true',
     replacement: 'first.mayHaveArrived = false',
     tests: ['model/group-size'],
-    pattern: /given up on its way/,
+    tag: '@mutants',
   },
   {
     name: 'renewal-begins-without-time-for-it',
@@ -707,7 +707,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '!safe || !this.hasTime ||',
     replacement: '!safe ||',
     tests: ['model/renewal-reports'],
-    pattern: /time limit/,
+    tag: '@mutants',
   },
   {
     name: 'demonstrated-proof-accepts-a-lock-granted-twice',
@@ -715,7 +715,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'throw lockError(LOCK_FAILURES.granted(lock.holder));',
     replacement: 'continue;',
     tests: ['process/docs/demonstration'],
-    pattern: /the demonstration/,
+    tag: '@mutants',
   },
   {
     name: 'demonstrated-proof-accepts-an-earlier-generation',
@@ -723,7 +723,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'contribution?.token !== key.token || contribution.phase',
     replacement: 'contribution?.phase',
     tests: ['process/docs/demonstration'],
-    pattern: /the demonstration/,
+    tag: '@mutants',
   },
   {
     name: 'demonstrated-slot-runs-a-repeated-call',
@@ -731,7 +731,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'new', next: { ...record, state: 'running', body: '' } };",
     tests: ['process/docs/demonstration'],
-    pattern: /the demonstration/,
+    tag: '@mutants',
   },
   {
     name: 'demonstrated-slot-forgets-its-reply',
@@ -739,7 +739,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'uncached' };",
     tests: ['process/docs/demonstration'],
-    pattern: /the demonstration/,
+    tag: '@mutants',
   },
   {
     name: 'export-prunes-after-a-refused-gather',
@@ -747,7 +747,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'problems.length === 0 ?',
     replacement: 'true ?',
     tests: ['process/jobs/pipeline'],
-    pattern: /refused for a lost record/,
+    tag: '@mutants',
   },
   {
     name: 'export-replaces-another-batch',
@@ -755,7 +755,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.moveAsideOldResults();',
     replacement: '',
     tests: ['process/jobs/export'],
-    pattern: /plain name/,
+    tag: '@mutants',
   },
   {
     name: 'export-prunes-a-refused-input',
@@ -763,7 +763,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.context.markRefused?.(',
     replacement: 'void (',
     tests: ['process/jobs/export'],
-    pattern: /refused an input/,
+    tag: '@mutants',
   },
   {
     name: 'register-of-an-evicted-master-is-removed',
@@ -771,7 +771,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '!isStopAnnounced(reader.frameOf(incarnation))',
     replacement: 'true',
     tests: ['model/time-limits'],
-    pattern: /ten evictions/,
+    tag: '@mutants',
   },
   {
     name: 'masters-of-different-sizes-meet',
@@ -779,7 +779,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'roster.size !== self.size',
     replacement: 'false',
     tests: ['model/bad-input'],
-    pattern: /different sizes/,
+    tag: '@mutants',
   },
   {
     name: 'damaged-live-register-is-ignored',
@@ -787,7 +787,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "if (this.damage === '') return;",
     replacement: 'return;',
     tests: ['model/bad-input'],
-    pattern: /replaced by another file/,
+    tag: '@mutants',
   },
   {
     name: 'group-ends-calls-at-a-view-change',
@@ -796,7 +796,7 @@ export const MUTANTS: readonly Mutant[] = [
     replacement:
       "await Promise.race([this.sendInTurn(member, args, request, signal), rosters.changed.wait().then(() => ({ kind: 'unknown', text: 'view' }))])",
     tests: ['model/group-histories'],
-    pattern: /^seed 1?\d:/,
+    tag: '@mutants',
   },
   {
     name: 'group-drops-messages-at-a-view-change',
@@ -804,7 +804,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'onView(): void {',
     replacement: 'onView(): void { this.stored.length = 0;',
     tests: ['model/group-histories'],
-    pattern: /^seed 1?\d:/,
+    tag: '@mutants',
   },
   {
     name: 'group-root-does-not-ask-for-the-last-outcome',
@@ -812,7 +812,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'this.roster.ids.map((id) => this.ask(id))',
     replacement: '[]',
     tests: ['model/group-outcome'],
-    pattern: /if root dies/,
+    tag: '@mutants',
   },
   {
     name: 'calls-take-the-slots-of-collectives',
@@ -820,7 +820,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'limitTo(PROGRAM_CALLS_MAX)',
     replacement: 'limitTo(Infinity)',
     tests: ['model/group-programs'],
-    pattern: /slow calls/,
+    tag: '@mutants',
   },
   {
     name: 'export-trusts-a-cached-status',
@@ -828,7 +828,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'return isGone(error);',
     replacement: 'return false;',
     tests: ['process/jobs/export'],
-    pattern: /another client has removed/,
+    tag: '@mutants',
   },
   {
     name: 'clean-takes-the-result-of-an-earlier-step',
@@ -836,7 +836,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (result !== null)',
     replacement: "if (result === '')",
     tests: ['process/runner/declared-paths'],
-    pattern: /spares an earlier step/,
+    tag: '@mutants',
   },
   {
     name: 'clean-deletes-an-input-that-was-edited-in-place',
@@ -893,7 +893,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'isNarrowed ? await this.job.faultOf(made) : null',
     replacement: 'null',
     tests: ['process/runner/declared-paths'],
-    pattern: /narrowed or dropped/,
+    tag: '@mutants',
   },
   {
     name: 'cached-status-hides-an-edit-from-clean',
@@ -901,7 +901,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await hashFileHead(bytes, 1)',
     replacement: 'await hashFileHead(bytes, 0)',
     tests: ['fault/client-caches'],
-    pattern: /an edit in old output/,
+    tag: '@mutants',
   },
   {
     name: 'edited-output-is-overwritten',
@@ -930,7 +930,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.save(file.path)',
     replacement: 'void file',
     tests: ['process/python/python-executor'],
-    pattern: /a corrected file is kept/,
+    tag: '@mutants',
   },
   {
     name: 'clean-knows-no-earlier-step',
@@ -938,7 +938,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'earlierResultFinder(step)',
     replacement: 'undefined',
     tests: ['process/runner/declared-paths'],
-    pattern: /spares an earlier step/,
+    tag: '@mutants',
   },
   {
     name: 'clean-removes-what-the-item-reads',
@@ -953,7 +953,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'file !== undefined) await this.context.directory.makeDurable',
     replacement: 'file === "") await this.context.directory.makeDurable',
     tests: ['model/iterate-sweep'],
-    pattern: /only host loses power/,
+    tag: '@mutants',
   },
   {
     name: 'iterate-does-not-sync-a-record',
@@ -961,7 +961,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'createOnce(path, bytes)',
     replacement: 'createOnce(path, bytes, { durable: false })',
     tests: ['model/iterate-sweep'],
-    pattern: /all hosts lose power/,
+    tag: '@mutants',
   },
   {
     name: 'iterate-does-not-fence-a-dropped-member',
@@ -969,7 +969,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '!(await store.append(store.stored[0] ?? first))',
     replacement: 'store.number < 0',
     tests: ['model/iterate-sweep'],
-    pattern: /only member/,
+    tag: '@mutants',
   },
   {
     name: 'named-lock-is-granted-to-a-waiter',
@@ -1019,7 +1019,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'this.table?.retainMembers(rosters.current.ids);',
     replacement: '',
     tests: ['model/named-locks'],
-    pattern: /evicted holder/,
+    tag: '@mutants',
   },
   {
     name: 'named-lock-report-ends-after-one-batch',
@@ -1027,7 +1027,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'reply.requests.length < LOCK_BATCH_MAX',
     replacement: 'true',
     tests: ['model/named-locks'],
-    pattern: /root's kill/,
+    tag: '@mutants',
   },
   {
     name: 'named-lock-report-of-a-dropped-member-counts',
@@ -1077,7 +1077,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await removal.promise;',
     replacement: '',
     tests: ['model/named-locks'],
-    pattern: /evicted holder/,
+    tag: '@mutants',
   },
   {
     name: 'named-lock-stays-after-an-expired-wait',
@@ -1092,7 +1092,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'failed !== undefined)',
     replacement: 'failed?.rank === 0)',
     tests: ['model/iterate'],
-    pattern: /a round is not stored/,
+    tag: '@mutants',
   },
   {
     name: 'a-job-is-changed-through-a-copied-output',
@@ -1100,6 +1100,6 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (original !== undefined)',
     replacement: 'if (false)',
     tests: ['unit/jobs/job-dirs'],
-    pattern: /through a copy/,
+    tag: '@mutants',
   },
 ];

@@ -3,7 +3,7 @@
  *
  *   npm run mutants                       all of them
  *   npm run mutants -- NAME…              those whose name contains a NAME
- *   npm run mutants -- --whole-files …    ignores the patterns, to find a test that was renamed
+ *   npm run mutants -- --whole-files …    ignores the tags, to find a test that catches a mutant
  *   npm run mutants -- --verbose …        also prints how the catching test failed
  *
  * A mutant is caught if its tests pass without it, and fail or hang with it.
@@ -18,6 +18,7 @@ import { projectRoot } from '../tidy/files.ts';
 import { MUTANTS, type Mutant } from './catalogue.ts';
 import { applyMutant, bundle, compile, copyProject, needsBundle, revertMutant } from './copy.ts';
 import { runTestFile } from './test-file.ts';
+import type { Tag } from '../support/tags.ts';
 
 const CONTROL_LIMIT_S = 600;
 
@@ -50,9 +51,9 @@ const scratch = mkdtempSync(join(realpathSync(tmpdir()), 'mutants-'));
 const original = join(scratch, 'original');
 
 /** Resolves to the milliseconds that the tests take without a mutant, and rejects if they fail. */
-const runControl = async (file: string, pattern: RegExp | undefined): Promise<number> => {
+const runControl = async (file: string, tag: Tag | undefined): Promise<number> => {
   const startedMs = performance.now();
-  const options = { pattern, signal: stop.signal, limitSeconds: CONTROL_LIMIT_S };
+  const options = { tag, signal: stop.signal, limitSeconds: CONTROL_LIMIT_S };
   const failure = await runTestFile(original, file, options);
   if (failure !== null)
     throw new Error(`${file} fails without the mutant: ${failure.cause}\n${failure.details}`);
@@ -63,13 +64,13 @@ const runControl = async (file: string, pattern: RegExp | undefined): Promise<nu
 const controls = new Map<string, Promise<number>>();
 
 const judge = async (mutant: Mutant, mutated: string): Promise<MutantResult> => {
-  const pattern = flags['whole-files'] ? undefined : mutant.pattern;
-  const options = { pattern, signal: stop.signal };
+  const tag = flags['whole-files'] ? undefined : mutant.tag;
+  const options = { tag, signal: stop.signal };
   try {
     applyMutant(mutated, mutant);
     for (const file of mutant.tests) {
-      const key = `${file} ${String(pattern)}`;
-      const control = controls.get(key) ?? runControl(file, pattern);
+      const key = `${file} ${String(tag)}`;
+      const control = controls.get(key) ?? runControl(file, tag);
       controls.set(key, control);
       const limitSeconds = hangSeconds(await control);
       const failure = await runTestFile(mutated, file, { ...options, limitSeconds });

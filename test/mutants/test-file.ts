@@ -4,12 +4,13 @@ import { chmodSync, existsSync, mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { capture, cleanEnvironment, processesWith, signalEach } from '../support/processes.ts';
 import { removeTree } from '../support/remove-tree.ts';
+import type { Tag } from '../support/tags.ts';
 
 /** In TAP, a failed test comes before its suite, and its details end with a line of three dots. */
 const FIRST_FAILURE = /^( *)not ok \d+ - (.*)\n[^]*?^\1 {2}\.\.\.$/m;
 
 interface RunOptions {
-  readonly pattern: RegExp | undefined;
+  readonly tag: Tag | undefined;
   readonly limitSeconds: number;
   readonly signal: AbortSignal;
 }
@@ -30,14 +31,14 @@ const killProcessesUsing = (directory: string): void => {
 export const runTestFile = async (
   root: string,
   name: string,
-  { pattern, limitSeconds, signal }: RunOptions,
+  { tag, limitSeconds, signal }: RunOptions,
 ): Promise<Failure | null> => {
   if (!existsSync(join(root, `test/${name}.test.ts`))) throw new Error(`${name} does not exist`);
   const temporary = mkdtempSync(join(dirname(root), 'tmp-'));
   // Some tests run commands as another user.
   chmodSync(temporary, 0o1777);
   try {
-    const filter = pattern === undefined ? [] : [`--test-name-pattern=${String(pattern)}`];
+    const filter = tag === undefined ? [] : [`--test-name-pattern=${tag}`];
     const words = ['--test-reporter=tap', ...filter, `dist/test/${name}.test.js`];
     const child = spawn(process.execPath, words, {
       cwd: root,
@@ -55,13 +56,19 @@ export const runTestFile = async (
     });
     // A process that the test has left would keep its output open.
     child.once('exit', () => killProcessesUsing(temporary));
+    // One failure decides the result, so the remaining tests need not run.
+    let printed = '';
+    child.stdout.on('data', (chunk) => {
+      printed += String(chunk);
+      if (FIRST_FAILURE.test(printed)) child.kill('SIGKILL');
+    });
     const { status, stdout, stderr } = await capture(child).ended;
     const failure = FIRST_FAILURE.exec(stdout);
     if (failure !== null) return { cause: `"${failure[2]}"`, details: failure[0] };
     if (child.killed) return { cause: `a hang of ${limitSeconds} s`, details: '' };
     if (status !== 0) throw new Error(`${name} failed outside its tests\n${stderr}`);
     if (!/^# pass [1-9]/m.test(stdout))
-      throw new Error(`${name} ran no test: all are skipped, or none matches the pattern`);
+      throw new Error(`${name} ran no test: all are skipped, or none has the tag`);
     return null;
   } finally {
     killProcessesUsing(temporary);

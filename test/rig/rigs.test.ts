@@ -17,6 +17,7 @@ import { launchRig } from './launch.ts';
 import { waitFor } from './rig.ts';
 import { command } from '../support/command.ts';
 import { skipUnlessLong } from '../support/long.ts';
+import { tagIf } from '../support/tags.ts';
 
 /** The real servers, and one stacked file system for each way to be refused. */
 const IN_TESTS = [
@@ -33,13 +34,17 @@ const IN_LONG_FORM = ['bindfs', 'lying-fuse'];
 describe('rigs', { concurrency: 2 }, () => {
   for (const spec of RIGS.filter(({ name }) => [...IN_TESTS, ...IN_LONG_FORM].includes(name))) {
     const skip = (IN_LONG_FORM.includes(spec.name) && skipUnlessLong) || reasonToSkip(spec);
-    test(`${spec.name}: ${spec.title}`, { skip }, async () => {
-      const { status, record } = await launchRig(spec.name, 'short');
-      assert.equal(status, 0, record?.failed);
-      if (spec.expected.kind === 'refused')
-        assert.equal(record?.refusal?.status, spec.expected.status);
-      else assert.equal(record?.qualification?.verified, true);
-    });
+    test(
+      `${spec.name}: ${spec.title}${tagIf(spec.name === 'moosefs', '@gate')}`,
+      { skip },
+      async () => {
+        const { status, record } = await launchRig(spec.name, 'short');
+        assert.equal(status, 0, record?.failed);
+        if (spec.expected.kind === 'refused')
+          assert.equal(record?.refusal?.status, spec.expected.status);
+        else assert.equal(record?.qualification?.verified, true);
+      },
+    );
   }
 });
 

@@ -15,6 +15,7 @@ import { dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { isFlockstepError, type ErrorCode } from '../../src/base/errors/errors.ts';
+import { withoutTags } from './tags.ts';
 
 /** Formatted entries by test title. */
 type Sections = Map<string, string[]>;
@@ -82,7 +83,7 @@ export const maskRun = (text: string): string =>
 export const golden = (test: TestContext, text: string | null | undefined): void => {
   // Many checks return an empty text for "accepted". An update must not record that as a refusal.
   assert.ok(typeof text === 'string' && text !== '', 'a message is expected');
-  const title = visible(test.fullName);
+  const title = visible(withoutTags(test.fullName));
   seen.set(title, [...(seen.get(title) ?? []), format(mask(text))]);
 };
 

@@ -1,7 +1,7 @@
 /**
  * The runner's own report, with the processor times before its summary. If FLOCKSTEP_TEST_SKIPS names a
  * file of reasons, a test or suite that is skipped for any other reason fails the run, and so does a
- * pattern of the gate that selects nothing.
+ * tag of the gate that selects nothing.
  */
 import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
@@ -75,16 +75,16 @@ const unexpectedSkips = (tests: readonly Reported[], reasons: readonly string[])
     .filter(({ skip = false }) => skip !== false && !reasons.includes(String(skip)))
     .map(({ file, name, skip }) => `✖ unexpected skip in ${nameOf(file)}: ${name} # ${skip}\n`);
 
-/** A renamed test would otherwise leave the gate unnoticed. */
-export const unusedPatterns = (tests: readonly Reported[], selection: Selection): string[] =>
-  [...selection].flatMap(([testFile, patterns]) => {
+/** A file that has lost its tags would otherwise leave the gate unnoticed. */
+export const unusedTags = (tests: readonly Reported[], selection: Selection): string[] =>
+  [...selection].flatMap(([testFile, tags]) => {
     const candidates = tests.filter(
       ({ file = '', skip = false }) =>
         skip === false && (nameOf(file) === testFile || !file.endsWith('.test.js')),
     );
-    return patterns
-      .filter((pattern) => !candidates.some(({ name }) => pattern.test(name)))
-      .map((pattern) => `✖ no test that has run in ${testFile} matches ${pattern}\n`);
+    return tags
+      .filter((tag) => !candidates.some(({ name }) => name.includes(tag)))
+      .map((tag) => `✖ no test that has run in ${testFile} has the tag ${tag}\n`);
   });
 
 export default async function* report(
@@ -100,7 +100,7 @@ export default async function* report(
   const list = process.env['FLOCKSTEP_TEST_SKIPS'];
   if (list === undefined) return;
   const reasons = readFileSync(list, 'utf8').split('\n');
-  const failures = [...unexpectedSkips(tests, reasons), ...unusedPatterns(tests, selection)];
+  const failures = [...unexpectedSkips(tests, reasons), ...unusedTags(tests, selection)];
   if (failures.length > 0) process.exitCode = 1;
   yield* failures;
 }

@@ -5,6 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { GATE, OUTSIDE_GATE } from '../gate.ts';
+import type { Tag } from './tags.ts';
 
 type TestSet = 'quick' | 'ci';
 
@@ -45,8 +46,8 @@ export const testFiles = (): string[] =>
 const setOf = (file: string): TestSet =>
   EXCEPTIONS[file] ?? (QUICK_FOLDERS.test(file) ? 'quick' : 'ci');
 
-/** The files to run, each with the patterns of its titles. A file without patterns runs whole. */
-export type Selection = ReadonlyMap<string, readonly RegExp[]>;
+/** The files to run, each with the tags that select its tests. A file without tags runs whole. */
+export type Selection = ReadonlyMap<string, readonly Tag[]>;
 
 /** Whether a path of the gate is this file, or a folder that has it. */
 export const covers = (path: string, file: string): boolean =>
@@ -58,14 +59,14 @@ export const select = (names: readonly string[]): Selection => {
     ['quick', 'ci', 'gate'].includes(name)
       ? setOf(file) === name
       : `${file}${SUFFIX}`.includes(name.replace(/^(\.\/)?test\//, ''));
-  const selection = new Map<string, RegExp[]>();
+  const selection = new Map<string, Tag[]>();
   for (const file of testFiles()) {
     const gate = names.includes('gate') && setOf(file) === 'ci' ? GATE : [];
     const entries = gate.filter(([path]) => covers(path, file));
-    const patterns = entries.map(([, ...ofEntry]) => ofEntry);
-    if (names.some((name) => fits(name, file)) || patterns.some(({ length }) => length === 0))
+    const tags = entries.flatMap(([, tag]) => tag ?? []);
+    if (names.some((name) => fits(name, file)) || entries.some(([, tag]) => tag === undefined))
       selection.set(file, []);
-    else if (patterns.length > 0) selection.set(file, patterns.flat());
+    else if (tags.length > 0) selection.set(file, [...new Set(tags)]);
   }
   return selection;
 };

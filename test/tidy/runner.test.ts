@@ -8,7 +8,7 @@ import { GATE, OUTSIDE_GATE } from '../gate.ts';
 import { MUTANTS } from '../mutants/catalogue.ts';
 import { costTables } from '../support/costs.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { unusedPatterns } from '../support/reporter.ts';
+import { unusedTags } from '../support/reporter.ts';
 import {
   covers,
   EXCEPTIONS,
@@ -39,9 +39,9 @@ test('every file that a set names exists', () => {
 
 test('the quick set and the gate run the tests of every mutant, and no file twice', () => {
   const selection = select(['quick', 'gate']);
-  for (const { name, tests, pattern } of MUTANTS)
-    for (const patterns of tests.map((file) => selection.get(file)))
-      assert.ok(patterns?.length === 0 || patterns?.some((each) => each === pattern), name);
+  for (const { name, tests, tag } of MUTANTS)
+    for (const tags of tests.map((file) => selection.get(file)))
+      assert.ok(tags?.length === 0 || tags?.some((each) => each === tag), name);
   assert.equal(select(['quick']).size + select(['gate']).size, selection.size);
   assert.deepEqual(
     OUTSIDE_GATE.filter((file) => selection.has(file)),
@@ -78,18 +78,27 @@ test('a file runs only the tests that its own patterns select, and keeps its exi
   assert.deepEqual(run({ other: ['/^a/'] }), [1, 'a\nb\nfails\n']);
 });
 
-test('a pattern is reported unless it matches a test that has run in its file', () => {
-  const pathOf = (name: string): string => join(import.meta.dirname, '..', name);
-  const tests = [
-    { name: 'own', file: pathOf('rig/a.test.js') },
-    { name: 'shared', file: pathOf('rig/helper.js') },
-    { name: 'skipped', file: pathOf('rig/a.test.js'), skip: 'no root' },
-    { name: 'moved', file: pathOf('rig/b.test.js') },
-  ];
-  assert.deepEqual(
-    unusedPatterns(tests, new Map([['rig/a', [/own/, /shared/, /skipped/, /moved/]]])),
-    ['skipped', 'moved'].map((name) => `✖ no test that has run in rig/a matches /${name}/\n`),
-  );
+test('a tag is reported as unused unless a test of its file ran with it', () => {
+  const countUnused = (name: string, module: string, skip = false): number => {
+    const file = join(import.meta.dirname, '../rig', module);
+    return unusedTags([{ name, file, skip }], new Map([['rig/a', ['@gate']]])).length;
+  };
+  assert.equal(countUnused('own @gate', 'a.test.js'), 0);
+  assert.equal(countUnused('shared @gate', 'helper.js'), 0);
+  assert.equal(countUnused('untagged', 'a.test.js'), 1);
+  assert.equal(countUnused('skipped @gate', 'a.test.js', true), 1);
+  assert.equal(countUnused('moved @gate', 'b.test.js'), 1);
+});
+
+test('CI runs every test that has a tag', () => {
+  const selection = select(['quick', 'gate']);
+  for (const file of testFiles()) {
+    const source = readFileSync(join(projectRoot, `test/${file}.test.ts`), 'utf8');
+    const selected = selection.get(file);
+    for (const tag of ['@gate', '@mutants'] as const)
+      if (source.includes(tag))
+        assert.ok(selected?.length === 0 || selected?.includes(tag), `${file} ${tag}`);
+  }
 });
 
 test('files and folders are listed by their processor time', () => {

@@ -163,7 +163,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     pipelineWithKilledNode(user, NODES, loseNode),
   // The scenario above contains this one, which helps to locate a fault.
   'a killed node': killedNode,
-  'a plain job, which the site suspends for a while': plainJob,
+  'a plain job, which the site suspends for a while @gate': plainJob,
   'add after the end': addAfterEnd,
   'a removed output directory': removedOutput,
   'a changed queue': changedQueue,

@@ -16,7 +16,7 @@ import { masterHere } from '../masters-here.ts';
 import { makeFixture, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-test('another release: a master that meets one is refused by name, and the running job goes on', async (t) => {
+test('another release: a master that meets one is refused by name, and the running job goes on @gate', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   const job = { command: [fixture.patient, '{}'] };

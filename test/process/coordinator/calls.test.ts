@@ -282,7 +282,7 @@ test('a peer that is killed in the middle: unknown', async (context) => {
   assert.deepEqual(run.marks(), ['echo', 'hang']);
 });
 
-test('a caller with an outbox is killed before its reply: its next life learns what became of the call', async (context) => {
+test('a caller with an outbox is killed before its reply: its next life learns what became of the call @gate', async (context) => {
   const fixture = makeFixture(context, 1);
   const before = await startRun(context, { outbox: true }, fixture);
   const [caller, replier] = before.masters;

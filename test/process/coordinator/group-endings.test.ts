@@ -36,7 +36,7 @@ const signalAll = (members: readonly Started[], signal: NodeJS.Signals): void =>
   );
 
 describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('P-303: caught signals end the loop over the items, and the last round completes', async (context) => {
+  test('P-303: caught signals end the loop over the items, and the last round completes @gate', async (context) => {
     const { root, members } = startPrograms(context, 'warned', 2);
     await awaitFiles(root, 'holds-0', 'holds-1');
     signalAll(members, 'SIGUSR2');
@@ -54,7 +54,7 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
     assert.equal((await endsOf(members))[0]?.stdout, 'E_INTERRUPTED\n');
   });
 
-  test('P-301: a worker that computes beside an open receive is not idle, and the group is then done', async (context) => {
+  test('P-301: a worker that computes beside an open receive is not idle, and the group is then done @gate', async (context) => {
     const { root, output, members } = startPrograms(context, 'computing_worker', 2, {
       command: ['sh', '-c', '"$@"; :', 'a wrapper', process.execPath, CLI],
     });

@@ -42,7 +42,7 @@ const hang = (context: TestContext, program: string, size: number) => {
 };
 
 describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
-  test('why, status and top explain a forgotten barrier, and then that the group was killed', async (context) => {
+  test('why, status and top explain a forgotten barrier, and then that the group was killed @gate', async (context) => {
     const { members, run, whyBecomes, signal } = hang(context, 'forgotten_barrier', 3);
     const why = await whyBecomes(
       'deadlock',

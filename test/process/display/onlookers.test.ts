@@ -114,7 +114,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.match(notice?.['text'] ?? '', /7\.txt: exit status 1/);
   });
 
-  test('a job that stops early says why', async (t) => {
+  test('a job that stops early says why @gate', async (t) => {
     const fixture = makeFixture(t, 12);
     const { command, notices } = keeping(fixture);
     const failures = ['--max-failures', '2', '--max-attempts', '1', '--workers', '1'];

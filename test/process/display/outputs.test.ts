@@ -9,7 +9,7 @@ import { flockstep, makeFixture } from '../cli-helpers.ts';
 
 const LONG_BYTES = 3_000_000;
 
-test('--print passes each output on whole, from several masters, and not again when resumed', async (t) => {
+test('--print passes each output on whole, from several masters, and not again when resumed @gate', async (t) => {
   const fixture = makeFixture(t, 0);
   const joblog = join(fixture.path, 'log');
   const scripts: Readonly<Record<string, string>> = {
@@ -60,7 +60,7 @@ test('--keep-order prints in the order of the inputs, whoever is quicker', async
   assert.deepEqual(stdout.trimEnd().split('\n'), names);
 });
 
-test('results are listed and exported, also where .flockstep was removed', async (t) => {
+test('results are listed and exported, also where .flockstep was removed @mutants', async (t) => {
   const fixture = makeFixture(t, 0);
   const scripts: Readonly<Record<string, string>> = {
     'case-2': 'echo two; echo x >$1/answer.txt; mkdir $1/d; echo y >$1/d/stdout',

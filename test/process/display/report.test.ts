@@ -190,7 +190,7 @@ test(
   },
 );
 
-test('a report is replaced, another file only when asked; - is standard output', async (t) => {
+test('a report is replaced, another file only when asked; - is standard output @gate', async (t) => {
   const fixture = await runJob(t);
   const path = join(fixture.path, 'report.html');
   writeFileSync(path, 'my thesis');

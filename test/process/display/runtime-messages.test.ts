@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { openBrowser, openReport } from '../../support/browser.ts';
 import { Shell } from '../pipeline-helpers.ts';
 import { missingPrograms, programPath } from '../targets/support.ts';
+import { tagIf } from '../../support/tags.ts';
 
 interface Language {
   readonly needs: Readonly<Record<string, string>>;
@@ -114,34 +115,45 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
 };
 
 for (const [name, { needs, file, source, build, command, messages }] of Object.entries(LANGUAGES))
-  test(`${name}: the summary has the message`, { skip: missingPrograms(needs) }, async (t) => {
-    const shell = new Shell(t);
-    shell.write(file, `${source}\n`);
-    if (build !== undefined) execFileSync('sh', ['-c', build], { cwd: shell.path });
-    const script = `ulimit -c 0; exec env ${command}`;
-    const ways = Object.keys(messages);
-    const { stderr } = await shell.expect(1, 'run --max-attempts 1', script, ':::', ...ways);
-    for (const [way, message] of Object.entries(messages))
-      assert.match(new RegExp(`^  ${way}: [^:]+: (.*)`, 'm').exec(stderr)?.[1] ?? stderr, message);
-  });
+  test(
+    `${name}: the summary has the message${tagIf(name === 'Node', '@gate')}`,
+    { skip: missingPrograms(needs) },
+    async (t) => {
+      const shell = new Shell(t);
+      shell.write(file, `${source}\n`);
+      if (build !== undefined) execFileSync('sh', ['-c', build], { cwd: shell.path });
+      const script = `ulimit -c 0; exec env ${command}`;
+      const ways = Object.keys(messages);
+      const { stderr } = await shell.expect(1, 'run --max-attempts 1', script, ':::', ...ways);
+      for (const [way, message] of Object.entries(messages))
+        assert.match(
+          new RegExp(`^  ${way}: [^:]+: (.*)`, 'm').exec(stderr)?.[1] ?? stderr,
+          message,
+        );
+    },
+  );
 
 const skip = missingPrograms({ chromium: 'chromium' });
 
-test('status and the report have the message, and `last` the last line', { skip }, async (t) => {
-  const shell = new Shell(t);
-  // The second item's output is too long for its record.
-  const script = `seq {} >&2; printf 'Error: no sample {}\\nExecution halted\\n' >&2; exit 1`;
-  const { stderr } = await shell.expect(1, 'run --max-attempts 1', script, ':::', '1', '50000');
-  assert.match(stderr, /^ {2}\d+ and 1 like it: exit status 1: Error: no sample \d+$/m);
-  const { stdout: column } = await shell.expect(0, 'results --csv --columns last');
-  assert.deepEqual(column.split(/\r?\n/), ['last', 'Execution halted', 'Execution halted', '']);
-  const { stdout: status } = await shell.expect(0, 'status --json');
-  assert.equal(status.match(/"Error: no sample \d+"/g)?.length, 2);
-  await shell.expect(0, 'report');
-  const browser = await openBrowser(programPath('chromium'));
-  t.after(() => browser.close());
-  const page = await browser.newPage();
-  await openReport(page, join(shell.path, 'report.html'));
-  const causes = await page.locator('#causes .cause').allTextContents();
-  assert.deepEqual(causes, ['exit status 1: Error: no sample N']);
-});
+test(
+  'status and the report have the message, and `last` the last line @gate',
+  { skip },
+  async (t) => {
+    const shell = new Shell(t);
+    // The second item's output is too long for its record.
+    const script = `seq {} >&2; printf 'Error: no sample {}\\nExecution halted\\n' >&2; exit 1`;
+    const { stderr } = await shell.expect(1, 'run --max-attempts 1', script, ':::', '1', '50000');
+    assert.match(stderr, /^ {2}\d+ and 1 like it: exit status 1: Error: no sample \d+$/m);
+    const { stdout: column } = await shell.expect(0, 'results --csv --columns last');
+    assert.deepEqual(column.split(/\r?\n/), ['last', 'Execution halted', 'Execution halted', '']);
+    const { stdout: status } = await shell.expect(0, 'status --json');
+    assert.equal(status.match(/"Error: no sample \d+"/g)?.length, 2);
+    await shell.expect(0, 'report');
+    const browser = await openBrowser(programPath('chromium'));
+    t.after(() => browser.close());
+    const page = await browser.newPage();
+    await openReport(page, join(shell.path, 'report.html'));
+    const causes = await page.locator('#causes .cause').allTextContents();
+    assert.deepEqual(causes, ['exit status 1: Error: no sample N']);
+  },
+);

@@ -53,7 +53,7 @@ test('no command fails on a tiny terminal', async (t) => {
     }
 });
 
-test('`top` draws a job and takes keys at any size', { skip }, async (t) => {
+test('`top` draws a job and takes keys at any size @gate', { skip }, async (t) => {
   const cwd = await failedJob(t);
   for (const size of [0, 1, 2]) {
     const child = onTerminal(t, cwd, size, 'top');

@@ -9,7 +9,7 @@ import { isLong } from '../../support/long.ts';
 import { childrenOf, isRunning } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
-test('a signal to the whole process group counts once: it drains, exit 75, and resumes', async (t) => {
+test('a signal to the whole process group counts once: it drains, exit 75, and resumes @gate', async (t) => {
   const fixture = makeFixture(t, 12);
   const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
   const run = [...words, '--workers', '1', '--json', '--', fixture.patient, '{}'];
@@ -81,7 +81,7 @@ test('asked to stop before the job is open: exit 75 and how to go on, whatever w
   assert.equal(again.status, 0, again.stderr);
 });
 
-test('INT twice stops now, ends the commands, exit 75', async (t) => {
+test('INT twice stops now, ends the commands, exit 75 @gate', async (t) => {
   const fixture = makeFixture(t, 4);
   const running = flockstep(t, [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],

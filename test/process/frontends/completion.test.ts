@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { COMPLETIONS } from '../../../src/frontends/cli/help/completion-scripts.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
+import { tagIf } from '../../support/tags.ts';
 
 /** What each line is completed to. */
 const LINES: readonly (readonly [string, string])[] = [
@@ -73,7 +74,7 @@ const completed = (context: TestContext, shell: keyof typeof SHELLS): string[] =
 for (const shell of ['bash', 'zsh', 'fish'] as const) {
   const isMissing = spawnSync(shell, ['-c', 'true']).status !== 0;
   test(
-    `completion in ${shell}`,
+    `completion in ${shell}${tagIf(shell === 'bash', '@gate')}`,
     { skip: isMissing ? `${shell} is not installed` : false },
     (context) => {
       const lines = completed(context, shell).map((line) => line.trimEnd());

@@ -32,7 +32,7 @@ const filesBelow = (root: string): string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
-test('row 49: every file that a job leaves is known, and holds', async (context) => {
+test('row 49: every file that a job leaves is known, and holds @gate', async (context) => {
   const fixture = makeFixture(context, 2);
   const job = flockstep(context, [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2', '--quiet'],

@@ -92,7 +92,7 @@ test('add after the end asks for as many nodes as it needs, with the variables o
   assert.deepEqual([lines('ran').toSorted(), queued(fixture)], [['a', 'b', 'c'], []]);
 });
 
-test('wait does not end with 0 while added work is left, and resume asks for its node', async (context) => {
+test('wait does not end with 0 while added work is left, and resume asks for its node @gate', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   await call(lineOf(''));

@@ -124,7 +124,7 @@ test('all allocations are one run: failed items are retried once, and a late one
   );
 });
 
-test('--max-time holds for all allocations together, and their own ends still count', async (context) => {
+test('--max-time holds for all allocations together, and their own ends still count @gate', async (context) => {
   const { root, run, call, lines } = setUp(context);
   const script = '[ ! -e warned ] || exec sleep 600; touch warned; warn-master';
   await call(
@@ -193,7 +193,7 @@ test('a batch job that Slurm has killed for its memory is named, with the remedy
   }
 });
 
-test('when the work is done, the batch job of a dead node is cancelled too', async (context) => {
+test('when the work is done, the batch job of a dead node is cancelled too @gate', async (context) => {
   const { run, call, lines } = setUp(context);
   await call('flockstep submit --nodes 2 --input in -- cat');
   run('sed -i s/PENDING/RUNNING/ queue; begin 1');
@@ -346,7 +346,7 @@ test('a queued rerun hides no result, and a node ends an interrupted one that wa
   assert.deepEqual(lines('ran'), ['a', 'b']);
 });
 
-test('--rerun changed asks for a node to compare the programs of the setup', (context) => {
+test('--rerun changed asks for a node to compare the programs of the setup @gate', (context) => {
   const { run, lines } = setUp(context);
   const line = `--setup 'PATH=$PWD/tools:$PATH' -- tool ::: a`;
   run(`mkdir tools; printf '#!/bin/sh\\necho old >>ran\\n' >tools/tool; chmod +x tools/tool`);

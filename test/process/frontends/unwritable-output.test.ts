@@ -259,7 +259,7 @@ test('a run whose --print fails keeps its results, and the next run reports the 
   }
 });
 
-test('a job log that is cut ends in a whole line, and fails the run and its report', async (t) => {
+test('a job log that is cut ends in a whole line, and fails the run and its report @gate', async (t) => {
   const fixture = makeFixture(t, 0);
   const log = nearlyFull(fixture, 'log', 10);
   const words = ['run', '--output', 'out', '--joblog', 'log', '--json', '--metrics', 'm', ...ECHO];

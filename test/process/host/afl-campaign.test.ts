@@ -103,7 +103,7 @@ const COMMAND = '-- ./executor {} {out}';
 const HYBRID = `${JOB} --coverage ./magic --hang-timeout 60`;
 
 test(
-  'afl-fuzz and the explorer feed each other, and no stop erases a queue',
+  'afl-fuzz and the explorer feed each other, and no stop erases a queue @gate',
   { skip },
   async (t) => {
     const job = prepare(t, `exec "${example}/solve.sh" "$@"`);

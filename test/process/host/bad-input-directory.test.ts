@@ -18,7 +18,7 @@ import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { mountSmall } from '../../support/mounts.ts';
 
-test('a missing coordination or output directory is named by every master', async (t) => {
+test('a missing coordination or output directory is named by every master @gate', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   for (const path of [directoryOf(fixture), fixture.output]) {

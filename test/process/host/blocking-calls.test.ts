@@ -32,7 +32,7 @@ const assertNoneForEachItem = (shell: Shell): void => {
   );
 };
 
-test('no blocking call is made for an input, a named or declared file, a result or an earlier result', async (context) => {
+test('no blocking call is made for an input, a named or declared file, a result or an earlier result @gate', async (context) => {
   const shell = distantShell(context);
   const names = Array.from({ length: ITEMS }, (_, index) => `in/sample ${index}`);
   for (const [index, name] of names.entries())
@@ -55,7 +55,7 @@ test('no blocking call is made for an input, a named or declared file, a result 
   }
 });
 
-test('a named file that is being recalled holds up only its item', async (context) => {
+test('a named file that is being recalled holds up only its item @gate', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline.ref', 'online.ref']) shell.write(name, name);
   const script = 'echo {} >>ran; cat {}.ref; touch recalled';
@@ -72,7 +72,7 @@ test('a run waits for the recall of a file that every command names', async (con
   assert.equal((await run.ended).status, 0);
 });
 
-test('no read of an input blocks the master, even if the mount has a local type', async (context) => {
+test('no read of an input blocks the master, even if the mount has a local type @gate', async (context) => {
   const shell = distantShell(context);
   shell.before = `export LOCAL_MOUNTS=1; ${shell.before}`;
   shell.write('in/offline', 'small');
@@ -82,7 +82,7 @@ test('no read of an input blocks the master, even if the mount has a local type'
   assert.equal((await run.ended).status, 0);
 });
 
-test('later inputs, small and large, pass one that is being recalled', async (context) => {
+test('later inputs, small and large, pass one that is being recalled @gate', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline', 'the-large']) shell.write(`in/${name}`, name.repeat(200_000));
   shell.write('in/the-small', 'small');
@@ -92,7 +92,7 @@ test('later inputs, small and large, pass one that is being recalled', async (co
 });
 
 test(
-  'the launcher and --masters enlarge the thread pool, and commands inherit only what the user has set',
+  'the launcher and --masters enlarge the thread pool, and commands inherit only what the user has set @gate',
   {
     skip: Object.keys(poolVariables()).length === 0 && 'the pool keeps its size under these limits',
   },

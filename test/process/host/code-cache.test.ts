@@ -64,7 +64,7 @@ const makeSite = (t: TestContext) => {
   return { cwd, folder, writeBundle, start, run, files };
 };
 
-test('code is used again, but not for other flags or another bundle', async (t) => {
+test('code is used again, but not for other flags or another bundle @gate', async (t) => {
   const { run, writeBundle } = makeSite(t);
   assert.equal(
     await run({}, ['sh', '-c', 'umask 0; exec "$@"', 'sh', process.execPath]),
@@ -89,7 +89,7 @@ test('nothing is written if the cache is off, if its directory is missing, or un
   ]);
 });
 
-test('the folder lies in TMPDIR, where it is no input of a job', async (t) => {
+test('the folder lies in TMPDIR, where it is no input of a job @gate', async (t) => {
   const { cwd, start, files } = makeSite(t);
   const words = [CLI, ...'run --quiet --print --input . -- basename {}'.split(' ')];
   const variables = { FLOCKSTEP_CODE_CACHE: '', TMPDIR: cwd };
@@ -99,7 +99,7 @@ test('the folder lies in TMPDIR, where it is no input of a job', async (t) => {
   assert.deepEqual(stdout.trim().split('\n').toSorted(), ['bundle.js', 'program.mjs'], stderr);
 });
 
-test('/tmp replaces a TMPDIR that is missing or on a file server', async (t) => {
+test('/tmp replaces a TMPDIR that is missing or on a file server @gate', async (t) => {
   const { cwd, run } = makeSite(t);
   // It also keeps the process out of the real /tmp.
   const preload = `
@@ -123,7 +123,7 @@ test('/tmp replaces a TMPDIR that is missing or on a file server', async (t) => 
   assert.deepEqual(fs.readdirSync(join(cwd, 'server')), []);
 });
 
-test('a later run adds the functions that the first did not call', async (t) => {
+test('a later run adds the functions that the first did not call @gate', async (t) => {
   const { run, files } = makeSite(t);
   const hasLarge: boolean[] = [];
   for (const CALL of ['small', 'large', 'large', 'large']) {
@@ -134,7 +134,7 @@ test('a later run adds the functions that the first did not call', async (t) => 
   assert.equal(await run({ CALL: 'large' }), 'cached 100000');
 });
 
-test('a damaged file or a FIFO is not used, and is replaced', async (t) => {
+test('a damaged file or a FIFO is not used, and is replaced @gate', async (t) => {
   const { run, files } = makeSite(t);
   await run();
   const path = files('.code')[0]!;
@@ -146,7 +146,7 @@ test('a damaged file or a FIFO is not used, and is replaced', async (t) => {
   assert.deepEqual([await run(), await run()], ['compiled 1', 'cached 1']);
 });
 
-test('a file that is truncated, renamed, open to others or a link is not read', (t) => {
+test('a file that is truncated, renamed, open to others or a link is not read @gate', (t) => {
   const folder = temporaryDirectory(t);
   const path = join(folder, `${KEY}.code`);
   const other = join(folder, 'other.code');
@@ -169,7 +169,7 @@ test('a file that is truncated, renamed, open to others or a link is not read', 
   }
 });
 
-test('a folder that others can read or replace, or a link, is not used', async (t) => {
+test('a folder that others can read or replace, or a link, is not used @gate', async (t) => {
   const { cwd, folder, run, files } = makeSite(t);
   fs.chmodSync(cwd, 0o777);
   assert.equal(openCacheDirectory(cwd), null);
@@ -183,7 +183,7 @@ test('a folder that others can read or replace, or a link, is not used', async (
   assert.deepEqual(files(''), []);
 });
 
-test('a file or a folder of another user is not used', { skip: needsRoot }, async (t) => {
+test('a file or a folder of another user is not used @gate', { skip: needsRoot }, async (t) => {
   const { folder, run, files } = makeSite(t);
   await run();
   for (const path of [...files('.code'), folder]) {
@@ -199,7 +199,7 @@ test('a write that fails halfway leaves no file', async (t) => {
   assert.deepEqual(files(''), files('.runs'));
 });
 
-test('a disk that is full, or nearly full, gets no code', { skip: needsRoot }, async (t) => {
+test('a disk that is full, or nearly full, gets no code @gate', { skip: needsRoot }, async (t) => {
   const { cwd, run } = makeSite(t);
   const lines = `mkdir disk; mount -t tmpfs -o size=1m tmpfs disk
     fallocate -l 1m disk/filler; "$@"; rm disk/filler; "$@"
@@ -228,7 +228,7 @@ test('twenty processes that write at once leave one valid file', async (t) => {
   assert.equal(await run({ CALL: 'large' }), 'cached 100000');
 });
 
-test('files go when they are unused or too many, but only those of the cache', (t) => {
+test('files go when they are unused or too many, but only those of the cache @mutants', (t) => {
   const folder = temporaryDirectory(t);
   const make = (name: string, days: number, mebibytes = 0): string => {
     const path = join(folder, name);
@@ -268,7 +268,7 @@ test(
   },
 );
 
-test('a master and its worker host run from the cache, import packages, and keep source positions', async (t) => {
+test('a master and its worker host run from the cache, import packages, and keep source positions @gate', async (t) => {
   const { cwd, start, files } = makeSite(t);
   const preload = `
     const { prototype } = require('node:vm').Script;

@@ -12,7 +12,7 @@ import { startPool } from '../workers-helpers.ts';
 /** Node cannot pass the byte E9, so the shell that starts flockstep puts it in place of each @. */
 const WITH_BYTES = 'e=$(printf "\\351"); rest=("${@:3}"); set -- "$1" "$2" "${rest[@]//@/$e}"';
 
-test('a script gets odd names as text, and the dry run and the job log show it', async (t) => {
+test('a script gets odd names as text, and the dry run and the job log show it @gate', async (t) => {
   const { path: cwd, input, output } = makeFixture(t, 0);
   const names = ['$(touch ran)', "it's a", '`touch ran`'];
   for (const name of names) writeFileSync(join(input, name), name);
@@ -41,7 +41,7 @@ test('a script gets odd names as text, and the dry run and the job log show it',
   );
 });
 
-test('a value that names a file is one word in a script, and empties no other file', async (t) => {
+test('a value that names a file is one word in a script, and empties no other file @gate', async (t) => {
   const { input: cwd } = makeFixture(t, 0);
   const names = ['day', 'day one', 'day (2)'];
   for (const name of names) writeFileSync(join(cwd, name), 'b\na\n');

@@ -429,7 +429,7 @@ test('a sanitizer build is tried at the start, and changes the digest', async ()
     });
 });
 
-test('a build behind a wrapper has the arguments and the content of its own program', async () => {
+test('a build behind a wrapper has the arguments and the content of its own program @gate', async () => {
   const program = script(':');
   const coverage = buildOf(['timeout', '5', program, '-x', '@@']);
   const { sanitizerArgv } = await withSanitizerBuild(coverage, [program]);

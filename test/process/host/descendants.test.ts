@@ -11,6 +11,7 @@ import { isRunning, procFile, processesWith, signalEach } from '../../support/pr
 import { waitUntil } from '../../support/wait.ts';
 import { flockstep } from '../cli-helpers.ts';
 import { itemId, killAllWith, shell, startPool } from '../workers-helpers.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const isStopped = (pid: number): boolean => /^State:\s+T/m.test(procFile(pid, 'status'));
 
@@ -39,7 +40,7 @@ const prepare = (t: TestContext) => {
 };
 
 for (const starter of ['python', 'threads'] as const)
-  test(`${starter}: a cancelled command ends with all its descendants, and alone`, async (t) => {
+  test(`${starter}: a cancelled command ends with all its descendants, and alone${tagIf(starter === 'threads', '@gate')}`, async (t) => {
     const { stay, pidsIn, escaping } = prepare(t);
     const bench = await startPool(t, { starter, size: 2, commands: { killGraceMs: 50 } });
     const daemon = `setsid bash ${stay} daemon >/dev/null 2>&1 &`;

@@ -126,7 +126,7 @@ describe('doctor', { concurrency: 2 }, () => {
     assertClean(root);
   });
 
-  it('removes what it made when it is asked to stop', async (test) => {
+  it('removes what it made when it is asked to stop @gate', async (test) => {
     const root = temporaryDirectory(test);
     const { status, stderr } = await interrupt(test, root, 'SIGTERM');
     assert.equal(status, 75, stderr);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { makeCampaign, skip } from '../findings-helpers.ts';
+import { tagIf } from '../../support/tags.ts';
 
 /** Does nothing unless the input arrives in exactly the ways that PATH and STDIN name. */
 const SOURCE = `
@@ -41,27 +42,31 @@ for (const { name, macros, words } of [
   { name: 'on standard input', macros: '-DPATH=0 -DSTDIN=1', words: '--stdin -- ./symcc' },
   { name: 'in both ways', macros: '-DPATH=1 -DSTDIN=1', words: '--stdin -- ./symcc {}' },
 ])
-  test(`all builds and the printed commands get the input ${name}`, { skip }, async (t) => {
-    const job = makeCampaign(t);
-    writeFileSync(job.path('in/seed'), 'seed');
-    job.compile('symcc', `clang ${macros} -DEXECUTOR`, SOURCE);
-    job.compile('afl', `afl-clang-fast ${macros}`, SOURCE);
-    job.compile('asan', `clang ${macros} -DSANITIZER -fsanitize=address`, SOURCE);
-    await job.call(0, `${EXPLORE} ${words}`);
-    const { bugs } = await job.findings('out --minimize --max-seconds 600');
-    const found = bugs.map(({ type, bytes, command }) => [
-      type,
-      bytes,
-      job.reproduce(command).status,
-    ]);
-    assert.deepEqual(
-      found.toSorted((a, b) => String(a).localeCompare(String(b))),
-      [
-        ['bad-free', 1, 1],
-        ['SIGABRT', 1, 134],
-      ],
-    );
-  });
+  test(
+    `all builds and the printed commands get the input ${name}${tagIf(name === 'in both ways', '@gate')}`,
+    { skip },
+    async (t) => {
+      const job = makeCampaign(t);
+      writeFileSync(job.path('in/seed'), 'seed');
+      job.compile('symcc', `clang ${macros} -DEXECUTOR`, SOURCE);
+      job.compile('afl', `afl-clang-fast ${macros}`, SOURCE);
+      job.compile('asan', `clang ${macros} -DSANITIZER -fsanitize=address`, SOURCE);
+      await job.call(0, `${EXPLORE} ${words}`);
+      const { bugs } = await job.findings('out --minimize --max-seconds 600');
+      const found = bugs.map(({ type, bytes, command }) => [
+        type,
+        bytes,
+        job.reproduce(command).status,
+      ]);
+      assert.deepEqual(
+        found.toSorted((a, b) => String(a).localeCompare(String(b))),
+        [
+          ['bad-free', 1, 1],
+          ['SIGABRT', 1, 134],
+        ],
+      );
+    },
+  );
 
 test('a sanitizer build reads standard input beside a libFuzzer harness', { skip }, async (t) => {
   const job = makeCampaign(t);

@@ -9,7 +9,7 @@ import { imitateSlurm } from '../imitated-slurm.ts';
 import { command } from '../../support/command.ts';
 import { linesIn, temporaryDirectory } from '../../support/fs.ts';
 
-test('submit queues a job in a directory with a large inode number', async (context) => {
+test('submit queues a job in a directory with a large inode number @gate', async (context) => {
   const cwd = temporaryDirectory(context);
   for (const name of ['submitted', 'queue']) fs.writeFileSync(join(cwd, name), '');
   const { statSync } = fs;

@@ -9,6 +9,7 @@ import { fullDiskLineOf } from '../../../src/runner/scheduler/full-disk.ts';
 import { command } from '../../support/command.ts';
 import { sha256, temporaryDirectory } from '../../support/fs.ts';
 import { mountSmall } from '../../support/mounts.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const NUMBERS = execFileSync('seq', ['150000'], { encoding: 'utf8' });
 
@@ -23,7 +24,7 @@ const bytesBelow = (root: string): number =>
     .map((name) => statSync(join(root, name)))
     .reduce((sum, status) => sum + (status.isFile() ? status.size : 0), 0);
 
-test('long output takes its space once, and logs shows nothing of a damaged file', async (t) => {
+test('long output takes its space once, and logs shows nothing of a damaged file @gate', async (t) => {
   const output = temporaryDirectory(t);
   assert.equal((await run(output, 'seq 150000 >&2')).status, 0);
   assert.ok(bytesBelow(output) < 1.5 * NUMBERS.length);
@@ -69,7 +70,7 @@ for (const [what, script] of [
   ['long output', 'head -c 30M /dev/zero'],
   ['a file that the command removes', 'head -c 30M /dev/zero >{out}/f || { rm {out}/f; exit 1; }'],
 ] as const)
-  test(`no room for ${what} stops the run, and costs no attempt`, async (t) => {
+  test(`no room for ${what} stops the run, and costs no attempt${tagIf(what === 'a file that the command removes', '@gate')}`, async (t) => {
     const disk = mountSmall(t, 'size=24m');
     if (disk === null) return;
     const again = () => run(join(disk, 'o'), script, ['--max-attempts', '1']);

@@ -51,7 +51,7 @@ const printedBy = (cwd: string, lines: string): string => {
 };
 
 describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
-  test('each item has its own result under run and under mpirun, where a command may call mpirun', (t) => {
+  test('each item has its own result under run and under mpirun, where a command may call mpirun @gate', (t) => {
     const cwd = temporaryDirectory(t);
     compile(cwd);
     const command = `sh -c '[ $0 = 100 ] && exec mpirun --oversubscribe -n 2 ./sum $0; ./sum $0' {}`;
@@ -74,17 +74,21 @@ describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
   });
 
   const skip = availableParallelism() < 2 && 'needs two processors';
-  test("mpirun's default binding does not reach a command, and the user's does", { skip }, (t) => {
-    const run = (options: string, output: string): string =>
-      `mpirun ${options} -n 1 flockstep run ${ONCE} --output ${output} --print -- nproc --ignore={} ::: 0`;
-    const lines = `nproc; ${run('', 'a')}; ${run('--use-hwthread-cpus --bind-to hwthread', 'b')}`;
-    const [all, ...counts] = printedBy(temporaryDirectory(t), lines).trim().split('\n');
-    assert.deepEqual(counts, [all, '1']);
-  });
+  test(
+    "mpirun's default binding does not reach a command, and the user's does @gate",
+    { skip },
+    (t) => {
+      const run = (options: string, output: string): string =>
+        `mpirun ${options} -n 1 flockstep run ${ONCE} --output ${output} --print -- nproc --ignore={} ::: 0`;
+      const lines = `nproc; ${run('', 'a')}; ${run('--use-hwthread-cpus --bind-to hwthread', 'b')}`;
+      const [all, ...counts] = printedBy(temporaryDirectory(t), lines).trim().split('\n');
+      assert.deepEqual(counts, [all, '1']);
+    },
+  );
 });
 
 test(
-  'on Slurm, each item has its own result under submit and under srun, where a command may call srun',
+  'on Slurm, each item has its own result under submit and under srun, where a command may call srun @gate',
   { skip: missingMpi || missingSlurm() },
   async (t) => {
     const site = await Site.open(t, { nodes: 2, items: 0 });
@@ -116,7 +120,7 @@ if nodes:
 `;
 
 test(
-  'on Slurm, the mpiexec of --env uses both nodes, whose ranks outlive USR2 and TERM',
+  'on Slurm, the mpiexec of --env uses both nodes, whose ranks outlive USR2 and TERM @gate',
   { skip: missingSlurm() },
   async (t) => {
     const site = await Site.open(t, { nodes: 2, items: 0 });

@@ -10,6 +10,7 @@ import { SeededRandom } from '../../../src/testing/sim/random.ts';
 import { amount } from '../../support/long.ts';
 import { put } from '../../unit/support/inputs.ts';
 import { enterNewDirectory, Line } from '../../unit/support/line.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const WRITTEN_AT = 1e9;
 const ITEMS = ['a', 'b'];
@@ -116,7 +117,7 @@ const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): 
 };
 
 for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
-  test(`an edit of a named path outdates a result, or the run has named it, seed ${seed}`, async (context) => {
+  test(`an edit of a named path outdates a result, or the run has named it, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
     const root = enterNewDirectory(context);
     const paths = pathsOf(seed);
     const write = (name: string, text: string): void => {

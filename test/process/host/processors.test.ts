@@ -90,7 +90,7 @@ test(
   },
 );
 
-test('--pin stays within the affinity of the master', { skip }, async (t) => {
+test('--pin stays within the affinity of the master @gate', { skip }, async (t) => {
   const last = allowedCpus(true).at(-1);
   const options = { cwd: temporaryDirectory(t), before: `taskset -pc ${last} $$ >/dev/null` };
   const words = ['--quiet', '--print', '--pin', '--', ...shell(AFFINITY), ':::', 'a', 'b'];

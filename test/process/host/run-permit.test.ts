@@ -33,7 +33,7 @@ test('P-332: a command is suspended when the permit expires, and resumes with th
   assert.equal((await result).exitStatus, 0);
 });
 
-test('P-332: a command without a permit is killed without running again', async (t) => {
+test('P-332: a command without a permit is killed without running again @mutants', async (t) => {
   const { pool, directory, result } = await suspendedCommand(t);
   pool.killAll();
   assert.equal((await result).signal, 'SIGKILL');

@@ -41,7 +41,7 @@ const startMaster = async (t: TestContext, script: string): Promise<[ChildProces
   return [master, Number(/host (\d+)/.exec(text)?.[1])];
 };
 
-test('a master killed by KILL takes its worker host and every command group with it', async (t) => {
+test('a master killed by KILL takes its worker host and every command group with it @gate', async (t) => {
   const mark = `master-killed-${process.pid}`;
   t.after(() => killAllWith(mark));
   const noted = join(temporaryDirectory(t), 'noted');
@@ -62,7 +62,7 @@ test('the host ignores what a launcher sends to every process of a job', async (
   assert.deepEqual(bench.deaths, []);
 });
 
-test('a worker host killed by KILL: the pool dies once, and every command group is gone', async (t) => {
+test('a worker host killed by KILL: the pool dies once, and every command group is gone @gate', async (t) => {
   const bench = await startPool(t, { size: 2 });
   const mark = `host-killed-${process.pid}`;
   t.after(() => killAllWith(mark));

@@ -28,7 +28,7 @@ const countingHosts = (t: TestContext) => {
   return { run, setMkfifo };
 };
 
-test('an unchanged run starts no worker host, for a command and for a step', async (t) => {
+test('an unchanged run starts no worker host, for a command and for a step @gate', async (t) => {
   const { run } = countingHosts(t);
   const first = ['--output', 'first', '--', 'echo', ':::', 'a'];
   const second = ['--output', 'second', '--from', 'first', '--', 'ls', '{}'];
@@ -43,7 +43,7 @@ test('an unchanged run starts no worker host, for a command and for a step', asy
 });
 
 // A host that is started early and never used calls no `mkfifo`, so `countingHosts` misses it.
-test('a worker host is started early for a new job, but not for a resumed job or an agent', async (t) => {
+test('a worker host is started early for a new job, but not for a resumed job or an agent @gate', async (t) => {
   const [output, input] = [temporaryDirectory(t), temporaryDirectory(t)];
   const launch = t.mock.method(SpareHost.prototype, 'launch', () => undefined);
   const startsEarly = async (pool: WorkerPool | null): Promise<boolean> => {
@@ -74,7 +74,7 @@ test('a resumed job with a new item reports why its workers cannot start', async
   assert.doesNotMatch(withoutPipes.stderr, /in time/);
 });
 
-test('a pool that is shut down while it starts on demand has no worker to wait for', async (t) => {
+test('a pool that is shut down while it starts on demand has no worker to wait for @gate', async (t) => {
   const logPath = join(temporaryDirectory(t), 'log');
   const pool = new HostedWorkerPool({ size: 2, logPath, startsOnDemand: true });
   const fail = (): void => assert.fail('the pool reports nothing');

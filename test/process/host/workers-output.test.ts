@@ -157,7 +157,7 @@ test('a file that cannot be written cuts the output, is told, and fails no comma
   assert.match(bench.notices[1] ?? '', /ENOSPC/);
 });
 
-test('long output of a command that is given back leaves nothing in the stage', async (t) => {
+test('long output of a command that is given back leaves nothing in the stage @gate', async (t) => {
   const fixture = makeFixture(t, 1);
   const begun = join(fixture.path, 'begun');
   const run = ['run', '--input', fixture.input, '--output', fixture.output, '--', 'sh', '-c'];

@@ -31,7 +31,7 @@ const setVariable = (t: TestContext, name: string, value: string): void => {
 const STATE = `cat /proc/$$/status | grep -E '^Sig(Blk|Ign|Cgt)'; ls /proc/$$/fd; pwd; umask; ulimit -n
   cut -d' ' -f5-6 /proc/$$/stat | sed "s/$$/itself/g"; env | grep -Ev '^(FLOCKSTEP_HOST|PATH=)' | sort`;
 
-test('a command meets the same, whoever starts it', async (t) => {
+test('a command meets the same, whoever starts it @gate', async (t) => {
   setVariable(t, 'ODD', 'two\nlines = \u00e9 \ufffd');
   const said: string[] = [];
   for (const starter of ['threads', 'python'] as const) {

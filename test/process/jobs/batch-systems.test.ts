@@ -108,7 +108,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(await published, 1);
   });
 
-  it("the ALRM of Flux's time limit ends the commands, which get none", async (t) => {
+  it("the ALRM of Flux's time limit ends the commands, which get none @gate", async (t) => {
     const fixture = makeFixture(t, 2);
     const environment = { FLUX_JOB_ID: 'f1' };
     const running = flockstep(t, runOf(fixture, 1, [fixture.patient]), { environment });
@@ -127,7 +127,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
   });
 
-  it('the early warning does so too with --shutdown-grace and --masters', async (t) => {
+  it('the early warning does so too with --shutdown-grace and --masters @gate', async (t) => {
     const fixture = makeFixture(t, 8);
     pathWith(fixture, 'scontrol', 'echo JobId=7 PreemptTime=None');
     const PATH = pathWith(fixture, 'squeue', 'echo 7 RUNNING');
@@ -149,7 +149,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
 
-  it('it does so too if CONT and TERM were pending together, which delivers TERM first', async (t) => {
+  it('it does so too if CONT and TERM were pending together, which delivers TERM first @gate', async (t) => {
     // Real signals may go to different threads, so the program emits them in this order itself.
     const program = `
       import { onStopSignals } from '${import.meta.resolve('../../../src/frontends/terminal/stop-requests.js')}';
@@ -210,7 +210,7 @@ describe('signals', { concurrency: 4 }, () => {
     ['nohup', 0],
     ['env', 75],
   ] as const)
-    it(`HUP to a run that ${starter} started: exit ${status}`, async (t) => {
+    it(`HUP to a run that ${starter} started: exit ${status} @gate`, async (t) => {
       const fixture = makeFixture(t, 2);
       const words = [CLI, ...runOf(fixture, 1, [fixture.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
@@ -255,7 +255,7 @@ it('each Slurm task uses all devices that are bound to it', async (t) => {
   for (const { ended } of masters) assert.equal((await ended).status, 0);
 });
 
-it('a command gets its master’s rank only in a variable that its line names', async (t) => {
+it('a command gets its master’s rank only in a variable that its line names @gate', async (t) => {
   const fixture = makeFixture(t, 0);
   const environment = { SLURM_STEP_ID: '0', SLURM_LOCALID: '3', SLURM_NODEID: '5' };
   const script = 'echo $SLURM_LOCALID; printenv SLURM_{}';

@@ -95,7 +95,7 @@ test('--current removes only what this job has exported, and another job is not 
   assert.deepEqual(fs.readdirSync(at('noted')), ['mine']);
 });
 
-test('--current removes nothing while the last run has refused an input', async (t) => {
+test('--current removes nothing while the last run has refused an input @mutants', async (t) => {
   const shell = new Shell(t);
   const run = ['run --input in --output o --export e', 'cat {}'] as const;
   for (const name of ['a', 'b']) shell.write(`in/${name}`, `${name}\n`);
@@ -112,7 +112,7 @@ test('--current removes nothing while the last run has refused an input', async 
   assert.deepEqual(shell.lines('e/b/stdout'), []);
 });
 
-test("an export keeps and names the user's files, whether it repairs, replaces or removes", async (t) => {
+test("an export keeps and names the user's files, whether it repairs, replaces or removes @mutants", async (t) => {
   const { call, at } = jobOn(t);
   const run = (script: string, ...values: string[]): Promise<string> =>
     call(
@@ -183,7 +183,7 @@ test('a relative link out of {out} resolves in an export, and verify sees a file
   assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
 });
 
-test('the current result has the plain name, and whatever else stays is named', async (t) => {
+test('the current result has the plain name, and whatever else stays is named @mutants', async (t) => {
   const shell = new Shell(t);
   const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
   const exportFrom = async (batch: string): Promise<string> => {
@@ -216,7 +216,7 @@ test('the current result has the plain name, and whatever else stays is named', 
 const isRoot = process.geteuid?.() === 0;
 
 test(
-  'all files get the group of a setgid directory',
+  'all files get the group of a setgid directory @gate',
   { skip: !isRoot && 'needs root' },
   async (t) => {
     const { call, at } = jobOn(t);
@@ -291,7 +291,7 @@ test('a file that grows while it is compared belongs to the user', async (t) => 
 });
 
 test(
-  'an export writes again what another client has removed',
+  'an export writes again what another client has removed @mutants',
   { skip: bindfsMissing },
   async (t) => {
     const fixture = new MountFixture(t);

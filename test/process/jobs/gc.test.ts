@@ -199,7 +199,7 @@ test('an exhausted budget exits 68, and the next collection continues', async (t
 describe('under the fault shim', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  test('kill -9 in the middle of a collection: the same command goes on', async (t) => {
+  test('kill -9 in the middle of a collection: the same command goes on @gate', async (t) => {
     const fixture = await withRetired(t, 500);
     const retired = join(directoryOf(fixture), 'retired');
     const whole = treeOf(retired).length;

@@ -32,7 +32,7 @@ test('the log of a killed command says why it may lack output', async (t) => {
   assert.deepEqual(notes?.toSorted(), ['--- stdout is empty:', '--- stdout may be incomplete:']);
 });
 
-test('an item is followed from before its start to its end, whatever ends it', async (t) => {
+test('an item is followed from before its start to its end, whatever ends it @gate', async (t) => {
   const cwd = temporaryDirectory(t);
   const start = (...words: string[]): Watched => {
     const running = flockstep(t, words, { cwd });

@@ -44,7 +44,7 @@ const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
   return { job, output, sh, search, sparesLedger };
 };
 
-test('a deleted record or file is noticed after a search without losses', async (t) => {
+test('a deleted record or file is noticed after a search without losses @gate', async (t) => {
   const { job, sh, search, sparesLedger } = await scene(t, true);
   assert.deepEqual([await sparesLedger(), await search(), await search()], [false, 0, 'spared']);
   for (const found of [`-x 'file of 7' out/files`, `'"name":"8"' out/results`]) {
@@ -67,7 +67,7 @@ test('a deleted record or file is noticed after a search without losses', async 
   assert.equal(await search(), 1);
 });
 
-test('a cut table, and a record that was found damaged, are noticed after a search without losses', async (t) => {
+test('a cut table, and a record that was found damaged, are noticed after a search without losses @gate', async (t) => {
   const { job, sh, search, sparesLedger } = await scene(t, false);
   assert.deepEqual([await search(), await search(), await sparesLedger()], [0, 'spared', true]);
 
@@ -84,7 +84,7 @@ test('a cut table, and a record that was found damaged, are noticed after a sear
   assert.deepEqual([await sparesLedger(), await search()], [false, 1]);
 });
 
-test('a job without an index lists a folder of records only if a record is not found there', async (t) => {
+test('a job without an index lists a folder of records only if a record is not found there @gate', async (t) => {
   const { output, sh, search } = await scene(t, true, 9);
   const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs, 'readdir')];
   const listedFolders = (): string[] =>

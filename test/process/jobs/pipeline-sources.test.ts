@@ -91,7 +91,7 @@ test('the last step names an edited input file of the first, but not a touched o
   assert.equal(await notice(), '');
 });
 
-test('unchanged input files run again when a shared directory has another content', async (context) => {
+test('unchanged input files run again when a shared directory has another content @gate', async (context) => {
   const shell = new Shell(context);
   // A file of this size is recognised without being read.
   for (const name of ['a', 'b']) shell.write(`in/${name}`, 'x'.repeat(5000));
@@ -112,7 +112,7 @@ test('unchanged input files run again when a shared directory has another conten
   assert.deepEqual(shell.lines('ran'), ['1', '1', '2', '2']);
 });
 
-test('a shared job is prepared once, and no result counts after a shared file has changed', async (context) => {
+test('a shared job is prepared once, and no result counts after a shared file has changed @gate', async (context) => {
   const shell = new Shell(context);
   await shell.expect(0, 'run --output a', 'echo {} >{out}/f', ':::', 'x', 'y');
   await shell.expect(

@@ -120,7 +120,7 @@ test('a failure two steps before blocks only its group, until the step between h
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
 });
 
-test('a gather that is refused for a lost record advises no retry, and its export stays', async (context) => {
+test('a gather that is refused for a lost record advises no retry, and its export stays @mutants', async (context) => {
   const shell = new Shell(context);
   const gather = ['run --from a --gather --output b --export final', 'cat {}/*/stdout'] as const;
   await shell.expect(0, 'run --output a', 'echo {}', ':::', 'ann', 'bob');
@@ -135,7 +135,7 @@ test('a gather that is refused for a lost record advises no retry, and its expor
   assert.match(stderr, /this export removes nothing/);
 });
 
-test('a refused input counts as failed in every later step and for wait, until it is removed', async (context) => {
+test('a refused input counts as failed in every later step and for wait, until it is removed @gate', async (context) => {
   const shell = new Shell(context);
   const first = ['run --input in --output a', 'cat {}'] as const;
   const second = ['run --from a --output b --export e', 'cat {}/stdout'] as const;
@@ -210,7 +210,7 @@ test('every name gets one directory of its own in a group, and wrong pipelines a
     assert.match((await shell.expect(status, line)).stderr, cause);
 });
 
-test('a command that reads a cut standard output fails, and one that reads only files does not', async (context) => {
+test('a command that reads a cut standard output fails, and one that reads only files does not @gate', async (context) => {
   const shell = new Shell(context);
   const first = ['seq {}; echo {} >{out}/n', ':::', '3', '100000'] as const;
   await shell.expect(0, 'run --output a --max-output 10K', ...first);

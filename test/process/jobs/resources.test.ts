@@ -26,7 +26,7 @@ test('a master stops because its batch job ends, and the next one completes the 
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);
 });
 
-test('masters of one host set it up once, and their commands share its devices', async (context) => {
+test('masters of one host set it up once, and their commands share its devices @gate', async (context) => {
   const fixture = makeFixture(context, 8);
   const place = (name: string): string => join(fixture.path, name);
   const say = `ln -s x "${place('device')}-$CUDA_VISIBLE_DEVICES" || exit 9; cat "$FLOCKSTEP_HOST_SCRATCH/data"; echo "$FLOCKSTEP_WORKER" >{scratch}/x; sleep 0.1; rm "${place('device')}-$CUDA_VISIBLE_DEVICES"`;

@@ -43,7 +43,7 @@ describe('CONT and TERM to a running job', { skip: missingSlurm(), concurrency: 
     assert.equal(publishedResults(output).length, 1);
   });
 
-  test('reach its command in the grace time of a preemption, with --shutdown-grace', async (t) => {
+  test('reach its command in the grace time of a preemption, with --shutdown-grace @gate', async (t) => {
     const { cluster, job, warn } = await runningJob(t);
     cluster.administer('update', 'PartitionName=main', 'GraceTime=3600');
     await cluster.submit(['--partition=urgent', '--exclusive', '--wrap=true']);

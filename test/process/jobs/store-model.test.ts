@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { amount, isLong } from '../../support/long.ts';
 import { Killed, NAMES, StoreWorld } from '../../support/store-world.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'flockstep-store-model-'));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -122,7 +123,7 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_STORE_SEEDS', 
     history(seed));
 
 for (const option of ['replaced', 'files'] as const)
-  test(`P-280: gc --${option} may be killed at each call, or stall there beside a run`, async () => {
+  test(`P-280: gc --${option} may be killed at each call, or stall there beside a run${tagIf(option === 'files', '@mutants')}`, async () => {
     const start = new StoreWorld(root);
     await start.run();
     start.edit('ann', 'b');

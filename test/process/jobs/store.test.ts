@@ -39,7 +39,7 @@ const project = (context: TestContext) => {
 
 const WRITE = 'echo {} >{out}/f';
 
-test('what verify --contents finds is lost for every reader, and remade alone', async (context) => {
+test('what verify --contents finds is lost for every reader, and remade alone @gate', async (context) => {
   const { expect, sh, states } = project(context);
   const run = (flags: string) => expect(0, `run ${flags} --output o SCRIPT ::: ann bob`, WRITE);
   await run('--quiet');
@@ -82,7 +82,7 @@ test('an edit through an exported link never passes as the result', async (conte
     assert.match((await expect(1, `results o --export ${folder}`)).stderr, /ann is lost/);
 });
 
-test('an export outlasts a purge and a failed rerun, and names a file that was changed', async (context) => {
+test('an export outlasts a purge and a failed rerun, and names a file that was changed @gate', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o --export e SCRIPT ::: ann', WRITE);
   sh('find e -type f -delete');
@@ -276,7 +276,7 @@ test('losses are found from listings, and only their records are read', async (c
   assert.equal((await search())[0], 3);
 });
 
-test('a result that comes out equal gives its stored file a new time', async (context) => {
+test('a result that comes out equal gives its stored file a new time @gate', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
   sh('find o/files -type f -exec touch -d "13 days ago" {} +');
@@ -285,7 +285,7 @@ test('a result that comes out equal gives its stored file a new time', async (co
   assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
 });
 
-test('the freed results that a later step needs are lost, and only they are remade', async (context) => {
+test('the freed results that a later step needs are lost, and only they are remade @gate', async (context) => {
   const { expect, sh, states } = project(context);
   const first = 'run --rerun changed --output a SCRIPT ::: x y ::: 1 2';
   const script = 'echo {1}{2} | tee -a ran >{out}/f';
@@ -306,7 +306,7 @@ test('the freed results that a later step needs are lost, and only they are rema
   assert.equal(sh('xargs <got'), 'x1 x2');
 });
 
-test('a higher --max-output makes only a cut result lost, also in a job with an index', async (context) => {
+test('a higher --max-output makes only a cut result lost, also in a job with an index @gate', async (context) => {
   const { expect, sh } = project(context);
   const values = Array.from({ length: 260 }, (_, at) => at + 1).join(' ');
   const run = (options: string) =>

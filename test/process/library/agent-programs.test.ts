@@ -77,7 +77,7 @@ with member(serve={"unfit": lambda *_: {"seed": {1}}}) as m:
   },
 );
 
-test('members meet under the torchrun of their command, and not under that of its master', (context) => {
+test('members meet under the torchrun of their command, and not under that of its master @gate', (context) => {
   const { root, run } = setUp(context);
   const options = `{ dir: 'job', output: 'sums', create: true, joinTimeoutMs: 30_000 }`;
   writeFileSync(

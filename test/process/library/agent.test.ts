@@ -225,7 +225,7 @@ test('agents call each other, exchange payloads and send messages', async (conte
   assert.deepEqual(await Promise.all(agents.map(({ ended }) => ended)), [0, 0]);
 });
 
-test('a receive with a count ends with that count, a packed value or a cancel', async (context) => {
+test('a receive with a count ends with that count, a packed value or a cancel @gate', async (context) => {
   const agent = new AgentProcess(context, agentOptions(makeFixture(context, 0), ['--size', '1']));
   agent.say({ type: 'hello', v: 1, readsPacked: true });
   agent.say({ type: 'join' });
@@ -320,7 +320,7 @@ test('agents join and leave while the job goes on; what waits for their meeting 
   assert.equal(await lonely.ended, 75, lonely.words);
 });
 
-test('a client of lines alone gets large values, and a line that is refused counts as its round', async (context) => {
+test('a client of lines alone gets large values, and a line that is refused counts as its round @gate', async (context) => {
   const fixture = makeFixture(context, 0);
   const both = [0, 1].map(
     (rank) =>

@@ -31,7 +31,7 @@ const project = (context: TestContext) => {
   };
 };
 
-test('the programs of the how-to print what it shows', (context) => {
+test('the programs of the how-to print what it shows @gate', (context) => {
   const run = project(context);
   const page = readFileSync(join(repository, 'docs/how-to/typescript.md'), 'utf8');
   const examples = [...page.matchAll(/```ts\n([^]*?)```\s*```text\n([^]*?)```/g)].filter(

@@ -34,7 +34,7 @@ const members = async (
   return clusters;
 };
 
-test('two members share inputs, exchange values, and end together', async (context) => {
+test('two members share inputs, exchange values, and end together @gate', async (context) => {
   const fixture = makeFixture(context, 6);
   const handlers = process.listenerCount('SIGTERM') + process.listenerCount('SIGINT');
   const clusters = await members(context, fixture, 2, { input: fixture.input });

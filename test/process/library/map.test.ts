@@ -105,7 +105,7 @@ test('a map of 200 values that is killed halfway and run again repeats no finish
   );
 });
 
-test('a call runs again after a change of its value, its function, its version or an earlier result', async (t) => {
+test('a call runs again after a change of its value, its function, its version or an earlier result @gate', async (t) => {
   const directory = temporaryDirectory(t);
   const calls: string[] = [];
   const centred = (values: number[], version = 1) =>

@@ -18,7 +18,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 import { projectRoot } from '../../tidy/files.ts';
 
-test('an agent sizes its own pool', async (context) => {
+test('an agent sizes its own pool @gate', async (context) => {
   const cwd = temporaryDirectory(context);
   // /proc is no local disk. The agent opens nothing before its client joins.
   const words = ['--join', '--output', '/proc/out'];
@@ -75,7 +75,7 @@ test('a lock process that gets no threads is no fault of the file system', async
 
 const skip = process.getuid?.() !== 0 && 'needs another user';
 
-test('join names a limit that is too low', { skip }, (context) => {
+test('join names a limit that is too low @gate', { skip }, (context) => {
   assert.match(
     printedUnder(context, 20, process.execPath, '--input-type=module', '-e', IN_TYPESCRIPT),
     /^E_LIMIT only \d+ of 20 processes and threads are left here \(ulimit -u\)/,

@@ -67,7 +67,7 @@ for (const version of NPM_VERSIONS)
   );
 
 test(
-  'from a tarball, global: the main job and an mpi4py program run, and the manual is whole',
+  'from a tarball, global: the main job and an mpi4py program run, and the manual is whole @gate',
   { skip },
   (context) => {
     const root = temporaryDirectory(context);

@@ -70,7 +70,7 @@ test('the platform tag promises no host that lacks what the programs need', () =
     assert.equal(tag(more), 'linux_aarch64');
 });
 
-test('the wheel', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => {
+test('the wheel @gate', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => {
   const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
   const wheel = builtWheel();

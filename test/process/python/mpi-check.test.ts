@@ -6,6 +6,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { missingNumpy, PYTHON } from '../../support/python.ts';
 import { inDirectory, launch, MPI, programNamed } from '../mpi-helpers.ts';
 import { start } from '../targets/support.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const PROGRAMS = programNamed('checked.py');
 
@@ -53,7 +54,7 @@ const inCheckedShell = (context: TestContext, command: string) => {
 
 describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () => {
   for (const masters of [1, 2])
-    test(`accepts what the standard allows, with ${masters} masters`, async (context) => {
+    test(`accepts what the standard allows, with ${masters} masters @gate`, async (context) => {
       const { statuses, stderr } = await check(context, masters, PROGRAMS, 'correct');
       assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
     });
@@ -65,7 +66,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     });
 
   for (const [name, lines] of markedLines())
-    test(`reports ${name}`, async (context) => {
+    test(`reports ${name}${tagIf(name === 'buffering_ring', '@gate')}`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual(statuses, [1], stderr);
       assert.match(stderr, REPORTS.get(name.split('_')[0] ?? '') ?? assert.fail(name));
@@ -74,7 +75,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
       for (const line of lines) assert.match(stderr, new RegExp(`checked\\.py:${line}\\b`));
     });
 
-  test('names both sides across masters', async (context) => {
+  test('names both sides across masters @gate', async (context) => {
     const { statuses, stderr } = await check(context, 2, PROGRAMS, 'types_in_broadcast');
     assert.deepEqual(statuses, [1, 1]);
     assert.match(stderr, /rank 0: Bcast at \S+ sends MPI.DOUBLE\n {2}rank 2: .* expects MPI.FLOAT/);
@@ -86,7 +87,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     assert.match(stderr, /a send request is dropped/);
   });
 
-  test('warns once per source line across ranks and masters', async (context) => {
+  test('warns once per source line across ranks and masters @gate', async (context) => {
     const { statuses, stderr } = await check(context, 2, PROGRAMS, 'unportable');
     assert.deepEqual(statuses, [0, 0], stderr);
     const expected = readFileSync(PROGRAMS, 'utf8')
@@ -136,7 +137,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     assert.deepEqual(await ended, { statuses: [0], stdout: '', stderr: '' });
   });
 
-  test('applies to mpiexec after --env --check', async (context) => {
+  test('applies to mpiexec after --env --check @gate', async (context) => {
     const command = `mpiexec -n 3 ${PYTHON} ${PROGRAMS} large_object`;
     const { status, stderr } = await inCheckedShell(context, command);
     assert.equal(status, 1);

@@ -6,6 +6,7 @@ import { describe, test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const ENDINGS = programNamed('endings.py');
 const CHECKPOINT = 'checkpoint [0, 1]\n';
@@ -24,7 +25,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     ['all', ['SIGUSR1', 'SIGUSR2', 'SIGTERM'], 143],
     ['one', ['SIGHUP'], 129],
   ] as const)
-    test(`ranks of two masters communicate after ${signals.join()} to ${receivers}`, async (context) => {
+    test(`ranks of two masters communicate after ${signals.join()} to ${receivers}${tagIf(receivers === 'all', '@gate')}`, async (context) => {
       const { statuses, stdout, stderr } = await run(
         context,
         2,
@@ -41,7 +42,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     ['SIGUSR2', 0, ''],
     ['SIGTERM', 143, 'timeout -s KILL 200'],
   ] as const)
-    test(`a program under a wrapper handles ${signal}`, async (context) => {
+    test(`a program under a wrapper handles ${signal} @gate`, async (context) => {
       const { statuses, stdout, stderr } = await wrapped(
         context,
         2,
@@ -51,7 +52,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     });
 
   for (const how of ['forked', 'under a wrapper'])
-    test(`after \`sys.exit\`, ranks that compute finish, ${how}`, async (context) => {
+    test(`after \`sys.exit\`, ranks that compute finish, ${how}${tagIf(how !== 'forked', '@gate')}`, async (context) => {
       const ended =
         how === 'forked'
           ? run(context, 1, 3, 'finishes')
@@ -66,7 +67,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     ['polls', 1, 3],
     ['polls for any rank', 2, 2],
   ] as const)
-    test(`after \`sys.exit\`, a rank that ${how} in vain ends the run`, async (context) => {
+    test(`after \`sys.exit\`, a rank that ${how} in vain ends the run @gate`, async (context) => {
       const { statuses, stderr } = await run(context, masters, ranks, 'in_vain', how);
       assert.deepEqual(statuses, Array(masters).fill(3), stderr);
     });
@@ -96,19 +97,19 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       },
     );
 
-  test('no message stays in the directory after its receiver was killed', async (context) => {
+  test('no message stays in the directory after its receiver was killed @gate', async (context) => {
     const { directory, ended } = launch(context, 2, [ENDINGS, 'loses_receiver']);
     assert.match((await ended).stderr, /is gone/);
     assert.doesNotMatch(readdirSync(`${directory}/masters/.flockstep/payloads`).join(), /value/);
   });
 
-  test('a wrapper does not hide that its program was killed', async (context) => {
+  test('a wrapper does not hide that its program was killed @gate', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
     assert.deepEqual(statuses, [1]);
     assert.match(stderr, /the program of rank 0 on \S+ crashed or was killed/);
   });
 
-  test('a wrapper runs programs in turn, whose messages stay apart', async (context) => {
+  test('a wrapper runs programs in turn, whose messages stay apart @gate', async (context) => {
     const ended = await wrapped(context, 2, '"$@" step a && "$@" step b && "$@" step c');
     assert.deepEqual(ended, { statuses: [0], stdout: 'a\nb\nc\n', stderr: '' });
   });

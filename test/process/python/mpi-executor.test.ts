@@ -23,12 +23,16 @@ const awaitEnd = async ({ signal }: TestContext, pids: string): Promise<void> =>
 };
 
 describe('MPIPoolExecutor', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('shares the other ranks, with its options and bounded memory', options, async (context) => {
-    const checks = ['options', 'memory', 'sharing'];
-    await outputOf(context, '-n', '3', '-m', 'mpi4py.futures', PROGRAM, ...checks);
-  });
+  test(
+    'shares the other ranks, with its options and bounded memory @gate',
+    options,
+    async (context) => {
+      const checks = ['options', 'memory', 'sharing'];
+      await outputOf(context, '-n', '3', '-m', 'mpi4py.futures', PROGRAM, ...checks);
+    },
+  );
 
-  test('starts its own workers, and finishes its calls at exit', options, async (context) => {
+  test('starts its own workers, and finishes its calls at exit @gate', options, async (context) => {
     const output = await outputOf(context, PROGRAM, 'options', 'several');
     assert.equal(output, "after the program's end\n");
   });

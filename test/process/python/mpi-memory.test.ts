@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { launch, programNamed } from '../mpi-helpers.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const LARGE = programNamed('large.py');
 
 for (const masters of [1, 3])
-  test(`messages wait in private files and arrive whole, with ${masters} masters`, async (context) => {
+  test(`messages wait in private files and arrive whole, with ${masters} masters${tagIf(masters === 1, '@mutants')}`, async (context) => {
     const { ended } = launch(context, masters, ['-n', '4', LARGE, 'everything']);
     assert.deepEqual(await ended, {
       statuses: Array(masters).fill(0),

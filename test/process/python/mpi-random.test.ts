@@ -8,6 +8,7 @@ import { amount } from '../../support/long.ts';
 import { missingNumpy, PYTHON } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
 import { start } from '../targets/support.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const FIRST_SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const skip =
@@ -37,12 +38,19 @@ for (const [masters, ranks, seeds] of [
   [1, 4, amount('FLOCKSTEP_SEEDS', 20, 400)],
   [3, 5, amount('FLOCKSTEP_SEEDS', 2, 30)],
 ] as const)
-  test(`random programs of ${ranks} ranks in ${masters} masters`, { skip }, async (context) => {
-    const program = [programNamed('random_program.py'), `${FIRST_SEED}`, `${seeds}`];
-    const expected = await underOpenMpi(context, ranks, program);
-    assert.match(expected, new RegExp(`^seed ${FIRST_SEED + seeds - 1} rank ${ranks - 1}: `, 'm'));
-    const { ended } = launch(context, masters, ['-n', `${ranks}`, ...program]);
-    const { statuses, stdout, stderr } = await ended;
-    assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
-    assert.deepEqual(stdout.split('\n'), expected.split('\n'));
-  });
+  test(
+    `random programs of ${ranks} ranks in ${masters} masters${tagIf(masters === 1, '@mutants')}`,
+    { skip },
+    async (context) => {
+      const program = [programNamed('random_program.py'), `${FIRST_SEED}`, `${seeds}`];
+      const expected = await underOpenMpi(context, ranks, program);
+      assert.match(
+        expected,
+        new RegExp(`^seed ${FIRST_SEED + seeds - 1} rank ${ranks - 1}: `, 'm'),
+      );
+      const { ended } = launch(context, masters, ['-n', `${ranks}`, ...program]);
+      const { statuses, stdout, stderr } = await ended;
+      assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
+      assert.deepEqual(stdout.split('\n'), expected.split('\n'));
+    },
+  );

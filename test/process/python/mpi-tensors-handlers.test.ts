@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { missingNumpy } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
+import { tagIf } from '../../support/tags.ts';
 
 const SUCCESS = { statuses: [0], stdout: '', stderr: '' };
 
@@ -10,7 +11,7 @@ const run = (context: TestContext, name: string, ...flags: string[]) =>
   launch(context, 1, [...flags, '-n', '2', programNamed('tensors_handlers.py'), name]).ended;
 
 describe('flockstep.mpi', { skip: missingNumpy() }, () => {
-  test('updates DLPack tensors in place, and rejects those on a GPU', async (context) => {
+  test('updates DLPack tensors in place, and rejects those on a GPU @gate', async (context) => {
     assert.deepEqual(await run(context, 'tensors'), SUCCESS);
     assert.deepEqual(await run(context, 'tensors', '--check'), SUCCESS);
   });
@@ -29,7 +30,7 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     ['fatal_at_wait', 15, 'ERRORS_ARE_FATAL: MPI_ERR_TRUNCATE'],
     ['fatal_in_window', 6, 'ERRORS_ABORT: MPI_ERR_RANK'],
   ] as const)
-    test(`exits with the error class in ${name}`, async (context) => {
+    test(`exits with the error class in ${name}${tagIf(name === 'fatal_at_wait', '@gate')}`, async (context) => {
       const { statuses, stderr } = await run(context, name);
       assert.deepEqual(statuses, [status], stderr);
       assert.match(stderr, new RegExp(`in ${name}\n.*failed under MPI.${summary}`, 's'));

@@ -30,7 +30,7 @@ const isRunning = (pid: string): boolean =>
   /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
 
 describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('keeps the semantics of MPI, and gives only rank 0 the input', (context) => {
+  test('keeps the semantics of MPI, and gives only rank 0 the input @gate', (context) => {
     const [env = '', ...words] = [...inDirectory(temporaryDirectory(context)), ...MPI];
     const options = { input: 'typed', encoding: 'utf8', timeout: TIMEOUT_MS } as const;
     const ended = spawnSync(env, [...words, '-n', '3', PROGRAMS, 'semantics'], options);
@@ -40,7 +40,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     );
   });
 
-  test('tasks of a launcher meet in a new directory, and remove it', async (context) => {
+  test('tasks of a launcher meet in a new directory, and remove it @gate', async (context) => {
     const directory = temporaryDirectory(context);
     const line = [...inDirectory(directory), ...MPI, '-n', '4', PROGRAMS, 'children'];
     const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_NTASKS: '3' };

@@ -42,12 +42,16 @@ with flockstep.Executor("job", 1) as pool:
   assert.equal(printedBy(temporaryDirectory(context), script), '-6 6 True False\n');
 });
 
-test('a later run notices that same-named functions have changed places', { skip }, (context) => {
-  const script = `
+test(
+  'a later run notices that same-named functions have changed places @gate',
+  { skip },
+  (context) => {
+    const script = `
 for first, second in (a, b), (b, a):
     with flockstep.Executor("job", 1, rerun="changed") as pool:
         calls = [(partial(gap, first, second), 3), (gap, first, second, 3), (gap_of_globals, 3)]
         print(*(pool.submit(*each).result() for each in calls))
 `;
-  assert.equal(printedBy(temporaryDirectory(context), script), '-6 -6 -6\n6 6 6\n');
-});
+    assert.equal(printedBy(temporaryDirectory(context), script), '-6 -6 -6\n6 6 6\n');
+  },
+);

@@ -15,6 +15,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { isLong } from '../../support/long.ts';
 import { missingCloudpickle, missingNumerics, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 import { repository } from '../targets/support.ts';
+import type { Tag } from '../../support/tags.ts';
 
 const FOLDER = join(repository, 'test/process/python');
 const NUMERIC = ['plain_loop.PlainLoop', 'scientific.Scientific'];
@@ -29,6 +30,19 @@ const SUITES = [
   'checkpoints.Checkpoints',
   'interrupted.Interrupted',
 ];
+/** The name of a Python test cannot contain a tag, so the tags are listed here. */
+const TAGS: Readonly<Record<string, Tag>> = {
+  scripts_give_the_results_of_a_plain_loop: '@gate',
+  copied_modules_and_classes_of_one_name_differ_by_content: '@gate',
+  a_library_and_a_directory_that_cannot_be_watched_are_named_once: '@gate',
+  a_corrected_file_is_kept_when_any_call_replaces_it: '@mutants',
+  what_a_module_or_the_initializer_sets_up_stays_and_no_line_is_doubled: '@gate',
+  a_directory_is_unchanged_in_an_archive_and_by_what_others_add_to_output: '@gate',
+  a_mended_step_keeps_its_rounds_and_damage_to_them_is_found: '@gate',
+  the_rounds_survive_the_upgrade_of_a_library_but_not_another_seed: '@gate',
+  inspect_shows_the_ranks_of_an_mpi_program: '@gate',
+  a_large_array_is_stored_once_and_each_call_has_its_own: '@gate',
+};
 const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';
 /** It starts processes by each method of `multiprocessing`, whose internals the package extends. */
 const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
@@ -87,8 +101,10 @@ describe('the Python package', { concurrency: 3 }, () => {
     const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
     const skip = NUMERIC.includes(suite) ? missingNumerics() : missingCloudpickle;
     for (const [, name = ''] of source.matchAll(/def test_(\w+)/g))
-      test(`${suite}: ${name.replaceAll('_', ' ')}`, { skip }, (context) =>
-        runTest(context, `${suite}.test_${name}`),
+      test(
+        `${suite}: ${name.replaceAll('_', ' ')} ${TAGS[name] ?? ''}`.trim(),
+        { skip },
+        (context) => runTest(context, `${suite}.test_${name}`),
       );
   }
 });

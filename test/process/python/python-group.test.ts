@@ -80,7 +80,7 @@ describe('members in Python', SUITE, () => {
     },
   );
 
-  test('a death between two collectives fails the next, and the others recover', async (context) => {
+  test('a death between two collectives fails the next, and the others recover @gate', async (context) => {
     const { run } = membersOf(context, 'survive');
     await Promise.all(
       [0, null, 0].map((status, rank) => run({ options: { size: 3, rank }, status })),
@@ -92,7 +92,7 @@ describe('members in Python', SUITE, () => {
     await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
   });
 
-  test('a member reads only the large values of others', async (context) => {
+  test('a member reads only the large values of others @gate', async (context) => {
     const { run } = membersOf(context, 'own_values');
     await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
   });
@@ -109,7 +109,7 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('the released single file works in one group with the package', async (context) => {
+  test('the released single file works in one group with the package @gate', async (context) => {
     const { root, run } = membersOf(context, 'beside_release');
     copyFileSync(RELEASED_FILE, join(root, 'flockstep.py'));
     await Promise.all(
@@ -119,7 +119,7 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('a computation fails, resumes and is replaced, as status, why and gc see it', async (context) => {
+  test('a computation fails, resumes and is replaced, as status, why and gc see it @gate', async (context) => {
     const { root, run } = membersOf(context, 'count_in_rounds');
     const both = (...rounds: (number | null)[]): Promise<string[]> => {
       const environment = { ROUNDS: JSON.stringify(rounds) };

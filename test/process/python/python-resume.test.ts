@@ -98,7 +98,7 @@ const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, index) => from + index);
 
 test(
-  'a script that resumes reads the ledger once, and writes only for changed calls',
+  'a script that resumes reads the ledger once, and writes only for changed calls @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call, lines } = scriptIn(t);
@@ -134,7 +134,7 @@ test(
 );
 
 test(
-  'with nodes, a script writes only for its new calls, and the nodes select the others',
+  'with nodes, a script writes only for its new calls, and the nodes select the others @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call } = scriptIn(t);

@@ -208,7 +208,7 @@ test('another setup counts as a change, and so does a program that it provides o
   assert.match((await run(`${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
 });
 
-test('without running the setup, its programs are named as not compared, and mixed versions are found', async (t) => {
+test('without running the setup, its programs are named as not compared, and mixed versions are found @gate', async (t) => {
   const { write, call } = jobOn(t);
   const run = (values: string, ...more: string[]) =>
     call(
@@ -241,7 +241,7 @@ test('without running the setup, its programs are named as not compared, and mix
   assert.equal((await run('a b', '--rerun', 'changed')).ran, 'b-old');
 });
 
-test('builds of the setup that ran side by side do not make each other outdated', async (t) => {
+test('builds of the setup that ran side by side do not make each other outdated @gate', async (t) => {
   const { cwd, write, call } = jobOn(t);
   for (const name of ['a', 'b']) write(`in/${name}`, name);
   const script = `cd '${cwd}'; touch began-$(cat {}); until [ $(ls | grep -c began) = 2 ]; do sleep 0.05; done; sleep 0.1`;
@@ -264,7 +264,7 @@ for (const [first, second] of [
   ['after', 'before'],
   ['before', 'after'],
 ] as const)
-  test(`an edited program of the setup is found if the rounds are recorded ${first} and then ${second} the setup`, async (t) => {
+  test(`an edited program of the setup is found if the rounds are recorded ${first} and then ${second} the setup @gate`, async (t) => {
     const { cwd, write } = jobOn(t);
     const host = {
       input: join(cwd, 'in'),

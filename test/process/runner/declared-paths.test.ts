@@ -25,7 +25,7 @@ const treeOf = (shell: Shell, name: string): Record<string, string> => {
 const CONVERT = 'echo {rel} >>ran; tr a-z A-Z <{} >thumbs/{rel.}.jpg';
 const MIRROR = 'run --input photos --rerun changed --makes ran --makes thumbs/{rel.}.jpg';
 
-test('a mirror tree stays right after a source is added, edited or restored, and an output is deleted or edited', async (context) => {
+test('a mirror tree stays right after a source is added, edited or restored, and an output is deleted or edited @gate', async (context) => {
   const shell = new Shell(context);
   const expect = async (ran: string[], tree: Record<string, string>): Promise<void> => {
     assert.deepEqual(await ranBy(shell, MIRROR, CONVERT), ran);
@@ -110,7 +110,7 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
-test('an item of a later step fails if a declared path of its earlier item is missing', async (context) => {
+test('an item of a later step fails if a declared path of its earlier item is missing @gate', async (context) => {
   const shell = new Shell(context);
   const script = 'echo {} >made/{}; [ {} = silent ] || echo done';
   const names = [':::', 'kept', 'loud', 'silent'] as const;
@@ -257,7 +257,7 @@ test('two items cannot declare one path, whichever masters would read them', asy
   assert.deepEqual(shell.lines('ran'), []);
 });
 
-test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those', async (context) => {
+test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those @mutants', async (context) => {
   const shell = new Shell(context);
   const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
   for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
@@ -290,7 +290,7 @@ test('each value of a file has its own path, which is made again if lost', async
   }
 });
 
-test('a directory that is declared later is compared, and a missing input is named', async (context) => {
+test('a directory that is declared later is compared, and a missing input is named @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --rerun changed --table cases.csv --makes ran';
   const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';
@@ -309,7 +309,7 @@ test('a directory that is declared later is compared, and a missing input is nam
   assert.doesNotMatch(stderr, /in doubt/);
 });
 
-test('--clean keeps what the job has not made, says so in advance, and spares an earlier step', async (context) => {
+test('--clean keeps what the job has not made, says so in advance, and spares an earlier step @mutants', async (context) => {
   const shell = new Shell(context);
   shell.write('runs/l/INPUT', 'by hand');
   shell.write('items', 'abcdefghijkl'.replaceAll(/./g, '$&\n'));
@@ -336,7 +336,7 @@ test('--clean keeps what the job has not made, says so in advance, and spares an
   assert.deepEqual(treeOf(shell, 'runs'), tree);
 });
 
-test('an edited input in a declared directory is noticed after the declaration is narrowed or dropped', async (context) => {
+test('an edited input in a declared directory is noticed after the declaration is narrowed or dropped @mutants', async (context) => {
   const shell = new Shell(context);
   shell.write('cases/a/INPUT', 'by hand');
   const run = async (options: string): Promise<string> =>
@@ -377,7 +377,7 @@ test('a step that modifies an earlier result in place is named, and its copies d
   assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
 });
 
-test('the end of a job keeps the files that a killed master had saved for an item that is gone', async (context) => {
+test('the end of a job keeps the files that a killed master had saved for an item that is gone @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --output out --member-ttl 2 --clean --makes res/{}';
   const script = 'if [ {} = a ]; then echo >>begun; sleep 60; fi; echo new >res/{}';

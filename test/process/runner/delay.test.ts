@@ -23,7 +23,7 @@ test('a job has one turn on a host, and its delay begins when the command has st
   await waitUntil(() => second.take(lease), 'the next turn');
 });
 
-test('the starts of two masters are apart, also those of retries', async (t) => {
+test('the starts of two masters are apart, also those of retries @gate', async (t) => {
   const cwd = temporaryDirectory(t);
   // The kernel notes the start of a process in hundredths of a second.
   const script = 'cut -d" " -f22 /proc/$$/stat >>starts; [ {} != 2 ]';

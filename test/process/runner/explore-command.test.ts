@@ -199,7 +199,7 @@ test('the files of an execution that runs out of time count', async (t) => {
   assert.deepEqual(job.contents('out/crashes'), ['child']);
 });
 
-test('the children of an execution count after a second signal', { skip }, async (t) => {
+test('the children of an execution count after a second signal @gate', { skip }, async (t) => {
   const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
   job.build('-O0');
   const options = '--coverage ./faulty --hang-timeout 60 --shutdown-grace 3600 --json';
@@ -432,7 +432,7 @@ test('inputs on which no host could start the executor have failed, and can be r
 const REWRITING = `echo "$2" >>marks; printf A >"$3/a"; printf B >"$3/b"; printf changed >"$1"
 case $2 in */a) rm "$1";; esac`;
 
-test('a program that rewrites its input changes neither a seed nor a stored file', async (t) => {
+test('a program that rewrites its input changes neither a seed nor a stored file @gate', async (t) => {
   const job = prepare(t, REWRITING);
   await job.call(0, `${EXPLORE} -- ./executor {} {.} {out}`);
   assert.deepEqual(
@@ -463,7 +463,7 @@ test('a program that rewrites its input changes neither a seed nor a stored file
   assert.doesNotMatch(lost.stderr, /--rerun/);
 });
 
-test('run --feedback: a command that rewrites its input changes no stored result', async (t) => {
+test('run --feedback: a command that rewrites its input changes no stored result @gate', async (t) => {
   const job = prepare(t, 'cat "$1" >>marks; echo A >"$2/a"; grep -q seed "$1" || echo x >"$1"');
   await job.call(0, 'run --feedback --input in --output out -- ./executor {} {out}');
   assert.deepEqual(job.executions(), ['seedA']);

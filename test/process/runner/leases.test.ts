@@ -49,7 +49,7 @@ const killAll = async (running: Running, masters: number): Promise<void> => {
   await running.ended;
 };
 
-test('a lease of a running job: taken back, run again, the old completion refused', async (t) => {
+test('a lease of a running job: taken back, run again, the old completion refused @gate', async (t) => {
   const fixture = makeFixture(t, 2);
   const dir = directoryOf(fixture);
   const running = run(t, fixture, fixture.patient, 2);

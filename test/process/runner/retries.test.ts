@@ -29,7 +29,7 @@ const jobOf = (t: TestContext) => {
   return { cwd, allow, start, call, printed, rows };
 };
 
-test('items that need 50 MB, 300 MB and too much are done, done at the second attempt, and failed', async (t) => {
+test('items that need 50 MB, 300 MB and too much are done, done at the second attempt, and failed @gate', async (t) => {
   const { call, printed, rows } = jobOf(t);
   const flags = 'run --memory-per-item 100M,500M --enforce-memory -- python3 -c';
   const { status, stderr } = await call(flags, TAKE, ':::', '50', '300', '520');

@@ -39,7 +39,7 @@ test('two jobs in one output directory each run their own items and keep their r
   assert.deepEqual(await project.results('input,current'), rows);
 });
 
-test('a failure counts only while its input is named', async (t) => {
+test('a failure counts only while its input is named @gate', async (t) => {
   const project = new Project(t, { 'in/a': 'good', 'in/b': 'bad', list: 'in/a\n', empty: '' });
   assert.deepEqual(outcomeOf(await project.run('--input in')), [1, 'in/a', 'in/b']);
   assert.deepEqual(outcomeOf(await project.run('--input list --retry-failed')), [0]);

@@ -10,7 +10,7 @@ import { steeredJob } from '../steering-helpers.ts';
 import { isRunning } from '../../support/processes.ts';
 
 for (const masters of isLong ? [1, 2] : [2])
-  test(`every command on a live job of ${masters} masters`, async (t) => {
+  test(`every command on a live job of ${masters} masters @gate`, async (t) => {
     const job = steeredJob(t, masters + 1);
     const line = `run --input in --masters ${masters}`;
     const run = job.work(line);

@@ -295,7 +295,7 @@ const weather = async (context: TestContext, name: string, lie: Lie | null): Pro
   await assertHolds(context, storm);
 };
 
-test('a steered storm: each request has its effect, and each result is published once and whole', (context) =>
+test('a steered storm: each request has its effect, and each result is published once and whole @gate', (context) =>
   weather(context, 'honest', null));
 
 // In the short form, model/storm, process/runner/ledger-claims and fault/renewal-locks have lying locks.

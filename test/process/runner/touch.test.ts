@@ -47,7 +47,7 @@ const twoSteps = async (shell: Shell, first = ONE): Promise<void> => {
   assert.deepEqual(await ranBy(shell, TWO, COUNT), ['a', 'b']);
 };
 
-test('a corrected output stays in place, and the next step reruns that item', async (context) => {
+test('a corrected output stays in place, and the next step reruns that item @gate', async (context) => {
   const shell = new Shell(context);
   await twoSteps(shell);
   shell.write('text/a', 'the a\n');
@@ -92,7 +92,7 @@ test('no bare --touch is suggested for a step whose earlier result was replaced'
   }
 });
 
-test('an accepted script reruns nothing in either step, until it is edited again', async (context) => {
+test('an accepted script reruns nothing in either step, until it is edited again @gate', async (context) => {
   const shell = new Shell(context);
   await twoSteps(shell);
   const printed = (await shell.expect(0, 'results one --print')).stdout;
@@ -136,7 +136,7 @@ test('another command is accepted for every kind of input and of stored result',
   }
 });
 
-test('existing output is adopted, but not what a failed attempt has left', async (context) => {
+test('existing output is adopted, but not what a failed attempt has left @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --output one --input in --max-attempts 1 --makes text/{/}';
   const script = 'echo {/} >>ran; echo new >text/{/}; [ {/} != half ]';

@@ -22,7 +22,7 @@ const words = (fixture: Fixture, more: readonly string[]): string[] => [
   ...['--', 'sh', '-c', FIRST_WAITS, fixture.quick, '{}', fixture.path],
 ];
 
-test('two masters: new files become items without a restart, a queue’s once per content', async (t) => {
+test('two masters: new files become items without a restart, a queue’s once per content @gate', async (t) => {
   const fixture = makeFixture(t, 3);
   const run = flockstep(t, words(fixture, ['--masters', '2', '--watch-idle', '4']));
   await waitUntil(() => fixture.executions().length === 3, 'the first inputs');

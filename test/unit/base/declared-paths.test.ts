@@ -36,7 +36,7 @@ test('a declared path is the item’s own only with a placeholder, and is refuse
   assert.match(of('{ref}/{/}') ?? '', /every item would depend on it/);
 });
 
-test('a watched job refuses an input whose path is, holds or lies in that of another', async () => {
+test('a watched job refuses an input whose path is, holds or lies in that of another @mutants', async () => {
   const owners = new PathOwners({ makes: ['made/{rel.}', 'all.log'], inputPrefixes: [] }, true);
   async function* scan(): AsyncIterable<ScanEntry> {
     for (const name of ['a.png', 'a.png', 'a.gif', 'a/b.png', 'c/d.png', 'c.png', 'c/e.png'])

@@ -158,7 +158,7 @@ test('the last of several frames is found by two quick polls, or by one after a 
   assert.equal(state.byName, 0);
 });
 
-test('a silent register is closed and read by name, and its silence counts in full', async (context) => {
+test('a silent register is closed and read by name, and its silence counts in full @mutants', async (context) => {
   const { state, peers, partners, poll } = await busyRoot(context);
   await poll(250);
   await poll(250);

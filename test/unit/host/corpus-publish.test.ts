@@ -266,7 +266,7 @@ const FOREIGN: Readonly<Record<string, (path: string) => void>> = {
 for (const where of ['sealed', 'published'] as const)
   for (const how of Object.keys({ ...BROKEN, ...FOREIGN })) {
     const isReplaced = where === 'published' && how in BROKEN;
-    test(`a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how}`, async (t) => {
+    test(`a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how} @mutants`, async (t) => {
       const { master, at } = setUp(t);
       const { record, digest } = await sealed(master(), 1, {});
       const good = Buffer.from(record);
@@ -337,7 +337,7 @@ test('a file that cannot be published is rejected by name', async (t) => {
   assert.equal('files' in accepted && accepted.files.length, 4);
 });
 
-test('a staged file that changes after the inventory cannot be sealed', async (t) => {
+test('a staged file that changes after the inventory cannot be sealed @mutants', async (t) => {
   const { master } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
@@ -524,7 +524,7 @@ test('a removed stage is not intact after its command has made {out} again, and 
   assert.deepEqual(await Promise.all(intact), [false, true]);
 });
 
-test('a removal is noticed as soon as it has passed one attempt, also if that is busy', async (t) => {
+test('a removal is noticed as soon as it has passed one attempt, also if that is busy @mutants', async (t) => {
   const corpus = setUp(t).master();
   const items = [ITEM, sha256('keeps writing'), sha256('replaces its {out}')];
   const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));

@@ -118,7 +118,7 @@ describe('an opened coordination directory', () => {
   });
 });
 
-describe('a register synced behind its writes', () => {
+describe('a register synced behind its writes @mutants', () => {
   const CAPACITY = 64;
 
   /** fsync under the test's hand: each call waits until it is let go. */

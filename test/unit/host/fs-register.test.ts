@@ -66,7 +66,7 @@ const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync
   }
 };
 
-test('in a burst, one write stores a frame and changes the length', (context) => {
+test('in a burst, one write stores a frame and changes the length @mutants', (context) => {
   assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 3, syncs: 64 });
 });
 

@@ -21,7 +21,7 @@ const failureOf = async (
   return 'failure' in found ? found.failure : '';
 };
 
-test('an old file, an empty --workdir and a match of * do not count as made', async (t) => {
+test('an old file, an empty --workdir and a match of * do not count as made @mutants', async (t) => {
   put(enterNewDirectory(t), { 'made/a': 'half' });
   assert.match(await failureOf({ makes: ['made/{}'] }), /did not make made\/a .* pass --clean/);
   const makeWorkdir = () => mkdirSync('runs/a/w', { recursive: true });
@@ -35,7 +35,7 @@ test('an old file, an empty --workdir and a match of * do not count as made', as
   );
 });
 
-test('an item is lost once its declared file is edited', async (t) => {
+test('an item is lost once its declared file is edited @mutants', async (t) => {
   enterNewDirectory(t);
   const line = new Line({ command: ['touch', '{}.txt'], makes: ['{}.txt'] });
   await line.run(['a', 'b']);

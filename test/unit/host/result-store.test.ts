@@ -299,7 +299,7 @@ test('records that are published together share a write of their table', async (
   assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
 });
 
-test('long output is looked for in the stage of a failure, and not in that of a success', async (t) => {
+test('long output is looked for in the stage of a failure, and not in that of a success @mutants', async (t) => {
   const root = temporaryDirectory(t);
   const keepStream = t.mock.fn(async (): Promise<void> => undefined);
   const options = { epoch: EPOCH, results: 'files', budgets: BUDGETS, keepStream } as const;

@@ -57,7 +57,7 @@ test('a job is found from either of its directories, also where they stand apart
     assert.throws(() => locateJob(wrong), { code: 'E_DIRECTORY' });
 });
 
-test('a job is not changed through a copy, but is after a move', (context) => {
+test('a job is not changed through a copy, but is after a move @mutants', (context) => {
   const folder = folderFor(context);
   const [dir, out] = [folder('job'), folder('out')];
   const [dirCopy, outCopy] = [`${dir}-copy`, `${out}-copy`];

@@ -39,7 +39,7 @@ sys.stdout.buffer.write(packed(${answer}))`;
   return unpack(python(['-c', program], Buffer.concat(pack(sent))));
 };
 
-test('the rules of values and of loops hold without NumPy', { skip: PLAIN.skip }, () => {
+test('the rules of values and of loops hold without NumPy @mutants', { skip: PLAIN.skip }, () => {
   python(['-m', 'unittest', 'packing.Plain']);
 });
 
