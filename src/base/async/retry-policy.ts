@@ -28,6 +28,7 @@ import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import type { Log } from '../ports/log.ts';
 import type { MasterPorts } from '../ports/master.ts';
+import { doublingPauses } from './waiting.ts';
 
 const DELAY_MS = 20;
 const DELAY_MS_MAX = 1_000;
@@ -92,11 +93,13 @@ export const retryBriefly = <T>(
   step: () => Promise<T>,
   sleep: (ms: number) => Promise<unknown>,
   isTransient: (error: unknown) => boolean,
-): Promise<T> =>
-  retryLoop(step, (error, failures) => {
+): Promise<T> => {
+  const nextPauseMs = doublingPauses(BRIEF_DELAY_MS, Infinity);
+  return retryLoop(step, (error, failures) => {
     if (failures > BRIEF_RETRIES || !isTransient(error)) throw error;
-    return sleep(BRIEF_DELAY_MS * 2 ** (failures - 1));
+    return sleep(nextPauseMs());
   });
+};
 
 /**
  * Retries a step of the lock proof, whose deadline all masters share. A server or connection error
@@ -154,13 +157,14 @@ export class RetryPolicy {
   retry<T>(step: () => T | Promise<T>): Promise<T> {
     const { clock, signal, log } = this.#options;
     const sinceMs = clock.now();
+    const nextPauseMs = doublingPauses(DELAY_MS, DELAY_MS_MAX);
     return retryLoop(step, (thrown, failures) => {
       const error = wrapFileError(thrown);
       if (!this.shouldRetry(error, sinceMs, failures))
         throw withRetryTime(error, clock.now() - sinceMs);
       if (failures === 1)
         log.info({ error: (error as Error).message }, 'a file operation is being retried');
-      return clock.sleep(Math.min(DELAY_MS * 2 ** (failures - 1), DELAY_MS_MAX), signal);
+      return clock.sleep(nextPauseMs(), signal);
     });
   }
 

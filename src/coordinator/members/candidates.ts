@@ -22,6 +22,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
 import { rendezvousMessageOf, incarnationsInRoster } from './roster-reader.ts';
 import { hasMasterExited } from './rules/register.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 /**
  * Interval between listings of the roster: a little less than root's loop period of about a second.
@@ -102,7 +103,7 @@ export class Candidates {
   /** Unreadable candidates, with the time of the next attempt and the last error logged. */
   private readonly retries = new Map<
     string,
-    { untilMs: number; pauseMs: number; logged: string }
+    { untilMs: number; nextPauseMs: () => number; logged: string }
   >();
   private readonly past: PastMembers;
   private listedAtMs = Number.NEGATIVE_INFINITY;
@@ -233,10 +234,10 @@ export class Candidates {
   private scheduleRetry(incarnation: string, text: string): void {
     const { clock, log } = this.ports;
     const before = this.retries.get(incarnation);
-    const pauseMs = Math.min(2 * (before?.pauseMs ?? LISTING_MS / 2), RETRY_MS_MAX);
+    const nextPauseMs = before?.nextPauseMs ?? doublingPauses(LISTING_MS, RETRY_MS_MAX);
     // A name often becomes visible before its content, so the first failure is not logged.
     const logged = before === undefined ? '' : text;
-    this.retries.set(incarnation, { untilMs: clock.now() + pauseMs, pauseMs, logged });
+    this.retries.set(incarnation, { untilMs: clock.now() + nextPauseMs(), nextPauseMs, logged });
     if (before !== undefined && before.logged !== text)
       log.warn(
         { incarnation, error: text },

@@ -26,6 +26,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { lockRecord } from './rules/digest.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 /**
  * Local operations time out up to this long before the proof's deadline, which leaves time to
@@ -205,7 +206,9 @@ export class ProofDescriptors {
    */
   async #untilVisible<T>(parent: SharedPath, attempt: () => Promise<T>): Promise<T> {
     const { clock, directory } = this.#sources;
-    for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX)) {
+    const nextPauseMs = doublingPauses(1, BACKOFF_MS_MAX);
+    for (;;) {
+      const backoffMs = nextPauseMs();
       try {
         return await attempt();
       } catch (error) {

@@ -41,6 +41,7 @@ import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { lockError, ProofNames, type NameSources } from './names.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 /** Poll interval while waiting for a holder's write to become visible. */
 const POLL_MS = 5;
@@ -257,7 +258,9 @@ export class ProofSteps {
     if (before === undefined) return;
     const file = nonceFiles.get(before.holder) ?? '';
     const untilMs = Math.min(deadlineMs, clock.now() + NAME_VISIBLE_MS_MAX);
-    for (let pauseMs = 1; !this.#nonceFiles.prime(file); pauseMs = Math.min(2 * pauseMs, 50)) {
+    const nextPauseMs = doublingPauses(1, 50);
+    while (!this.#nonceFiles.prime(file)) {
+      const pauseMs = nextPauseMs();
       if (clock.now() + pauseMs > untilMs) return;
       await this.bounded('waiting for a nonce file', () => clock.sleep(pauseMs));
     }

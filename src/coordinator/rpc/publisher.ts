@@ -11,6 +11,7 @@ import { isFlockstepError, messageOf, isProgrammingError } from '../../base/erro
 import type { Log } from '../../base/ports/log.ts';
 import type { MailPort } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 /** Limit on the replies to one sender's openings that are published at once. */
 export const OPENING_REPLIES_MAX = 8;
@@ -29,7 +30,7 @@ interface Item {
   /** False until a post has succeeded. */
   isPosted: boolean;
   retryAtMs: number;
-  retryMs: number;
+  readonly nextPauseMs: () => number;
 }
 
 export type PublisherPoint = 'publish.begin' | 'publish.end' | 'withdraw.begin' | 'withdraw.end';
@@ -103,7 +104,15 @@ export class Publisher {
     if (before !== undefined && !isSame) replaced.push(before);
     const item: Item = isSame
       ? before
-      : { kind, to, name, text, isPosted: false, retryAtMs: 0, retryMs: RETRY_MS_MIN };
+      : {
+          kind,
+          to,
+          name,
+          text,
+          isPosted: false,
+          retryAtMs: 0,
+          nextPauseMs: doublingPauses(RETRY_MS_MIN, RETRY_MS_MAX),
+        };
     for (const old of replaced) this.forget(old);
     this.remember(item);
     void this.run(item, async () => {
@@ -202,8 +211,7 @@ export class Publisher {
   }
 
   private scheduleRetry(item: Item): void {
-    item.retryAtMs = this.context.now() + item.retryMs;
-    item.retryMs = Math.min(2 * item.retryMs, RETRY_MS_MAX);
+    item.retryAtMs = this.context.now() + item.nextPauseMs();
     if (this.isWanted(item)) this.unposted.add(item);
   }
 

@@ -9,6 +9,7 @@ import { messageOf, type FlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { RefusalKind } from './batch-system.ts';
 import { isBatchError, batchOptionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 export interface Leaving {
   /** Null in version 1 submissions, which have no tickets. */
@@ -76,7 +77,9 @@ export class Replacement {
     const { clock, tickets } = submission;
     const { ticket, say } = this.leaving;
     const untilMs = clock.now() + RETRY_MS_MAX;
-    for (let pauseMs = PAUSE_MS.first; !isKnownClosed(submission);) {
+    const nextPauseMs = doublingPauses(PAUSE_MS.first, PAUSE_MS.most);
+    while (!isKnownClosed(submission)) {
+      const pauseMs = nextPauseMs();
       try {
         return await this.attempt();
       } catch (error) {
@@ -91,7 +94,6 @@ export class Replacement {
         if (pauseMs === PAUSE_MS.first) say(`warning: ${messageOf(error)}; trying again`);
       }
       await clock.sleep(pauseMs);
-      pauseMs = Math.min(PAUSE_MS.most, 2 * pauseMs);
     }
     return null;
   }

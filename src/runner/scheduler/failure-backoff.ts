@@ -7,6 +7,7 @@
  * ends. A master in backoff never uses an item's last attempt.
  */
 import type { Trouble } from '../ledger/claims.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 60_000;
@@ -14,7 +15,8 @@ const PAUSE_MS_MAX = 60_000;
 const NEGLECT_MS_MAX = 60_000;
 
 export class FailureBackoff {
-  private pauseMs = 0;
+  /** Null while this master is not backing off. */
+  private nextPauseMs: (() => number) | null = null;
   private untilMs = 0;
   /** The start of the current period in which items are pending but no other master holds any. */
   private neglectedSinceMs: number | null = null;
@@ -32,17 +34,17 @@ export class FailureBackoff {
     const isNeglected =
       this.neglectedSinceMs !== null && nowMs - this.neglectedSinceMs >= NEGLECT_MS_MAX;
     if (trouble === null || isNeglected) {
-      this.pauseMs = 0;
+      this.nextPauseMs = null;
       return 'works';
     }
-    if (this.pauseMs > 0) return nowMs < this.untilMs ? 'rests' : 'tries';
+    if (this.nextPauseMs !== null) return nowMs < this.untilMs ? 'rests' : 'tries';
     this.pause(nowMs);
     return 'begins';
   }
 
   /** Doubles the interval. Call this after each trial. */
   pause(nowMs: number): void {
-    this.pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, 2 * this.pauseMs));
-    this.untilMs = nowMs + this.pauseMs;
+    this.nextPauseMs ??= doublingPauses(PAUSE_MS_MIN, PAUSE_MS_MAX);
+    this.untilMs = nowMs + this.nextPauseMs();
   }
 }

@@ -16,6 +16,7 @@ import { isEntry, namesIn } from './names.ts';
 import { prepareInstance } from './resume.ts';
 import { KILL_MS, type Watchdog } from '../watchdog.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 export const FUZZER = 'afl-fuzz';
 
@@ -135,7 +136,7 @@ export class Fuzzer {
     const { clock, warn } = this.#context;
     const { name } = this.#spec;
     let hasFuzzed = false;
-    let pauseMs = 0;
+    let nextPauseMs = doublingPauses(BACKOFF_MS.least, BACKOFF_MS.most);
     for (let starts = 1; !this.#isStopped; starts++) {
       const beganMs = clock.now();
       const end = await this.#run().catch((error: unknown) => {
@@ -149,8 +150,9 @@ export class Fuzzer {
         const text = [`${FUZZER} cannot start: ${end.why}`, remedy ?? []].flat().join('; ');
         throw new FlockstepError('E_FUZZER', boundedText(text));
       }
-      if (clock.now() - beganMs >= BACKOFF_MS.most) pauseMs = 0;
-      pauseMs = Math.min(BACKOFF_MS.most, Math.max(BACKOFF_MS.least, 2 * pauseMs));
+      if (clock.now() - beganMs >= BACKOFF_MS.most)
+        nextPauseMs = doublingPauses(BACKOFF_MS.least, BACKOFF_MS.most);
+      const pauseMs = nextPauseMs();
       // Delay the warning, because the signal that killed the fuzzer may be about to stop the
       // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);

@@ -4,6 +4,7 @@
  */
 import type { ScanEntry } from '../../../base/ports/inputs.ts';
 import { LONG_READ_BYTES } from './identifier.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 /**
  * How long an input waits so that others can share its ledger transaction. The delay doubles after
@@ -21,7 +22,8 @@ export async function* withFlushes(
   flush: () => Promise<void>,
 ): AsyncIterable<ScanEntry> {
   const iterator = entries[Symbol.asyncIterator]();
-  let delayMs = DELAY_MS_MIN;
+  const nextDelayMs = doublingPauses(DELAY_MS_MIN, DELAY_MS_MAX);
+  let delayMs = nextDelayMs();
   let due: Promise<'due'> | null = null;
   let timer: NodeJS.Timeout | undefined;
   const startDelay = (): Promise<'due'> =>
@@ -33,7 +35,7 @@ export async function* withFlushes(
       const next = iterator.next();
       if (due !== null && (await Promise.race([due, next])) === 'due') {
         due = null;
-        delayMs = Math.min(2 * delayMs, DELAY_MS_MAX);
+        delayMs = nextDelayMs();
         await flush();
       }
       const step = await next;

@@ -1,5 +1,6 @@
 /** Reports progress while large inputs are hashed, at increasing intervals. */
 import { abbreviateName } from './entry.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 const INTERVAL_MS_MIN = 3_000;
 const INTERVAL_MS_MAX = 60_000;
@@ -10,7 +11,8 @@ export class ReadingProgress {
   totalBytes = 0;
   /** The time spent reading since the last progress message. */
   private silentMs = 0;
-  private intervalMs = INTERVAL_MS_MIN;
+  private readonly nextIntervalMs = doublingPauses(INTERVAL_MS_MIN, INTERVAL_MS_MAX);
+  private intervalMs = this.nextIntervalMs();
 
   constructor(print: (text: string) => void, now = (): number => performance.now()) {
     this.print = print;
@@ -29,7 +31,7 @@ export class ReadingProgress {
       this.totalBytes += chunkBytes;
       if (this.silentMs < this.intervalMs) return;
       this.silentMs = 0;
-      this.intervalMs = Math.min(2 * this.intervalMs, INTERVAL_MS_MAX);
+      this.intervalMs = this.nextIntervalMs();
       const percent = Math.min(100, Math.floor((100 * readBytes) / fileBytes));
       const total = `${Math.round(this.totalBytes / 2 ** 20)} MiB`;
       this.print(`hashing inputs: ${total} read, now at ${percent}% of ${abbreviateName(name)}`);

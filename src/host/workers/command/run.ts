@@ -35,6 +35,7 @@ import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
 import { TimeLimit } from './time-limit.ts';
 import { Fence } from './fence.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -181,7 +182,7 @@ export class CommandRun {
       ended: (exitStatus, signal, mayBeLeft, usage) => {
         this.usage = mayBeLeft ? null : (usage ?? null);
         this.leaderEnded(exitStatus, signal, mayBeLeft);
-        this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
+        this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
       },
       returned: (exitStatus, usage) => {
         this.usage = usage;
@@ -386,7 +387,7 @@ export class CommandRun {
   private failToStart(reason: string): void {
     this.startError = boundedText(reason);
     this.step({ kind: 'leader-ended' });
-    this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
+    this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
   }
 
   private leaderEnded(exitStatus: number | null, signal: string | null, mayBeLeft: boolean): void {
@@ -405,7 +406,10 @@ export class CommandRun {
     this.step({ kind: 'leader-ended' });
   }
 
-  private awaitLeftovers(waited: { outputMs: number; detachedMs: number }, pauseMs: number): void {
+  private awaitLeftovers(
+    waited: { outputMs: number; detachedMs: number },
+    nextPauseMs = doublingPauses(POLL_MS, POLL_MS_MAX),
+  ): void {
     const { request, commands } = this.options;
     const pipes = [request.stdout, request.stderr];
     // While output backpressure blocks the leftovers, the time does not count against them.
@@ -415,20 +419,20 @@ export class CommandRun {
     if (this.state.termination !== null) {
       if (!this.isOutputClosed) this.step({ kind: 'output-held' });
       for (const pipe of held) pipe.listen();
-      return this.awaitGroup(POLL_MS);
+      return this.awaitGroup();
     }
-    if (this.isOutputClosed && !this.hasMembers()) return this.awaitGroup(POLL_MS);
+    if (this.isOutputClosed && !this.hasMembers()) return this.awaitGroup();
     const isOver = this.isOutputClosed
       ? waited.detachedMs >= DETACHED_WAIT_MS
       : waited.outputMs >= commands.leftoverWaitMs;
     if (isOver) return void this.killLeftovers();
     this.signal(0);
+    const pauseMs = nextPauseMs();
     if (!isBlocked) {
       waited[this.isOutputClosed ? 'detachedMs' : 'outputMs'] += pauseMs;
       for (const pipe of held) pipe.listen();
     }
-    const nextMs = Math.min(2 * pauseMs, POLL_MS_MAX);
-    this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextMs));
+    this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextPauseMs));
   }
 
   /**
@@ -439,21 +443,20 @@ export class CommandRun {
     const askedAtMs = performance.now();
     const isOutage = await this.options.checkForOutage?.();
     if (isOutage === true || performance.now() - askedAtMs >= SLOW_ANSWER_MS)
-      return this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
+      return this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
     this.step({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
     this.kill();
-    this.awaitGroup(POLL_MS);
+    this.awaitGroup();
   }
 
-  private awaitGroup(pauseMs: number): void {
+  private awaitGroup(nextPauseMs = doublingPauses(POLL_MS, POLL_MS_MAX)): void {
     const { termination } = this.state;
     const mayWait =
       termination !== null && this.clock.now() < termination.killAtMs + GROUP_GONE_MS_MAX;
     if (mayWait && (this.hasMembers() || (this.endsDescendants && this.descendants.isAnyAlive))) {
       // A process outside the group may have started another just before the KILL.
       if (termination.signal === 'SIGKILL') this.kill();
-      const nextMs = Math.min(2 * pauseMs, POLL_MS_MAX);
-      return void this.clock.after(pauseMs, () => this.awaitGroup(nextMs));
+      return void this.clock.after(nextPauseMs(), () => this.awaitGroup(nextPauseMs));
     }
     // Kills any member that the scan of /proc has missed.
     this.kill();
