@@ -61,6 +61,7 @@ import { OutputRecords } from './paths/output-records.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
 import { PathOwners } from './paths/path-owners.ts';
 import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
+import { inputFilterOf } from './files/filters.ts';
 
 /** By default no file is filtered out, and the catalog of input sources exists only in memory. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
@@ -151,7 +152,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         sources: Array.isArray(input) ? input : [input],
         catalog: this.catalog,
         watch: options.watch === true && options.isPreview !== true,
-        patterns: options.patterns ?? { include: [], exclude: [] },
+        filter: options.filter ?? inputFilterOf({}),
         isNull: options.isNull ?? false,
         isLocal: options.isLocal ?? false,
         remark: options.remark ?? (() => undefined),

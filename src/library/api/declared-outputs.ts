@@ -9,6 +9,7 @@ import { filesOf } from '../../host/inputs/values/load.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { StepHostOptions } from '../options/host-options.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
+import { inputFilterOf } from '../../host/inputs/files/filters.ts';
 
 const protectedPathsOf = (
   { input, values, step }: StepHostOptions,
@@ -39,10 +40,9 @@ export const createDeclaredOutputs = (
 ): DeclaredOutputs | undefined => {
   if (options.makes === undefined) return undefined;
   if (options.clean !== true) return new DeclaredOutputs(options, null);
-  const { input, include = [], exclude = [] } = host;
   return new DeclaredOutputs(options, {
     paths: protectedPathsOf(host, options, directories),
-    inputs: { roots: [input ?? []].flat(), include, exclude },
+    inputs: { roots: [host.input ?? []].flat(), ...inputFilterOf(host) },
     earlierResultAt,
   });
 };

@@ -54,6 +54,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
+import { inputFilterOf } from '../../host/inputs/files/filters.ts';
 
 export const directoriesOf = ({ output, dir }: HostOptions): OwnDirectories => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
@@ -182,17 +183,13 @@ const checkOutageTimeout = ({ outageTimeoutMs: ms }: MasterOptions): void => {
  * Hashes the input options. Only the last component of each path is included, because the same
  * input may be mounted or copied to a different location on each host.
  */
-const inputOptionsDigest = ({
-  input,
-  include = [],
-  exclude = [],
-  values,
-  step,
-}: StepHostOptions): string => {
+const inputOptionsDigest = (host: StepHostOptions): string => {
+  const { input, values, step } = host;
+  const filter: unknown[] = Object.values(inputFilterOf(host));
   const paths = [input ?? []].flat().map((path) => basename(resolve(path)));
   const naming = [step?.shared?.map(({ name }) => name) ?? [], step?.nameTemplate ?? []].flat();
   const text = JSON.stringify(
-    [paths, include, exclude, values ?? null, ...naming],
+    [paths, ...filter, values ?? null, ...naming],
     (key, value: unknown) =>
       key === 'file' && typeof value === 'string' ? basename(value) : value,
   );
@@ -227,7 +224,7 @@ export const fileCorpusOptions = async (
     directory,
     output,
     input: parseInputSources(host.input, host.nullSeparated, host.copies),
-    patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },
+    filter: inputFilterOf(host),
     inputOptions: inputOptionsDigest(host),
     isNull: host.nullSeparated ?? false,
     isLocal: host.isLocal ?? false,

@@ -20,6 +20,7 @@ import { limitOptionsOf } from './limit-options.ts';
 import { stepOptionsOf } from './step-options.ts';
 import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
 import { pathOptionsOf } from './path-options.ts';
+import type { InputFilter } from '../../host/inputs/files/filters.ts';
 
 /** All paths inherited from HostOptions are absolute, except when `input` lists several paths. */
 export interface Settings extends StepHostOptions {
@@ -287,7 +288,7 @@ export const fileOptionsOf = (
   inputs: readonly string[],
   values: FlagValues,
   directory: string,
-): Omit<HostOptions, 'output'> => ({
+): Omit<HostOptions, 'output'> & InputFilter => ({
   input: inputOf(inputs, directory),
   include: [values.include ?? []].flat(),
   exclude: [values.exclude ?? []].flat(),

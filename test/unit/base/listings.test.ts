@@ -44,6 +44,6 @@ test('sources are equal for the very same directory, under whatever path', (cont
   const sources = corpus().sources();
   assert.equal(corpus(join(root, 'link')).sources(), sources);
   assert.notEqual(corpus(join(root, 'twin')).sources(), sources);
-  assert.notEqual(corpus(inputs, { patterns: { include: ['b'], exclude: [] } }).sources(), sources);
+  assert.notEqual(corpus(inputs, { filter: { include: ['b'], exclude: [] } }).sources(), sources);
   assert.equal(corpus(inputs, { watch: true }).sources(), null);
 });

@@ -34,7 +34,7 @@ test('patterns: without a slash of the last part of a name, with one of the path
   const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   for (const [include, exclude, left] of CHOICES) {
-    const entries = await scan(corpus(undefined, { patterns: { include, exclude } }));
+    const entries = await scan(corpus(undefined, { filter: { include, exclude } }));
     assert.equal(
       namesOf(entries).join(' '),
       left,
@@ -47,30 +47,30 @@ test('patterns hold for each of several directories, and for no list', async (t)
   const { root, inputs, corpus } = fixture(t);
   put(inputs, TREE);
   put(root, { 'more/hard/g.cnf': '7', 'more/g.txt': '8', 'x.txt': '9', list: 'x.txt\n' });
-  const patterns = { include: ['hard/*'], exclude: [] };
+  const filter = { include: ['hard/*'], exclude: [] };
   const sources = [inputs, join(root, 'more'), join(root, 'list')];
   const names = ['in/hard/c.cnf', 'more/hard/g.cnf', 'x.txt'].map((name) => `${root}/${name}`);
-  assert.deepEqual(namesOf(await scan(corpus(sources, { patterns }))), names);
+  assert.deepEqual(namesOf(await scan(corpus(sources, { filter }))), names);
 });
 
 test('an excluded directory is not looked into', async (t) => {
   const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
-  const patterns = { include: [], exclude: ['old', 'hard', 'nothing'] };
-  assert.deepEqual(namesOf(await scan(corpus(undefined, { patterns }))), ['a.cnf', 'b.txt']);
+  const filter = { include: [], exclude: ['old', 'hard', 'nothing'] };
+  assert.deepEqual(namesOf(await scan(corpus(undefined, { filter }))), ['a.cnf', 'b.txt']);
   assert.deepEqual(remarks, ['--exclude "nothing" matches none of 2 files']);
 });
 
 test('a pattern without matches is reported, and a job left without inputs does not start', async (t) => {
   const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
-  const patterns = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };
-  assert.equal((await scan(corpus(undefined, { patterns }))).length, 4);
+  const filter = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };
+  assert.equal((await scan(corpus(undefined, { filter }))).length, 4);
   assert.deepEqual(remarks, [
     '--include "*.cfn" matches none of 6 files',
     '--exclude "nothing" matches none of 6 files',
   ]);
-  const none = corpus(undefined, { patterns: { include: ['*.cfn'], exclude: [] } });
+  const none = corpus(undefined, { filter: { include: ['*.cfn'], exclude: [] } });
   await assert.rejects(scan(none), goldenError(t, 'E_USAGE'));
   const known = { count: 4, has: () => true };
   assert.deepEqual(await scan(none, { ...ALL, known }), [], 'what the job has goes on');
@@ -80,9 +80,9 @@ test('patterns choose among watched files too', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   const ending = new AbortController();
-  const patterns = { include: ['*.cnf'], exclude: ['hard'] };
+  const filter = { include: ['*.cnf'], exclude: ['hard'] };
   const entries: ScanEntry[] = [];
-  for await (const entry of corpus(undefined, { patterns, watch: true }).scan({
+  for await (const entry of corpus(undefined, { filter, watch: true }).scan({
     ...ALL,
     signal: ending.signal,
   })) {

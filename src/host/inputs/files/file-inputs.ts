@@ -46,7 +46,7 @@ import { OpenedFiles } from './opened-files.ts';
 import { InputOrder, type Numbering } from './order.ts';
 import { InputReader, isDirectoryAsync, isDirectoryItem, type ReaderOptions } from './reader.ts';
 import { InputRoots } from './roots.ts';
-import { InputSelection, type Patterns } from './filters.ts';
+import { InputSelection, type InputFilter } from './filters.ts';
 import { fingerprintSources, type InputSource } from './source.ts';
 import type { InputStore } from './store.ts';
 import { WatchedDirectories } from './watch.ts';
@@ -60,7 +60,7 @@ export interface InputsOptions extends ReaderOptions {
   readonly catalog: SourceCatalog;
   /** Keeps scanning the input directories for new files. */
   readonly watch: boolean;
-  readonly patterns: Patterns;
+  readonly filter: InputFilter;
   /** The lines of lists end with NUL (--null). */
   readonly isNull: boolean;
   readonly declared?: Declarations | undefined;
@@ -141,7 +141,7 @@ export class Inputs {
   }
 
   sources(): string | null {
-    const { sources, watch, patterns, isNull } = this.options;
+    const { sources, watch, filter, isNull } = this.options;
     const originals = sources.filter((source) => !('copy' in source));
     if (watch || originals.some(({ kind }) => kind === 'stdin')) return null;
     const named = originals.filter((source) => 'path' in source);
@@ -151,7 +151,7 @@ export class Inputs {
     const copies = sources.flatMap((source) => ('copy' in source ? [source.copy?.sha256] : []));
     return fingerprintSources(
       named.map(({ path }) => path),
-      { patterns, isNull, base, prefixes, ...(copies.length > 0 && { copies }) },
+      { patterns: filter, isNull, base, prefixes, ...(copies.length > 0 && { copies }) },
     );
   }
 
@@ -267,9 +267,9 @@ export class Inputs {
   }
 
   private async listingOptions(): Promise<ListingOptions> {
-    const { directory, output, patterns } = this.options;
+    const { directory, output, filter } = this.options;
     const mayEnter = outsideOwnDirectories(directory, output);
-    return { mayEnter, selection: await InputSelection.of(patterns), roots: this.roots };
+    return { mayEnter, selection: await InputSelection.of(filter), roots: this.roots };
   }
 
   private async listDirectories(): Promise<Listed> {

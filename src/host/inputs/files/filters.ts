@@ -10,10 +10,20 @@ import type picomatch from 'picomatch';
 import { baseName } from '../../../base/strings/paths.ts';
 import { isYours } from '../../../base/strings/yours.ts';
 
-export interface Patterns {
+/** The options that select input files. They travel as one object from the settings to the scan. */
+export interface InputFilter {
   readonly include: readonly string[];
   readonly exclude: readonly string[];
 }
+
+/**
+ * Extracts the filter from a larger set of options. Jobs store digests of the result, so a new
+ * field must come last, and must be absent unless its option is set.
+ */
+export const inputFilterOf = ({
+  include = [],
+  exclude = [],
+}: Partial<InputFilter>): InputFilter => ({ include, exclude });
 
 interface Pattern {
   readonly flag: string;
@@ -21,7 +31,11 @@ interface Pattern {
   hasMatched: boolean;
 }
 
-const compiled = (typed: string, kind: keyof Patterns, matcher: typeof picomatch): Pattern => {
+const compiled = (
+  typed: string,
+  kind: 'include' | 'exclude',
+  matcher: typeof picomatch,
+): Pattern => {
   const text = typed.replace(/^(?:\.?\/)+/, '');
   const isBelow = text.endsWith('/');
   const pattern = (isBelow ? text.slice(0, -1) + (kind === 'include' ? '/**' : '') : text) || '**';
@@ -51,7 +65,7 @@ export class InputSelection {
   /**
    * Loads the matcher only if there are patterns, because loading it takes as long as a small job.
    */
-  static async of({ include, exclude }: Patterns): Promise<InputSelection> {
+  static async of({ include, exclude }: InputFilter): Promise<InputSelection> {
     if (include.length + exclude.length === 0) return new InputSelection([], []);
     const { default: matcher } = await import('picomatch');
     return new InputSelection(

@@ -7,7 +7,7 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
-import { InputSelection, type Patterns } from '../files/filters.ts';
+import { InputSelection, type InputFilter } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
 import { foreignIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
@@ -25,7 +25,7 @@ export interface ProtectedPath {
 export interface Protected {
   readonly paths: readonly ProtectedPath[];
   /** The `--input` arguments, with the `--include` and `--exclude` patterns. */
-  readonly inputs?: Patterns & { readonly roots: readonly string[] };
+  readonly inputs?: InputFilter & { readonly roots: readonly string[] };
   /**
    * Returns a description of an upstream job's result at or below an absolute path, or null if
    * there is none. With `looksAbove`, a result that contains the path counts too.

@@ -28,6 +28,7 @@ import { stopJob } from '../steering/stop.ts';
 import { followResults } from './follow.ts';
 import { checkOptionNames, INPUT_OPTIONS, parseJobInputs } from './inputs.ts';
 import type { Abortable, Job, JobInputs, OpenJobOptions } from './types.ts';
+import { inputFilterOf } from '../../../host/inputs/files/filters.ts';
 
 export const OPEN_OPTIONS = ['dir', 'clusterKey', 'answerTimeoutMs', 'onMessage'] as const;
 const ANSWER_TIMEOUT_MS = 120_000;
@@ -68,7 +69,7 @@ const checkOwner = ({ dir }: JobDirs): void => {
 const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
   const { paths, values, list } = parseJobInputs(inputs);
-  const { include = [], exclude = [], retryFailed = false } = inputs;
+  const { retryFailed = false } = inputs;
   const [first] = paths;
   if (first === undefined && values === null)
     return retryFailed
@@ -76,7 +77,7 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
       : refuseUsage('add which inputs? Pass input, eachLine, table, values, rows or retryFailed');
   const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
   const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
-  return { ...dirs, input, include, exclude, values, copies };
+  return { ...dirs, input, ...inputFilterOf(inputs), values, copies };
 };
 
 /**
