@@ -252,11 +252,16 @@ export const ERRORS = {
 /** The `code` of a FlockstepError, and a key of `ERRORS`. */
 export type ErrorCode = keyof typeof ERRORS;
 
-/** What to do about an error. `command` is the flockstep command whose help a usage error refers to. */
-export const remedyOf = (code: ErrorCode, command?: string): string =>
-  code === 'E_USAGE' && command !== undefined
-    ? `See \`flockstep ${command} --help\`.`
-    : ERRORS[code].remedy;
+/**
+ * The advice to print after an error's message, or null for none. `command` is the flockstep
+ * command whose help a usage error refers to.
+ */
+export const remedyOf = (code: ErrorCode, command?: string): string | null => {
+  // The causes of this error vary too much for general advice to add anything to its message.
+  if (code === 'E_DIRECTORY') return null;
+  if (code === 'E_USAGE' && command !== undefined) return `See \`flockstep ${command} --help\`.`;
+  return ERRORS[code].remedy;
+};
 
 /** Maps a code from another process to a known one. An unknown code becomes E_CONTROL. */
 export const knownCode = (code: string): ErrorCode =>

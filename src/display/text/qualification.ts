@@ -141,9 +141,9 @@ export const qualificationText = (
   const remedy =
     error !== null && Object.hasOwn(ERRORS, error.code)
       ? remedyOf(error.code as ErrorCode, 'qualify')
-      : '';
-  const causes =
-    error === null ? [] : [`error: ${printable(error.message)} [${error.code}]`, `  ${remedy}`];
+      : null;
+  const causes = error === null ? [] : [`error: ${printable(error.message)} [${error.code}]`];
+  if (remedy !== null) causes.push(`  ${remedy}`);
   const head = `${paint('flockstep', 'bold', how.colour)}: ${verdict(record, how.colour)}`;
   if (!how.full || record.view === null) return [head, ...causes, ''].join('\n');
   const proof =

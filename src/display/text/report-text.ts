@@ -201,8 +201,10 @@ const refusedRows = (report: Report): string[] => {
 const errorRows = (report: Report, context: TextContext): string[] => {
   if (report.error === null) return [];
   const { code, message } = report.error;
-  const known = Object.hasOwn(ERRORS, code) ? remedyOf(code as ErrorCode, context.commandName) : '';
-  const rows = [`${printable(message)} [${code}]`, ...(known === '' ? [] : [known])];
+  const known = Object.hasOwn(ERRORS, code)
+    ? remedyOf(code as ErrorCode, context.commandName)
+    : null;
+  const rows = [`${printable(message)} [${code}]`, ...(known === null ? [] : [known])];
   return rows
     .flatMap((row) => wrap(row, (context.columns ?? Infinity) - 3))
     .map((row) => `  ${row}`);

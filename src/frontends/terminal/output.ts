@@ -179,7 +179,7 @@ export const errorLine = (error: FlockstepError, command?: string): string => {
   const message = printable(error.message).replace(/\.$/, '');
   const { remedy } = error.details;
   const advice = typeof remedy === 'string' ? printable(remedy) : remedyOf(error.code, command);
-  return `flockstep: ${message}. ${advice} [${error.code}]`;
+  return `flockstep: ${message}.${advice === null ? '' : ` ${advice}`} [${error.code}]`;
 };
 
 /** The error line, wrapped to the width of a terminal, with a final newline. */

@@ -49,11 +49,12 @@ const prose = (text: string, indent = ''): string[] => {
 const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}.`;
 
 const aboutFlag = (name: FlagName): string => {
-  const { value, fallback }: FlagSpec = FLAGS[name];
+  const { value, fallback, notFromEnvironment }: FlagSpec = FLAGS[name];
   const range = value?.range?.replace(' to ', '–') ?? value?.words?.join(', ');
   const takes = range === undefined ? '' : ` Takes ${range}.`;
   const standard = fallback === undefined ? '' : ` Default: \`${fallback}\`.`;
-  return `${flagHelp(FLAGS[name])}.${takes}${standard}`;
+  const environment = notFromEnvironment === true ? '; not read from the environment' : '';
+  return `${flagHelp(FLAGS[name])}${environment}.${takes}${standard}`;
 };
 
 /** Options that mean something else to this command than to the others. */

@@ -49,16 +49,9 @@ export const usageLineOf = (command: CommandSpec): string =>
     .filter((part) => part !== '')
     .join(' ');
 
-/**
- * The help text of a flag, followed by notes on its alias and on whether the environment is
- * ignored.
- */
-export const flagHelp = ({ help, alias, notFromEnvironment }: FlagSpec): string =>
-  [
-    help,
-    ...(alias === undefined ? [] : [`also spelled --${alias}`]),
-    ...(notFromEnvironment === true ? ['not read from the environment'] : []),
-  ].join('; ');
+/** The help text of a flag, followed by its alias. */
+export const flagHelp = ({ help, alias }: FlagSpec): string =>
+  alias === undefined ? help : `${help}; also spelled --${alias}`;
 
 /** Two columns; the second one is wrapped. */
 const rows = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
