@@ -6,12 +6,20 @@ import { test } from 'node:test';
 import { singlePythonFile } from '../tools/pack/python-file.ts';
 import { findCycle } from './cycles.ts';
 import { projectFiles, projectRoot } from './files.ts';
+import { pythonConstants } from '../tools/pack/python-constants.ts';
 
 const STARTER = join(projectRoot, 'src/host/workers/command/starter.py');
 const PACKAGE = 'src/python/flockstep';
 const SINGLE = 'docs/examples/python/flockstep.py';
 const FROM_IMPORT = /^ *from (\.*)([\w.]*) import (\([^)]*|.*)/gm;
 const SUBPACKAGE_IMPORT = /^\s*from (?:\.\.|flockstep\.)(_member|_inference|_executor|mpi)\b/gm;
+
+test('the Python constants match the TypeScript source (npm run generate:docs)', () => {
+  assert.equal(
+    readFileSync(join(projectRoot, PACKAGE, '_constants.py'), 'utf8'),
+    pythonConstants(),
+  );
+});
 
 test('the single file agrees with the package’s master (npm run generate:docs)', () => {
   const joined = singlePythonFile(join(projectRoot, PACKAGE));

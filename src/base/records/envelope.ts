@@ -18,7 +18,7 @@ import { invariant } from '../errors/assert.ts';
 import { readableVersions } from './legacy/versions.ts';
 import { parseJson, tryStringifyJson } from '../strings/json.ts';
 
-const DOMAIN = 'flockstep-envelope-v1\0';
+export const DOMAIN = 'flockstep-envelope-v1\0';
 
 const digestOf = (canonicalBody: string): string => hash('sha256', DOMAIN + canonicalBody, 'hex');
 

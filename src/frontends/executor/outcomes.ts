@@ -23,7 +23,7 @@ import type { PythonFiles, Differences } from '../../jobs/reader/states/python-f
 import { Losses } from '../../jobs/store/lost-results.ts';
 import type { ExecutorCall } from './call.ts';
 
-const RAISED = 1;
+export const RAISED = 1;
 /**
  * The exit status of a worker that could not load the call or store its result. The function itself
  * did not fail.

@@ -5,6 +5,9 @@
  */
 import type { Environment } from '../../base/records/environment.ts';
 
+/** Lists the variables that a master changed for a rank, with their new and original values. */
+export const REPLACED_VARIABLE = 'FLOCKSTEP_MPI_REPLACED';
+
 /**
  * Variables that are restored together, each with the value given to the rank and its original
  * value. Null means unset.
@@ -16,10 +19,10 @@ type Group = Readonly<Record<string, readonly [given: string | null, former: str
  * program, or a launcher within the rank, has modified any of its variables.
  */
 export const outsideRank = (environment: Environment): Environment => {
-  const replaced = environment['FLOCKSTEP_MPI_REPLACED'] ?? '';
+  const replaced = environment[REPLACED_VARIABLE] ?? '';
   if (replaced === '') return environment;
   const restored = new Map(Object.entries(environment));
-  restored.delete('FLOCKSTEP_MPI_REPLACED');
+  restored.delete(REPLACED_VARIABLE);
   for (const group of JSON.parse(replaced) as Group[]) {
     const variables = Object.entries(group);
     if (variables.some(([name, [given]]) => (environment[name] ?? null) !== given)) continue;

@@ -8,11 +8,14 @@ import {
   PYTHON_DIRECTORY,
 } from '../../base/records/items/python-call.ts';
 
+/** In a pickle, this text precedes the file name of an array that several calls share. */
+export const ARRAY_PREFIX = 'flockstep-array:';
+
 /**
  * Matches a reference from one pickle to another file: an initializer or a shared array. A function
  * is stored as a dictionary in pickle protocol 4, with an `initializer` entry.
  */
-const REFERENCE = /(initializer\x94\x8c |flockstep-array:)([0-9a-f]{32})/g;
+const REFERENCE = new RegExp(`(initializer\x94\x8c |${ARRAY_PREFIX})([0-9a-f]{32})`, 'g');
 const CHUNK_BYTES = 1024 * 1024;
 /** Chunks overlap by more than the length of a reference. */
 const OVERLAP_BYTES = 64;
@@ -56,7 +59,7 @@ export class InputPickles {
     for (const [, kind, name] of Buffer.from(bytes).toString('latin1').matchAll(REFERENCE))
       yield* this.withReferences(
         name as string,
-        kind === 'flockstep-array:' ? 'shared array' : 'initializer',
+        kind === ARRAY_PREFIX ? 'shared array' : 'initializer',
       );
   }
 }

@@ -3,8 +3,6 @@ from __future__ import annotations
 
 from typing import Any
 
-REASON_CHARACTERS_MAX = 512
-
 
 class FlockstepError(Exception):
     """An error raised by flockstep itself. Check its `code`, because the message may change.

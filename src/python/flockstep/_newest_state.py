@@ -8,6 +8,7 @@ import pathlib
 import re
 from typing import Any
 
+from ._constants import DIGEST_PREFIX
 from ._flockstep_error import FlockstepError
 from ._member.pack import Json
 from ._member.states import decode_state
@@ -15,7 +16,6 @@ from ._member.transfer import value_of
 
 # coordinator/group/iterate/records.ts has the names, and base/records/envelope.ts the digest.
 RECORD_NAME = re.compile(r"([0-9]+-[0-9a-f]{32})\.([0-9]+)\.json")
-DIGEST_PREFIX = b"flockstep-envelope-v1\0"
 
 
 def newest_numbers(folder: str) -> dict[str, int]:
@@ -33,7 +33,7 @@ def read_record(path: str) -> Json:
             body, _, end = file.read().rpartition(b',"digest":"')
     except OSError as error:
         raise FlockstepError("E_RECORD", f"cannot read {path}: {error.strerror}") from error
-    if end != hashlib.sha256(DIGEST_PREFIX + body + b"}").hexdigest().encode() + b'"}\n':
+    if end != hashlib.sha256(DIGEST_PREFIX.encode() + body + b"}").hexdigest().encode() + b'"}\n':
         raise FlockstepError("E_RECORD", f"the record {path} is damaged")
     record: Json = json.loads(body + b"}")
     return record

@@ -29,6 +29,7 @@ if __name__ in ("__main__", "__mp_main__"):
     sys.modules["flockstep"] = importlib.util.module_from_spec(SPEC)
     SPEC.loader.exec_module(sys.modules["flockstep"])
 
+from flockstep._constants import HOST_FAILED, IDENTITY_END, IDENTITY_START, RAISED
 from flockstep._executor.connection import AUTHKEY, Connection
 from flockstep._executor.loading import InitializerFailed, Loader, Outdated
 from flockstep._executor.outcome import of_error, of_result
@@ -41,10 +42,9 @@ from flockstep._inference.fingerprint import sharing_in
 from flockstep._store import Store
 
 CHANNEL = 3
-# The exit statuses of a call, as frontends/executor/outcomes.ts reads them.
-RETURNED, RAISED, HOST_FAILED = 0, 1, 69
-# As in base/records/items/python-call.ts.
-IDENTITY_IN_KEY = slice(12, 44)
+# The exit status of a call that returned. The others are RAISED and HOST_FAILED.
+RETURNED = 0
+IDENTITY_IN_KEY = slice(IDENTITY_START, IDENTITY_END)
 CANCELLED_WAIT_SECONDS = 30
 
 

@@ -8,6 +8,7 @@ import {
   errorsMarkdown,
   manPage,
 } from '../../../dist/test/tools/docs/cli-reference.js';
+import { pythonConstants } from '../../../dist/test/tools/pack/python-constants.js';
 import { singlePythonFile } from '../../../dist/test/tools/pack/python-file.js';
 import { pythonApiPage } from '../../../dist/test/tools/docs/python-reference/page.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../../../dist/bench/page.js';
@@ -23,6 +24,7 @@ const markdown = async (name, text) => {
 };
 const fill = (name, blocks) => markdown(name, withBlocks(readFileSync(path(name), 'utf8'), blocks));
 
+writeFileSync(path('../src/python/flockstep/_constants.py'), pythonConstants());
 await markdown('reference/api-python.md', pythonApiPage());
 await markdown('reference/cli.md', cliMarkdown());
 await markdown('reference/errors.md', errorsMarkdown());

@@ -27,7 +27,10 @@ export const callKeyOf = (identity: string, version: string, generation: number)
   return hash('sha256', parts).slice(0, 12) + parts;
 };
 
-export const identityIn = (key: string): string => key.slice(12, 44);
+export const IDENTITY_IN_KEY = { start: 12, end: 44 };
+
+export const identityIn = (key: string): string =>
+  key.slice(IDENTITY_IN_KEY.start, IDENTITY_IN_KEY.end);
 export const versionIn = (key: string): string => key.slice(44, 60);
 export const generationIn = (key: string): number => parseInt(key.slice(60), 16);
 

@@ -28,7 +28,7 @@ export interface HeldNamedLock {
  * How long a leaving member waits for its running blocks. The wait is bounded, because a block may
  * never end, or may itself be waiting for the member to leave.
  */
-const LEAVE_GRACE_MS = 5_000;
+export const LEAVE_GRACE_MS = 5_000;
 
 const leavingError = (name: string): FlockstepError =>
   new FlockstepError('E_INTERRUPTED', `${describeLock(name)}: this member is leaving the group`);

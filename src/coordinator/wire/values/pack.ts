@@ -13,7 +13,7 @@ export const VALUE_BYTES_MAX = 2 * 1024 ** 3;
 /**
  * Deeper values are rejected, because both this file and the Python implementation are recursive.
  */
-const DEPTH_MAX = 200;
+export const DEPTH_MAX = 200;
 const NEWLINE = 0x0a;
 /**
  * Larger integers are sent only in hex, because Python may be configured to reject that many

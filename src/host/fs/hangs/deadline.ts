@@ -5,8 +5,8 @@ import { printable } from '../../../base/strings/words.ts';
  * The minimum deadline. A busy machine can delay a call for seconds, however short the member TTL
  * is.
  */
-const DEADLINE_MS_MIN = 20_000;
-const MARGIN_MS = 2_000;
+export const DEADLINE_MS_MIN = 20_000;
+export const MARGIN_MS = 2_000;
 
 /**
  * Hang detection measures time by counting ticks of this length, so that time in which the process

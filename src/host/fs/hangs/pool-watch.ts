@@ -24,7 +24,7 @@ import type { SlowCall } from './outages.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
 /** The lowest throughput expected of a working file system: 1 MiB/s. */
-const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
+export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
 /**
  * A call is examined only after this fraction of the deadline or the outage threshold, whichever is
  * shorter, so that normal operation has no overhead.

@@ -17,10 +17,10 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from typing import Any, Literal, TypeVar
 
+from .._constants import ENTRIES_MAX
 from .._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from .._file_stamp import FILES_MAX
 from .._flockstep_error import FlockstepError
-from .._inference.directories import ENTRIES_MAX
 from .._inference.notices import Notices
 from .._store import REMEDY, Store
 from .._stored_names import keep_stored_names

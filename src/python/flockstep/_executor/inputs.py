@@ -13,6 +13,7 @@ import types
 from collections.abc import Mapping
 from typing import Any
 
+from .._constants import ARRAY_PREFIX
 from .._inference.fingerprint import names_in
 from .._inference.module_variables import KeyPath, value_at
 from .._inference.notices import print_notice
@@ -22,8 +23,6 @@ from .._pickling import exporter_of, has_identity, look_up
 from .._store import Store
 from .._user_code import file_of, is_installed, is_own_module
 
-# `gc` and `verify` search pickles for this text (jobs/store/input-pickles.ts).
-ARRAY_PREFIX = "flockstep-array:"
 SHARED_BYTES_MIN = 64 * 1024
 SHARED_ELEMENTS_MIN = 8192
 ELEMENTS = frozenset({type(None), bool, int, float, complex, str, bytes})

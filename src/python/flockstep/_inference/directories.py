@@ -11,11 +11,10 @@ import stat
 from collections.abc import Collection
 from typing import NamedTuple
 
+from .._constants import ENTRIES_MAX
 from .._file_stamp import ABSENT, UsedFile, fresh_status, size_and_time
 from .._store import Store, name_of
 
-# As DIRECTORY_NAMES_MAX in base/records/limits.ts.
-ENTRIES_MAX = 1000
 # The key of a watched directory has this ending, because the plain path is that of its listing.
 DIRECTORY_ENDING = "/."
 # Microseconds, which most copies keep, and the seconds that tar keeps.

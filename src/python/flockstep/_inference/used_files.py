@@ -7,6 +7,7 @@ import json
 import os
 from typing import NamedTuple
 
+from .._constants import ROWS_BYTES_MAX
 from .._file_stamp import ABSENT, FILES_MAX, UsedFile, fresh_status, is_safe_to_open, stamp_of
 from .._store import name_of
 from .._user_code import IMPORTING
@@ -14,8 +15,6 @@ from .directories import DIRECTORY_ENDING
 from .file_watch import FileWatch
 from .reads import unobserved_libraries
 
-# Half of OUTCOME_BYTES_MAX in base/records/items/python-call.ts.
-ROWS_BYTES_MAX = 128 * 1024
 DIGESTED_BYTES_MAX = 64 * 1024 * 1024
 INITIALIZER = "the initializer"
 FIELD_OF_ROLE = {

@@ -7,14 +7,14 @@ import operator
 import re
 from typing import Any, Callable, Iterator, NamedTuple
 
-from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
+from .._constants import RANK_MAX, REASON_CHARACTERS_MAX
+from .._flockstep_error import FlockstepError, without_middle
 from .messages import Membership
 from .pack import Json
 from .reduction import arrives_unchanged, reducer_digest
 from .transfer import Copies, Transfer
 
 _KIND = re.compile("[a-z][a-z0-9.-]{0,31}")
-_RANK_MAX = 1023
 # From this size of the group on, the agent lets rank 0 reduce large values for all members.
 _SHARED_REDUCTION_SIZE_MIN = 3
 _DEADLINE_SECONDS_MAX = (2**31 - 1) / 1000
@@ -156,6 +156,6 @@ def _valid_kind(kind: str) -> str:
 
 
 def _valid_root(root: int) -> int:
-    if not 0 <= operator.index(root) <= _RANK_MAX:
+    if not 0 <= operator.index(root) <= RANK_MAX:
         raise FlockstepError("E_USAGE", f"the root {root} is not a valid rank")
     return int(root)

@@ -11,13 +11,12 @@ import traceback
 import warnings
 from typing import Any, Callable, Iterator
 
+from .._constants import DETAILS_CHARACTERS_MAX
 from .._flockstep_error import FlockstepError, without_middle
 from .lines import Lines, in_background
 from .pack import Json
 
 _CONTENT_BYTES_MAX = 1024 * 1024
-# Two such texts fit a line, even if each character is escaped.
-_DETAILS_CHARACTERS_MAX = 64 * 1024
 # As long as the agent waits for the end of an abandoned item.
 _ABANDONED_SECONDS = 5
 
@@ -148,10 +147,10 @@ class Items(Iterator[Item]):
 
 
 def failure_of(reason: str, error: object) -> Json:
-    request = {"type": "complete", "failed": without_middle(reason, _DETAILS_CHARACTERS_MAX)}
+    request = {"type": "complete", "failed": without_middle(reason, DETAILS_CHARACTERS_MAX)}
     if isinstance(error, BaseException):
         lines = traceback.format_exception(type(error), error, error.__traceback__)
-        request["stderr"] = without_middle("".join(lines), _DETAILS_CHARACTERS_MAX)
+        request["stderr"] = without_middle("".join(lines), DETAILS_CHARACTERS_MAX)
     return request
 
 

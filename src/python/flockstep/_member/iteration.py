@@ -5,7 +5,8 @@ import functools
 import io
 from typing import Any, Callable
 
-from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
+from .._constants import REASON_CHARACTERS_MAX
+from .._flockstep_error import FlockstepError, without_middle
 from .._inference.notices import Notices
 from .collectives import Collectives
 from .messages import Membership

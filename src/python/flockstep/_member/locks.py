@@ -10,14 +10,12 @@ import sys
 import threading
 import time
 
+from .._constants import LOCK_LEAVE_GRACE_SECONDS, LOCK_NAME_CHARACTERS_MAX
 from .._flockstep_error import FlockstepError
 from .lines import Lines
 
-# The limits of `lock` in schemas/agent-request.json.
-_LOCK_NAME_CHARACTERS_MAX = 1024
+# The limit of `lock` in schemas/agent-request.json.
 _LOCK_DEADLINE_MS_MAX = 2**31 - 1
-# As long as the agent waits (coordinator/group/locks/named-locks.ts).
-_LOCK_LEAVE_GRACE_SECONDS = 5
 
 
 class HeldLock:
@@ -77,7 +75,7 @@ class Locks:
 
     def await_other_threads(self) -> None:
         """Gives the blocks of other threads time to end before the member leaves."""
-        end = time.monotonic() + _LOCK_LEAVE_GRACE_SECONDS
+        end = time.monotonic() + LOCK_LEAVE_GRACE_SECONDS
         for held in self._held.copy():
             if held._thread is not threading.current_thread():
                 held._released.wait(end - time.monotonic())
@@ -169,8 +167,8 @@ def _is_in_event_loop() -> bool:
 
 
 def _check_lock_name(name: object) -> None:
-    if not isinstance(name, str) or not 0 < len(name) <= _LOCK_NAME_CHARACTERS_MAX:
-        text = f"lock: the name must be a str of 1 to {_LOCK_NAME_CHARACTERS_MAX} characters"
+    if not isinstance(name, str) or not 0 < len(name) <= LOCK_NAME_CHARACTERS_MAX:
+        text = f"lock: the name must be a str of 1 to {LOCK_NAME_CHARACTERS_MAX} characters"
         raise FlockstepError("E_USAGE", text)
     if any(0xD800 <= ord(character) <= 0xDFFF for character in name):
         raise FlockstepError("E_USAGE", f"lock: the name {name!r} is not valid Unicode")

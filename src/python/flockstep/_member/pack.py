@@ -14,6 +14,7 @@ import re
 import sys
 from typing import Any, Dict, NoReturn
 
+from .._constants import VALUE_BYTES_MAX, VALUE_DEPTH_MAX
 from .._flockstep_error import FlockstepError
 
 Json = Dict[str, Any]
@@ -26,8 +27,6 @@ ELEMENTS = {
     "bool": (1, ""), "complex64": (8, ""), "complex128": (16, ""),
 }
 
-_VALUE_BYTES_MAX = 2 * 1024**3
-_DEPTH_MAX = 200
 # Python may be set to refuse the decimal digits of a longer integer.
 _DECIMAL_BITS_MAX = 2048
 # The limit of JavaScript's bigint.
@@ -132,9 +131,9 @@ class Parts:
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
-        if len(self._path) >= _DEPTH_MAX:
+        if len(self._path) >= VALUE_DEPTH_MAX:
             raise FlockstepError(
-                "E_USAGE", f"the value contains itself, or is nested deeper than {_DEPTH_MAX}"
+                "E_USAGE", f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX}"
             )
         if len(self._path) >= _INLINE_DEPTH_MAX:
             self._is_refused = True
@@ -230,7 +229,7 @@ def _json_bytes(value: object) -> bytes:
 
 
 def _check_size(size: int) -> None:
-    if size > _VALUE_BYTES_MAX:
+    if size > VALUE_BYTES_MAX:
         raise FlockstepError(
             "E_BUDGET", f"the value has {size} bytes, and the limit is 2 GiB: send it in parts"
         )

@@ -4,7 +4,8 @@ from __future__ import annotations
 import json
 from typing import Any, Callable, NamedTuple, Union
 
-from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
+from .._constants import REASON_CHARACTERS_MAX
+from .._flockstep_error import FlockstepError, without_middle
 from .pack import Json, Parts
 from .transfer import Transfer, value_of
 

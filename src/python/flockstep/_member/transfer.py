@@ -9,6 +9,7 @@ import itertools
 import os
 from typing import Any, Dict, Iterator, Sequence
 
+from .._constants import INLINE_BYTES_MAX
 from .._flockstep_error import FlockstepError
 from .file_calls import FileCall
 from .lines import Lines
@@ -18,7 +19,6 @@ from .unpack import Checksums, copy_of, unpack
 # By the path of its file, each large value that this member will get back from a round.
 Copies = Dict[str, Any]
 
-_INLINE_BYTES_MAX = 32 * 1024
 _NO_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 
 
@@ -29,14 +29,14 @@ class Transfer:
         self.lines, self._numbers = lines, itertools.count(1)
 
     def fields(
-        self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
+        self, name: str, value: object, bytes_max: int = INLINE_BYTES_MAX,
         wrapper: str | None = None, copies: Copies | None = None,
     ) -> Json:
         """The fields of a request that carry a value. It may write a file."""
         return self.fields_of_parts(name, Parts(value, wrapper), bytes_max, copies)
 
     def fields_of_parts(
-        self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
+        self, name: str, parts: Parts, bytes_max: int = INLINE_BYTES_MAX,
         copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
         self.lines.check_process()
@@ -47,7 +47,7 @@ class Transfer:
         return {name: {} if needs_object else None, "packed": packed}
 
     def carry(
-        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX,
+        self, chunks: Sequence[bytes | memoryview], bytes_max: int = INLINE_BYTES_MAX,
         copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
         """The field `packed` of a request. A value that may be stored needs `with_sha256`."""
@@ -58,7 +58,7 @@ class Transfer:
 
     def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
         shares: list[Json] = []
-        bytes_max = _INLINE_BYTES_MAX // len(values)
+        bytes_max = INLINE_BYTES_MAX // len(values)
         try:
             for rank, value in enumerate(values):
                 kept = copies if rank == own_rank else None

@@ -11,16 +11,18 @@ import threading
 import time
 from typing import Callable, TypeVar
 
+from ..._constants import (
+    BYTES_PER_SECOND_MIN,
+    CLUSTER_TIMEOUT_SECONDS_DEFAULT,
+    DEADLINE_SECONDS_MIN,
+    MARGIN_SECONDS,
+    OUTAGE_TIMEOUT_SECONDS_DEFAULT,
+    TTL_SECONDS_DEFAULT,
+)
 from ..._inference.notices import printable
 from ..._member.file_calls import FileCall, calls_in_progress
 from .options import Options, seconds_in
 
-_TTL_SECONDS_DEFAULT = 30
-_CLUSTER_TIMEOUT_SECONDS_DEFAULT = 30
-_OUTAGE_TIMEOUT_SECONDS_DEFAULT = 30 * 60
-_DEADLINE_SECONDS_MIN = 20
-_MARGIN_SECONDS = 2
-_BYTES_PER_SECOND_MIN = 1024 * 1024
 _TICK_SECONDS = 0.5
 
 _Result = TypeVar("_Result")
@@ -50,11 +52,11 @@ def call_deadline_seconds(options: Options) -> float:
     """The agent's own deadline, as in coordinator/members/outage-policy.ts."""
     if outage_timeout := _setting(options.outage_timeout, "FLOCKSTEP_OUTAGE_TIMEOUT"):
         return outage_timeout
-    ttl = _setting(options.member_ttl, "FLOCKSTEP_MEMBER_TTL") or _TTL_SECONDS_DEFAULT
-    proof = _setting(None, "FLOCKSTEP_CLUSTER_TIMEOUT") or _CLUSTER_TIMEOUT_SECONDS_DEFAULT
-    if ttl < _TTL_SECONDS_DEFAULT or proof < _CLUSTER_TIMEOUT_SECONDS_DEFAULT:
-        return max(ttl + _MARGIN_SECONDS, _DEADLINE_SECONDS_MIN)
-    return max(_OUTAGE_TIMEOUT_SECONDS_DEFAULT, 2 * ttl + proof)
+    ttl = _setting(options.member_ttl, "FLOCKSTEP_MEMBER_TTL") or TTL_SECONDS_DEFAULT
+    proof = _setting(None, "FLOCKSTEP_CLUSTER_TIMEOUT") or CLUSTER_TIMEOUT_SECONDS_DEFAULT
+    if ttl < TTL_SECONDS_DEFAULT or proof < CLUSTER_TIMEOUT_SECONDS_DEFAULT:
+        return max(ttl + MARGIN_SECONDS, DEADLINE_SECONDS_MIN)
+    return max(OUTAGE_TIMEOUT_SECONDS_DEFAULT, 2 * ttl + proof)
 
 
 def watch_file_calls(deadline: float) -> None:
@@ -68,7 +70,7 @@ def watch_file_calls(deadline: float) -> None:
         for call in waits.keys() & earlier.keys():
             waited, most = earlier[call][0] + _TICK_SECONDS, max(earlier[call][1], running_bytes)
             waits[call] = waited, most
-            if waited >= deadline + most / _BYTES_PER_SECOND_MIN:
+            if waited >= deadline + most / BYTES_PER_SECOND_MIN:
                 _kill_for(call, waited)
 
 

@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
+from ..._constants import MASTERS_MAX, OUTAGE_TIMEOUT_SECONDS_MAX
 from ..._flockstep_error import FlockstepError
 from .._shell import shell_lines
 
@@ -29,9 +30,6 @@ PROGRAM is a Python file, or any command that ends up running Python.
 """
 
 _RANKS_MAX = 1_000_000
-# As in base/records/limits.ts.
-_MASTERS_MAX = 1024
-_OUTAGE_TIMEOUT_SECONDS_MAX = 7 * 86400
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 # The forms of sbatch's --time, as days, hours, minutes and seconds.
 _CLOCK_TIMES = (r"(\d+)-(\d+)(?::(\d+))?(?::(\d+))?", r"()(?:(\d+):)?(\d+):(\d+)")
@@ -107,7 +105,7 @@ def in_own_terms(message: str) -> str:
 
 
 def count_of(flag: str, value: str) -> int:
-    most = _MASTERS_MAX if flag == "--masters" else _RANKS_MAX
+    most = MASTERS_MAX if flag == "--masters" else _RANKS_MAX
     found = re.fullmatch("0*([1-9][0-9]{0,8})", value)
     if found is None or int(found[1]) > most:
         raise usage_error(f"{flag} needs an integer from 1 to {most}, not {value[:40]!r}")
@@ -127,7 +125,7 @@ def seconds_in(text: str) -> float | None:
 
 def _check_outage_timeout(value: str | None) -> None:
     """A single master starts no agent that would check the value."""
-    if value is not None and not 1 <= (seconds_in(value) or 0) <= _OUTAGE_TIMEOUT_SECONDS_MAX:
+    if value is not None and not 1 <= (seconds_in(value) or 0) <= OUTAGE_TIMEOUT_SECONDS_MAX:
         raise usage_error(f"--outage-timeout needs a time from 1s to 7d, not {value[:40]!r}")
 
 

@@ -7,12 +7,12 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple, Optional
 
+from ..._constants import REPLACED_VARIABLE
+
 RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
 SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
 APPNUM_VARIABLE = "FLOCKSTEP_MPI_APPNUM"
 CHECK_VARIABLE = "FLOCKSTEP_MPI_CHECK"
-# What the rank was given, and what its master had. host/process/rank-variables.ts reads it too.
-_REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
 
 # None stands for a variable that is not set.
 _Values = dict[str, Optional[str]]
@@ -52,13 +52,13 @@ def rank_variables(assignment: Assignment, inherited: Mapping[str, str]) -> dict
         RANK_VARIABLE: str(assignment.rank),
         SIZE_VARIABLE: str(assignment.size),
         PROCESSORS_VARIABLE: str(assignment.processors),
-        _REPLACED_VARIABLE: json.dumps(replaced, separators=(",", ":")),
+        REPLACED_VARIABLE: json.dumps(replaced, separators=(",", ":")),
     }
 
 
 def restore_inherited() -> None:
     """Undoes the variables of an enclosing rank, except groups that were changed since."""
-    for group in json.loads(os.environ.pop(_REPLACED_VARIABLE, "") or "[]"):
+    for group in json.loads(os.environ.pop(REPLACED_VARIABLE, "") or "[]"):
         if all(os.environ.get(name) == given for name, (given, _) in group.items()):
             for name, (_, former) in group.items():
                 if former is None:
