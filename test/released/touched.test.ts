@@ -1,0 +1,23 @@
+/** A job in which `--touch` of release 0.4.0 accepted a correction and adopted an item. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { print, unpack } from './support.ts';
+
+const SCRIPT = 'echo "$1" >>ran; mkdir -p "made/$1"; echo "$1" >"made/$1/page"';
+
+test('output that 0.4.0 accepted stays up to date, and a clean rerun backs it up', async (context) => {
+  const cwd = unpack(context, 'state-7ba5a82.tgz', 'touched');
+  const countAttempts = async (...flags: string[]): Promise<number> => {
+    const words = [...flags, '--', 'sh', '-c', SCRIPT, 'sh', '{}', ':::', 'a', 'b', 'c'];
+    const report = await print(cwd, 'run --output out --json --makes made/{}', ...words);
+    return (JSON.parse(report) as { attempts: number }).attempts;
+  };
+  assert.equal(await countAttempts(), 0);
+  assert.equal(await countAttempts('--clean', '--rerun', 'all'), 3);
+  assert.deepEqual(
+    ['a', 'c'].map((name) => readFileSync(join(cwd, `made/.${name}.yours/page`), 'utf8')),
+    ['a\ncorrected\n', 'adopted\n'],
+  );
+});
