@@ -75,6 +75,8 @@ export const joinGroup = async (membership: Membership, library: string): Promis
     send: (to, value) => world.send(to, 0, value),
     receive: async (from) => (await world.receive({ from })).data as number,
     broadcast: async (values) => (await cluster.broadcast(values)) as Float64Array,
-    close: async () => void (await cluster.leave()),
+    close: async () => {
+      await cluster.leave();
+    },
   };
 };

@@ -260,7 +260,9 @@ export class BatchWorld {
     this.starts += 1;
     job.state = 'running';
     job.process = this.newProcess();
-    const end = (): void => void (this.jobs.get(job.id) === job && this.remove(job.id));
+    const end = (): void => {
+      if (this.jobs.get(job.id) === job) this.remove(job.id);
+    };
     this.later(WORK_MS + POLL_MS + GRACE_MS, end);
     void this.spawn(job.process, (ports) => this.allocation(job, ports)).then(end);
   }

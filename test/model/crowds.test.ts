@@ -28,7 +28,9 @@ const blindTo = (ports: MasterPorts, hidden: string): MasterPorts => ({
     const corpus = ports.corpus(epoch);
     const scan = corpus.scan.bind(corpus);
     corpus.scan = async function* (share) {
-      const listed = (name: string): void => void (name === hidden || share.listed?.(name));
+      const listed = (name: string): void => {
+        if (name !== hidden) share.listed?.(name);
+      };
       for await (const entry of scan({ ...share, listed }))
         if (entry.kind !== 'input' || entry.input.name !== hidden) yield entry;
     };

@@ -36,7 +36,9 @@ const imagesIn = (world: World): string[] =>
 
 const read = async (world: World, options = {}) => {
   let replayed = 0;
-  const applied = (): void => void replayed++;
+  const applied = (): void => {
+    replayed += 1;
+  };
   const states = await readLedger({ ...JOB, ...options, applied }, world.ports());
   return { states, replayed };
 };

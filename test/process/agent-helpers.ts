@@ -24,7 +24,6 @@ export class AgentProcess {
   private readonly waiting = new Set<() => void>();
   private rest = '';
   private lastId = 0;
-  private seen = 0;
 
   constructor(context: TestContext, options: readonly string[]) {
     this.child = spawn(process.execPath, [main, 'agent', ...options], {
@@ -89,7 +88,6 @@ export class AgentProcess {
     for (const line of lines) {
       const message: unknown = JSON.parse(line);
       if (!isAgentMessage(message)) throw new Error(`${whyAgentMessage()}: ${line}`);
-      this.seen += 1;
       if (message.type !== 'progress') this.reported.push(message);
     }
     this.wake();

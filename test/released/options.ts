@@ -239,7 +239,7 @@ export const openJobOptions: OpenJobOptions = {
   dir: 'job',
   clusterKey: 'key',
   answerTimeoutMs: 10_000,
-  onMessage: (text) => void text.length,
+  onMessage: (text) => void text.trim(),
 };
 
 export const submitOptions: SubmitOptions = {

@@ -165,7 +165,9 @@ const ask = async (procedure: string, value: number): Promise<number> => {
   console.error(`${procedure}: ${JSON.stringify(said)}`);
   process.exit(1);
 };
-const durable = async (): Promise<void> => void (await ask('bench.add', 1));
+const durable = async (): Promise<void> => {
+  await ask('bench.add', 1);
+};
 const raw = async (roomBytes: number): Promise<number> => {
   await ask('raw.begin', roomBytes);
   await sleep(BLOCK_MS + SLACK_MS);

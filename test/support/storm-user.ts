@@ -116,7 +116,7 @@ export class StormUser {
     assert.ok(more <= this.storm.workers, `${member.who} began ${more} commands after ${request}`);
   }
 
-  private async pause(isKilled: boolean): Promise<void> {
+  async pause(isKilled: boolean): Promise<void> {
     const { isStored, answer } = await this.ask(['pause'], isKilled);
     if (answer !== null) {
       const before = this.storm.members.map((member) => this.startsOf(member));
@@ -129,7 +129,7 @@ export class StormUser {
     if (!isResumed) assert.ok((await this.ask(['resume'], false)).isStored);
   }
 
-  private async stop(isKilled: boolean): Promise<void> {
+  async stop(isKilled: boolean): Promise<void> {
     // A process that is still starting may count as a later run.
     const pids = membersOf(this.storm.fixture);
     const bound = this.storm.members.filter(({ pid }) => pids.has(pid));
@@ -143,7 +143,7 @@ export class StormUser {
     this.storm.afterStop();
   }
 
-  private async cancel(isKilled: boolean): Promise<void> {
+  async cancel(isKilled: boolean): Promise<void> {
     const witnessed = readFileSync(this.storm.fixture.witness, 'utf8');
     const names = [...this.expected.keys()].filter((each) => this.expected.get(each));
     const fresh = names.filter((each) => !witnessed.includes(sha256(`${each}\n`)));
@@ -153,7 +153,7 @@ export class StormUser {
     this.expected.set(name, answer === null ? null : answer.exitCode === 1);
   }
 
-  private async add(isKilled: boolean): Promise<void> {
+  async add(isKilled: boolean): Promise<void> {
     const folder = `${this.storm.fixture.input}-${this.history.length}`;
     const names = Array.from({ length: ADDED_AT_ONCE }, (_, at) => `${this.history.length}-${at}`);
     mkdirSync(folder);

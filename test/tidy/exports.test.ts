@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { API, SymbolFlags } from 'typescript/unstable/sync';
+import { API, SymbolFlags } from 'typescript/sync';
 import { temporaryDirectory } from '../support/fs.ts';
 import { projectRoot } from './files.ts';
 
@@ -43,7 +43,7 @@ const hoversOf = (context: TestContext, files: readonly string[]): Hover[] => {
   writeFileSync(configuration, JSON.stringify({ compilerOptions, files }));
   const api = new API({ cwd: projectRoot });
   context.after(() => api.close());
-  const [project] = api.updateSnapshot({ openProjects: [configuration] }).getProjects();
+  const [project] = api.createSnapshot({ openProjects: [configuration] }).getProjects();
   assert.ok(project !== undefined);
   const { checker, program } = project;
   return files.flatMap((file) => {

@@ -76,8 +76,9 @@ const running: Row = {
   },
 };
 
-const usable = async (session: Session, sequence: number): Promise<void> =>
-  void (await session.executes(0, sequence, [add(1_000 + sequence)]));
+const usable = async (session: Session, sequence: number): Promise<void> => {
+  await session.executes(0, sequence, [add(1_000 + sequence)]);
+};
 
 const expired: Row = {
   name: 'LSE-EXPIRE',

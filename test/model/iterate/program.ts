@@ -108,12 +108,9 @@ export const withTrial = async (
     join: true,
     options: { memberTtlMs: TTL_MS },
     memberOf: () => ({
-      onEvent: (event) =>
-        void (
-          event.type === 'notice' &&
-          event.kind === 'iterate' &&
-          trial.notices.push(event.text)
-        ),
+      onEvent: (event) => {
+        if (event.type === 'notice' && event.kind === 'iterate') trial.notices.push(event.text);
+      },
     }),
     ...cluster,
   });

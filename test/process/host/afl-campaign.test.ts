@@ -209,7 +209,9 @@ test('P-254: the queue has no gap after its exporter was killed, and the next on
   t.after(() => watcher.close());
   const signalAmidExport = async (root: Running, signal: NodeJS.Signals, step: number) => {
     const count = step * CHILDREN + 5;
-    onEntry = () => void (appeared.length === count && root.child.kill(signal));
+    onEntry = () => {
+      if (appeared.length === count) root.child.kill(signal);
+    };
     fs.rmSync(job.path(`hold-${step}`));
     await until(`entry ${count}`, () => appeared.length >= count);
   };

@@ -305,7 +305,8 @@ class Pipeline {
         const { stdout } = await shell.expect(0, `${line} --dry-run --json`, script, ...values);
         assert.equal((JSON.parse(stdout) as { toRun: number }).toRun, toRun, `dry run of ${step}`);
       }
-      return void (await shell.expect(status, line, script, ...values));
+      await shell.expect(status, line, script, ...values);
+      return;
     }
     const marker = `${trouble.kind === 'fail' ? 'fail' : 'hold'}-${step}-${trouble.name}`;
     shell.write(marker);

@@ -87,12 +87,18 @@ const faultsOf = (directory: string, guests: Record<'srv' | 'a' | 'b', Guest>): 
       const block = `dd if=/dev/zero of=${EXPORT}/.filler bs=1M; dd if=/dev/zero bs=4k`;
       await guests.srv.shell(`${block} >>${EXPORT}/.filler; sync; true`);
     },
-    heal: async () => void (await guests.srv.shell(`rm -f ${EXPORT}/.filler; sync`)),
+    heal: async () => {
+      await guests.srv.shell(`rm -f ${EXPORT}/.filler; sync`);
+    },
   },
   'read-only': {
     what: 'exported read-only',
-    begin: async () => void (await guests.srv.shell(EXPORTED.replace('rw,', 'ro,'))),
-    heal: async () => void (await guests.srv.shell(EXPORTED)),
+    begin: async () => {
+      await guests.srv.shell(EXPORTED.replace('rw,', 'ro,'));
+    },
+    heal: async () => {
+      await guests.srv.shell(EXPORTED);
+    },
   },
 });
 

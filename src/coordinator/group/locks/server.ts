@@ -15,7 +15,7 @@ export class LockServer {
   private readonly sequences = new Map<string, number>();
   /** Null until this member is root and has recovered the decisions of previous roots. */
   private table: NamedLockTable | null;
-  private rebuilding: Promise<void> | null = null;
+  private hasStartedRebuild = false;
 
   constructor(context: GroupContext) {
     const { isFounder, rank } = context.rosters;
@@ -66,7 +66,10 @@ export class LockServer {
   private async awaitTable(view: number, signal: AbortSignal): Promise<NamedLockTable | null> {
     await this.context.rosters.reach(view, signal);
     while (this.table === null && !signal.aborted) {
-      this.rebuilding ??= this.rebuild();
+      if (!this.hasStartedRebuild) {
+        this.hasStartedRebuild = true;
+        void this.rebuild();
+      }
       await this.changed.wait(signal);
     }
     return signal.aborted ? null : this.table;

@@ -1,14 +1,14 @@
 /** Reads the exports of a module: their signatures, and the doc comments that an editor shows. */
 import assert from 'node:assert/strict';
-import type { Node } from 'typescript/unstable/ast';
-import * as ast from 'typescript/unstable/ast/is';
+import type { Node } from 'typescript/ast';
+import * as ast from 'typescript/ast/is';
 import {
   ModifierFlags,
   SymbolFlags,
   type Checker,
   type Project,
   type Symbol,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /** An export, or a member of an exported class or object type. */
 export interface Declaration {

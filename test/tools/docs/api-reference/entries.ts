@@ -1,7 +1,7 @@
 /** Matches the exports of the library with the contents of the reference. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { Project } from 'typescript/unstable/sync';
+import type { Project } from 'typescript/sync';
 import { PAGES, WITHOUT_DEFINITION } from './contents.ts';
 import { exportsOf, type Declaration } from './declarations.ts';
 

@@ -1,7 +1,8 @@
 /** Opens the library's source with the compiler. TypeDoc would need a second, older TypeScript. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { API, type Project } from 'typescript/unstable/sync';
+import { createFileSystemLayer } from 'typescript/fs';
+import { API, type Project } from 'typescript/sync';
 
 /** Calls `use` with the library and with `extraFiles`, which exist only in memory. */
 export const withProject = <T>(
@@ -17,13 +18,12 @@ export const withProject = <T>(
     files: ['src/index.ts', ...files.keys()],
   };
   files.set(configuration, JSON.stringify(settings));
-  const api = new API({
-    cwd: root,
-    // With undefined, the compiler asks the real file system.
-    fs: { readFile: (path) => files.get(path), fileExists: (path) => files.has(path) || undefined },
-  });
+  const api = new API({ cwd: root });
+  const fileSystem = createFileSystemLayer([...files]);
   try {
-    const [project] = api.updateSnapshot({ openProjects: [configuration] }).getProjects();
+    const [project] = api
+      .createSnapshot({ openProjects: [configuration], fileSystem })
+      .getProjects();
     assert.ok(project !== undefined);
     return use(project);
   } finally {
