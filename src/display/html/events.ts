@@ -50,7 +50,7 @@ const COPIED_MS = 60_000;
 
 /**
  * Returns the events oldest first, followed by those whose time is unknown. `endedAt` is when the
- * last command ended.
+ * last command ended, or 0 if none has.
  */
 export const collectJobEvents = (records: JobRecords, endedAt: number): JobEvent[] => {
   const hosts = new Map(
@@ -68,7 +68,7 @@ export const collectJobEvents = (records: JobRecords, endedAt: number): JobEvent
       return { at, kind: 'end', text: words } as const;
     }),
   ];
-  const isCopied = events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
+  const isCopied = endedAt > 0 && events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
   const dated = isCopied ? events.map((event) => ({ ...event, at: null })) : events;
   // Outage records contain their own timestamps, so copying the directory does not affect them.
   const outages = (records.outages ?? []).map((outage): JobEvent => ({

@@ -319,6 +319,7 @@ test('a lost master is listed with the items that it held', () => {
       [5, 'loss', '1 master on b lost, 1 item leased on b ran again'],
     ],
   );
+  assert.deepEqual(collectJobEvents(records, 0), collectJobEvents(records, BEGAN + 10));
   const copied = collectJobEvents(records, BEGAN - 3_600_000).map(({ at }) => at);
   assert.deepEqual(copied, [null, null, null], 'files of a copy say nothing of the job');
 });
