@@ -14,7 +14,7 @@ import { run } from './processes.ts';
 import { waitFor, type Rig, type Running } from './rig.ts';
 
 /** No other test runs as this user, so only the members count towards its limit. */
-const USER = 61_235;
+const USER = 61_236;
 const AS_LIMITED_USER = [
   ...['bash', '-c', 'ulimit -u 4096 && exec "$@"', 'bash'],
   ...['setpriv', `--reuid=${USER}`, `--regid=${USER}`, '--clear-groups'],
