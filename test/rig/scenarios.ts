@@ -69,7 +69,6 @@ export interface Latency {
   readonly exchange: Spread;
   /** A call without effect, from one master to the other and back. */
   readonly call: Spread;
-  /** The quickest of the renewals. */
   /** Of the renewals; the first proof is not among them. */
   readonly generation: Spread;
 }

@@ -1,6 +1,6 @@
 /**
  * Capabilities are optional extensions to version 5 of the on-disk format. This release supports
- * the following (docs/reference/file-formats.md#capabilities).
+ * the following (docs/internals/storage.md#capabilities).
  */
 import type { Parameters } from './items/item.ts';
 import { inputFileOf, isLongValue } from './items/values.ts';
