@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'result-of-another-version-is-replaced',
     file: 'runner/commit/result-files.ts',
-    text: 'opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true',
+    text: 'opened === null || !isUnknownFormat(opened.reason)',
     replacement: 'true',
     tests: ['unit/host/corpus-publish'],
     pattern: /a damaged published record/,

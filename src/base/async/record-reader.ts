@@ -4,20 +4,13 @@
  * unreadable throws E_RECORD and is never skipped.
  */
 import { FlockstepError, hasCode } from '../errors/errors.ts';
-import {
-  EMPTY,
-  UNKNOWN_VERSION_PREFIX,
-  openRecord,
-  type Opened,
-  type RecordKind,
-} from '../records/envelope.ts';
+import { openRecord, type Opened, type RecordKind, ABSENT, decodeRecordFault, isUnknownFormat } from '../records/envelope.ts';
 import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { withRetry } from './retry-policy.ts';
 
 const RETRY_MS = 20;
-const ABSENT = 'it cannot be found any more';
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
@@ -32,11 +25,11 @@ export const anotherReleaseText = (reason: string): string =>
  * different advice.
  */
 export const withRemedy = (reason: string, remedy: string): string =>
-  reason.startsWith(UNKNOWN_VERSION_PREFIX) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
+  isUnknownFormat(reason) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
 
 const remedyFor = (path: string, reason: string): string => {
   const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
-  if (reason === ABSENT) return `after a purge, ${restore}`;
+  if (decodeRecordFault(reason) === 'absent') return `after a purge, ${restore}`;
   // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
   // be read without it.
   return path.endsWith('/job.json') ? restore : 'move the file away to continue';
@@ -130,7 +123,8 @@ const pollRecord = async <T extends { digest: string }>(
       readRecordOnce(directory, path, kind, about.maxBytes),
     );
     if (opened.ok) return opened.value;
-    const isLate = opened.reason === ABSENT || opened.reason === EMPTY;
+    const fault = decodeRecordFault(opened.reason);
+    const isLate = fault === 'absent' || fault === 'empty';
     const timeoutMs = isLate ? absentMs : DAMAGE_TIMEOUT_MS;
     if (clock.now() - sinceMs >= timeoutMs) throw damagedRecord(directory, path, opened.reason);
     meanwhile?.();
@@ -138,7 +132,7 @@ const pollRecord = async <T extends { digest: string }>(
     // A fresh listing makes a client that has cached the name as absent ask the server again.
     const names = await listWithRetry(directory, path.slice(0, slash));
     const isListed = names.includes(path.slice(slash + 1));
-    if (isRemovable && opened.reason === ABSENT && !isListed) return null;
+    if (isRemovable && fault === 'absent' && !isListed) return null;
   }
 };
 

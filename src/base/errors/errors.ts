@@ -442,7 +442,8 @@ const systemText = (errno: string, error: unknown): string => {
 /**
  * Wraps a failed file operation in an error that names the operation, the path and the errno. A
  * programming error becomes E_INVARIANT, so that it is neither retried nor blamed on the file
- * system.
+ * system. Peers receive only the message, from which file-failure.ts decodes the errno, so the
+ * punctuation around the errno must not change.
  */
 export const storeError = (operation: string, path: string, error: unknown): FlockstepError => {
   if (isFlockstepError(error)) return error;

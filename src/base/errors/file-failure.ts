@@ -2,14 +2,14 @@
  * Decides what a master does after a failed file operation:
  *
  *   again     the error may be transient: the whole step is retried, with a new file
- *   give up   the error is permanent or has lasted too long: this master exits, and the others continue
+ *   give-up   the error is permanent or has lasted too long: this master exits, and the others continue
  *
  * A master gives up before the others can take over its leases, and reports the failure as the
  * cause. It gives up at once on a full disk, so that the user can free space and resume the job.
  */
 import { NO_SPACE_ERRNOS } from './errors.ts';
 
-export type RetryDecision = 'again' | 'give up';
+export type RetryDecision = 'again' | 'give-up';
 
 /**
  * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
@@ -95,4 +95,4 @@ export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: Failing): bool
   failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
 
 export const decideRetry = (failing: Failing & { readonly errno: string }): RetryDecision =>
-  mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give up';
+  mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give-up';

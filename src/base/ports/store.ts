@@ -42,17 +42,3 @@ export interface StorePort {
   beginView(removal: string | undefined): Promise<void>;
 }
 
-/**
- * The prefix of the failure reason when a file from an upstream step was unavailable. The ledger
- * stores only the reason text, so this prefix and the next two are part of the stored format.
- */
-export const NOT_RUN = 'not run: ';
-/** The prefix of the failure reason when the program could not be executed. */
-export const NOT_STARTED = 'could not be started: ';
-/**
- * The prefix of the failure reason when the command read a file that was truncated or changed while
- * it ran.
- */
-export const NOT_COUNTED = 'not counted: ';
-/** Introduces the advice within a failure reason. Reports must not truncate the text after it. */
-export const TO_REMAKE = '; to remake it, ';

@@ -56,7 +56,10 @@ export const hasValidDigest = (record: Uint8Array): boolean => {
  * The rejection reason for an empty file. It is a separate case because on some clients a new
  * file's name becomes visible before its size does.
  */
-export const EMPTY = 'empty';
+const EMPTY = 'empty';
+
+/** The rejection reason for a file that does not exist. */
+export const ABSENT = 'it cannot be found any more';
 
 export type Opened<T> =
   | { readonly ok: true; readonly value: T; readonly digest: string }
@@ -81,7 +84,7 @@ export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts re
 }
 
 /** The prefix of the rejection reason for a record with an unknown version. */
-export const UNKNOWN_VERSION_PREFIX = 'unknown version';
+const UNKNOWN_VERSION_PREFIX = 'unknown version';
 
 const unknownVersion = (schema: unknown, kind: { readonly schema: string }): string => {
   const found =
@@ -102,8 +105,25 @@ const MISSING_CAPABILITY_PREFIX = `${UNKNOWN_VERSION_PREFIX}: it requires `;
 export const missingCapabilityReason = (capabilities: readonly string[]): string =>
   `${MISSING_CAPABILITY_PREFIX}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
 
-export const isMissingCapabilityReason = (reason: string): boolean =>
-  reason.startsWith(MISSING_CAPABILITY_PREFIX);
+
+type RecordFault = 'absent' | 'empty' | 'missing-capability' | 'unknown-version' | 'damaged';
+
+/**
+ * Classifies a rejection reason, which also travels as text in the `details` of an E_RECORD error.
+ * Build reasons from the constants above, because any other wording counts as damage.
+ */
+export const decodeRecordFault = (reason: string): RecordFault => {
+  if (reason === ABSENT) return 'absent';
+  if (reason === EMPTY) return 'empty';
+  if (reason.startsWith(MISSING_CAPABILITY_PREFIX)) return 'missing-capability';
+  return reason.startsWith(UNKNOWN_VERSION_PREFIX) ? 'unknown-version' : 'damaged';
+};
+
+/** Whether a rejected record may be intact, but in a format that this release cannot read. */
+export const isUnknownFormat = (reason: string): boolean => {
+  const fault = decodeRecordFault(reason);
+  return fault === 'unknown-version' || fault === 'missing-capability';
+};
 
 /** The capabilities that an undamaged record requires. */
 const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: string): string[] => {

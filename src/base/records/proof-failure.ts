@@ -106,6 +106,14 @@ export const decodeProofFailure = (text: string): ProofFailure => {
   };
 };
 
+/** A master stores this as its final message, and `causeOfRenewalFailure` depends on the wording. */
+export const renewalFailureText = (generation: bigint, cause: string): string =>
+  `proving the lock again failed (renewal ${generation}): ${cause}`;
+
+/** Extracts the cause from a `renewalFailureText`. Any other message is returned unchanged. */
+export const causeOfRenewalFailure = (message: string): string =>
+  message.replace(/^.*?proving the lock again failed[^:]*: /, '');
+
 /** Whether a longer deadline could help. A lock call is excluded, because it may hang forever. */
 export const isSlow = ({ kind }: ProofFailure): boolean =>
   kind === 'timeout' || kind === 'file-call-hung';

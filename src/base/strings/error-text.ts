@@ -84,3 +84,11 @@ export const formatCompactDuration = (ms: number): string => {
 export const MEMORY_REMEDY =
   'submit again with a --memory-per-item large enough for an item, or ' +
   'raise your own memory option if you passed one';
+
+/** The status JSON has only this text, so `isOutOfMemoryEnd` depends on how it ends. */
+export const outOfMemoryEnd = (id: string, system: string): string =>
+  `batch job ${id} exceeded its memory limit in ${system}; ${MEMORY_REMEDY}`;
+
+export const isOutOfMemoryEnd = (lastEnd: string): boolean => lastEnd.endsWith(MEMORY_REMEDY);
+
+export const withoutMemoryRemedy = (text: string): string => text.replace(`; ${MEMORY_REMEDY}`, '');

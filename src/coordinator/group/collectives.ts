@@ -74,7 +74,11 @@ interface Expectation {
  * member has left, so they can recover and repeat their collective.
  */
 const LINGER_MS = 2_000;
-export const RECOVER_ADVICE = 'all members must call recover() before the next collective';
+const RECOVER_ADVICE = 'all members must call recover() before the next collective';
+
+/** Removes the advice from the message of a failed collective, which must append it after "; ". */
+export const withoutRecoverAdvice = (message: string): string =>
+  message.replace(`; ${RECOVER_ADVICE}`, '');
 
 const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
   (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({

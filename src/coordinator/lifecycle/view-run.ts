@@ -38,7 +38,7 @@ import { shutdownStep } from '../members/membership.ts';
 import { memberIntervalsOf } from '../members/intervals.ts';
 import type { PeerRegister } from '../members/peers.ts';
 import { Prover } from '../proof/prover.ts';
-import { isObservedChange, detectRootChange } from '../proof/root-change.ts';
+import { detectRootChange } from '../proof/root-change.ts';
 import { isConfirmedEviction } from './outcome.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import { ViewChange } from '../members/view-change.ts';
@@ -144,9 +144,9 @@ export class ViewRun {
    */
   private async checkRoots(): Promise<void> {
     const change = await detectRootChange(this.membership, this.lifecycle.proved);
-    if (!isObservedChange(change)) return;
+    if (change?.kind !== 'changed') return;
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
-    throw new FlockstepError('E_CONTROL', boundedText(`${change} (another master is silent)`), {
+    throw new FlockstepError('E_CONTROL', boundedText(`${change.text} (another master is silent)`), {
       details: { failedGeneration },
     });
   }

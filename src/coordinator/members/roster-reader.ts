@@ -8,7 +8,7 @@
  * another by listing it as seen in its own register.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { UNKNOWN_VERSION_PREFIX } from '../../base/records/envelope.ts';
+import { isUnknownFormat } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
@@ -491,7 +491,7 @@ export class RosterReader {
       const opened = readRecordOnce(directory, path, ROSTER);
       const isOther = opened.ok
         ? opened.value.schema !== ROSTER.schema
-        : opened.reason.startsWith(UNKNOWN_VERSION_PREFIX);
+        : isUnknownFormat(opened.reason);
       if (isOther) return describeMember(member);
     }
     const { candidates } = this.snapshot();

@@ -38,13 +38,8 @@ import { observeHost } from './observation.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
-import {
-  isObservedChange,
-  ROOT_CHANGE_CODES,
-  detectRootChange,
-  UNOBSERVED,
-} from './root-change.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
+import { ROOT_CHANGE_CODES, detectRootChange } from './root-change.ts';
+import { decodeProofFailure, renewalFailureText } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -224,7 +219,7 @@ export class Renewal {
     }
     this.state = failed(this.state, result.elapsedMs);
     this.failure = refusal;
-    const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
+    const text = renewalFailureText(generation, refusal);
     const failure = decodeProofFailure(refusal);
     const error =
       failure.kind === 'full-disk'
@@ -270,8 +265,8 @@ export class Renewal {
     const { onTimeout, membership, proved } = this.context;
     if (onTimeout === null) return failure;
     const change = await detectRootChange(membership, proved);
-    if (!isObservedChange(change)) return null;
-    return controlError(boundedText(`${change} (${failure.message})`));
+    if (change?.kind !== 'changed') return null;
+    return controlError(boundedText(`${change.text} (${failure.message})`));
   }
 
   private end(failure: FlockstepError, fault: FlockstepError | null): void {
@@ -290,10 +285,10 @@ export class Renewal {
     const change = await detectRootChange(this.context.membership, this.context.proved);
     // For a master that was stalled, the check may simply time out. Only an observed change
     // explains its eviction.
-    const isLate = error.code === 'E_EVICTED' && change.startsWith(UNOBSERVED);
-    if (change === '' || isLate) return error;
-    this.countAsFailed(this.state.generation + 1n, change);
-    return new FlockstepError('E_CONTROL', boundedText(`${change} (${error.message})`), {
+    const isLate = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
+    if (change === null || isLate) return error;
+    this.countAsFailed(this.state.generation + 1n, change.text);
+    return new FlockstepError('E_CONTROL', boundedText(`${change.text} (${error.message})`), {
       cause: error,
     });
   }

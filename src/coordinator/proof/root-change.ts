@@ -23,44 +23,46 @@ export const ROOT_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set([
   'E_MEMBER_LOST',
   'E_EVICTED',
 ]);
-/** Prefix of the text returned when the roots could not be observed. */
-export const UNOBSERVED = 'the directories of the job cannot be read';
 const ROOTS_MS_MAX = 800;
 
-/**
- * True if `detectRootChange` found a change, as opposed to being unable to read the directories.
- */
-export const isObservedChange = (change: string): boolean =>
-  change !== '' && !change.startsWith(UNOBSERVED);
+
+interface RootChange {
+  /** `unreadable` means that the directories could not be checked, so they may be unchanged. */
+  readonly kind: 'changed' | 'unreadable';
+  readonly text: string;
+}
+
+const changed = (text: string): RootChange => ({ kind: 'changed', text });
 
 /**
- * Describes what changed since the proof, or returns ''. A failing or hanging lock service is not a
+ * Describes what changed since the proof, or returns null. A failing or hanging lock service is not a
  * change, nor is a failing server or connection.
  */
 export const detectRootChange = async (
   { ports, observation, view }: ViewMembership,
   proved: ProvedFiles,
-): Promise<string> => {
+): Promise<RootChange | null> => {
   const { clock, roots, locks } = ports;
   const bounded = boundedBy(clock, clock.now() + ROOTS_MS_MAX);
   try {
     const observed = await bounded('observing the roots', () => observeRoots(roots));
     const change = describeRootMismatch(observation.capability?.roots ?? observed, observed);
-    if (change !== '' || proved.root === null) return change;
+    if (change !== '') return changed(change);
+    if (proved.root === null) return null;
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    if (isMomentary(storeErrnoOf(error))) return '';
-    return `${UNOBSERVED}: ${describe(error)}`;
+    if (isMomentary(storeErrnoOf(error))) return null;
+    return { kind: 'unreadable', text: `the directories of the job cannot be read: ${describe(error)}` };
   }
   try {
     const opening = () => locks.anchor(layout.state(view.epoch));
     const anchor = await bounded('opening the state root', opening, (late) => late.close());
     await bounded('closing the state root', () => anchor.close());
-    return sameFile(anchor.identity, proved.root) ? '' : 'cluster lock root identity changed';
+    return sameFile(anchor.identity, proved.root) ? null : changed('cluster lock root identity changed');
   } catch (error) {
     if (mustPropagate(error)) throw error;
     const isStore = error instanceof FlockstepError && error.code === 'E_STORE';
     const isGone = isStore && !isMomentary(storeErrnoOf(error));
-    return isGone ? `cluster lock root cannot be opened: ${describe(error)}` : '';
+    return isGone ? changed(`cluster lock root cannot be opened: ${describe(error)}`) : null;
   }
 };

@@ -4,7 +4,7 @@
  */
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
-import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
+import { MEMORY_REMEDY, isOutOfMemoryEnd, withoutMemoryRemedy } from '../../base/strings/error-text.ts';
 import { plural } from '../../base/strings/words.ts';
 
 export type Allocations = NonNullable<Status['allocations']>;
@@ -38,7 +38,7 @@ export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean
  * same limit would fail again.
  */
 const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
-  lastEnd?.endsWith(MEMORY_REMEDY) === true;
+  lastEnd !== undefined && isOutOfMemoryEnd(lastEnd);
 
 const GENERAL_REMEDY = 'Submit again with different limits.';
 
@@ -148,7 +148,7 @@ const causeOf = (allocations: Allocations): WhyCause => {
   if (hasExceededMemory(allocations))
     return jobCause(
       'allocations-ended',
-      text.replace(`; ${MEMORY_REMEDY}`, ''),
+      withoutMemoryRemedy(text),
       `${MEMORY_REMEDY.replace(/^s/, 'S')}.`,
     );
   if (running + waiting === 0)

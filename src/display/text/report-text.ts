@@ -19,8 +19,8 @@ import {
 import { paint, wrap, alignColumns } from './format.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
-import { TO_REMAKE } from '../../base/ports/store.ts';
 import { total } from '../../base/records/collections.ts';
+import { splitRemakeAdvice } from '../../base/records/items/failure-reasons.ts';
 
 export interface TextContext {
   readonly colour: boolean;
@@ -60,9 +60,15 @@ const keepStart = (text: string, columns: number): string =>
   text.length <= columns ? text : `${text.slice(0, columns - 1)}…`;
 
 /** The progress of a job that has not finished. */
-const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
-  `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
-  formatRemainingCount(remaining, incomplete);
+const finishedCounts = ({ published, failed }: Report): string =>
+  `${published} done${failed === 0 ? '' : `, ${failed} failed`}`;
+
+const stateOf = (report: Report): string =>
+  `${finishedCounts(report)}, ${formatRemainingCount(report.remaining, report.incomplete)}`;
+
+/** Like `stateOf`, but omits "0 left". */
+const briefStateOf = (report: Report): string =>
+  report.remaining === 0 && report.incomplete !== true ? finishedCounts(report) : stateOf(report);
 
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
@@ -78,9 +84,10 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
     // A master that exited before reading the ledger has no item counts.
-    const state = report.view === null || whole.items === 0 ? '' : `: ${stateOf(report)}`;
+    const hasCounts = report.view !== null && whole.items > 0;
     if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
-      return ['yellow', 'incomplete', state.replace(/, 0 left$/, '')];
+      return ['yellow', 'incomplete', hasCounts ? `: ${briefStateOf(report)}` : ''];
+    const state = hasCounts ? `: ${stateOf(report)}` : '';
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
@@ -88,7 +95,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
     return [
       'green',
       'the named items are done',
-      `; the job has ${stateOf(report).replace(/, 0 left$/, '')}`,
+      `; the job has ${briefStateOf(report)}`,
     ];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
@@ -143,7 +150,7 @@ const failureGroups = ({ failedItems }: Report, { messages }: TextContext): Fail
   const groups: FailureGroup[] = [];
   for (const failed of failedItems) {
     const name = failed.name ?? failed.item.slice(0, 12);
-    const [reason = ''] = failed.reason.split(TO_REMAKE);
+    const reason = splitRemakeAdvice(failed.reason).cause;
     const { message = '', values = [] } = messages?.get(failed.item) ?? {};
     const words = message === '' ? reason : `${reason}: ${message}`;
     const { number } = causes.add({ name, values, reason, finding: null, message });
@@ -174,7 +181,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
   const reasons = report.failedItems.map(({ reason }) => reason);
   const hasLogs = reasons.length < report.failed || report.failedItems.some(isFailureOfCommand);
   const logs = shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions]);
-  const remedies = new Set(reasons.flatMap((reason) => reason.split(TO_REMAKE).slice(1)));
+  const remedies = new Set(reasons.flatMap((reason) => splitRemakeAdvice(reason).advice));
   return [
     ...shown.map((group) => failureRow(group, context)),
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),

@@ -48,7 +48,7 @@ export interface BuiltInColumn {
    */
   readonly follows?: string;
   /** Extra data that must be read to fill this column, and is otherwise skipped. */
-  readonly reads?: 'last line' | 'record';
+  readonly reads?: 'last-line' | 'record';
 }
 
 export const parameterOf = ({ parameters }: ItemResult, name: string): string | null =>
@@ -167,7 +167,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
     keepsName: true,
     inTable: 'always',
     inData: 'always',
-    reads: 'last line',
+    reads: 'last-line',
   },
   {
     name: 'reason',

@@ -2,7 +2,7 @@
  * Provides the text of `why`. For each cause that jobs/reader/rules/why.ts can diagnose, it
  * describes what was observed and what to do.
  */
-import { restrictionIn } from '../../base/records/items/item.ts';
+import { decodeFinalMessage } from '../../base/records/items/item.ts';
 import {
   isFatal,
   type AbsentHost,
@@ -17,7 +17,7 @@ import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
-import { decodeProofFailure, isLocalOrMissing } from '../../base/records/proof-failure.ts';
+import { decodeProofFailure, isLocalOrMissing, causeOfRenewalFailure } from '../../base/records/proof-failure.ts';
 import { describeOutage } from './outages.ts';
 
 interface CauseText {
@@ -75,11 +75,6 @@ const someOf = (names: readonly string[]): string => abridgeList(names, HOSTS_NA
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
 
-/**
- * The last message that a master records when its run finishes. It may no longer be true, because
- * items can be added later.
- */
-export const NOTHING_LEFT = 'nothing is left';
 
 /** How to run the items that a run with this option left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
@@ -156,7 +151,7 @@ const failureOf = (
     return { text: `A master exited with status ${exitCode}: ${said} [${code}].`, remedy };
   const { generation } = failedProof;
   const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
-  const cause = said.replace(/^.*?proving the lock again failed[^:]*: /, '');
+  const cause = causeOfRenewalFailure(said);
   return {
     text:
       `The run ended with exit status ${exitCode}, because the proof of the lock failed ${when}: ` +
@@ -255,13 +250,13 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
-    const restriction = restrictionIn(said);
+    const { restriction, wasNothingLeft } = decodeFinalMessage(said);
     const resume =
       restriction !== null
         ? resumeText(restriction)
         : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
     const isMessageIrrelevant =
-      (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
+      (said === '' && gone.length > 0) || (wasNothingLeft && left > 0);
     return {
       text: compact([
         failure !== null && failure.text,

@@ -23,8 +23,8 @@ import {
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { actionLines, outputWarnings, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
-import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { NOT_RUN } from '../../base/records/items/failure-reasons.ts';
 
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;

@@ -6,10 +6,9 @@
  * the exit is recorded.
  */
 import { join } from 'node:path';
-import { AFTER_ONLY } from '../../base/records/items/item.ts';
+import { AFTER_ONLY, NOTHING_LEFT } from '../../base/records/items/item.ts';
 import { formatEventLine } from '../../display/text/progress.ts';
 import { printable } from '../../base/strings/words.ts';
-import { NOTHING_LEFT } from '../../display/text/why.ts';
 import type { Log, LogSwitches } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { Note } from '../../base/records/generated/note.ts';

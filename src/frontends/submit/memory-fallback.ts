@@ -35,6 +35,9 @@ const warnOfLess = ({ jobs, warn }: SubmitOrder, options: Options, cause: string
   );
 };
 
+/** Batch systems give the reason for a rejection only as text. */
+const mentionsMemory = (rejection: string): boolean => /mem/i.test(rejection);
+
 /**
  * Resolves to the first set of options that the site accepts. If all are rejected, throws the last
  * error.
@@ -60,7 +63,7 @@ export const withAcceptedMemory = async (
       cause ??= error.message;
       // A rejection that does not mention memory probably has another cause, so skip to the last
       // fallback to confirm that.
-      choices = /mem/i.test(error.message) ? others : others.slice(-1);
+      choices = mentionsMemory(error.message) ? others : others.slice(-1);
     }
   }
 };

@@ -8,19 +8,22 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 /** The first bytes of every binary program and library. */
 export const ELF_MAGIC = '\x7fELF';
 
-const ABSENT = 'does not exist';
+interface NotExecutable {
+  readonly text: string;
+  readonly isAbsent?: true;
+}
 
 /** Returns null if `path` is an executable regular file, otherwise the reason. */
-const whyNotExecutable = (path: string): string | null => {
+const whyNotExecutable = (path: string): NotExecutable | null => {
   try {
-    if (!statSync(bytesOfText(path)).isFile()) return 'is not a regular file';
+    if (!statSync(bytesOfText(path)).isFile()) return { text: 'is not a regular file' };
     accessSync(bytesOfText(path), constants.X_OK);
     return null;
   } catch (error) {
     ignoreFailure(error);
     const errno = errnoOf(error);
-    if (errno === 'ENOENT' || errno === 'ENOTDIR') return ABSENT;
-    return errno === 'EACCES' ? 'is not executable' : `cannot be accessed (${errno})`;
+    if (errno === 'ENOENT' || errno === 'ENOTDIR') return { text: 'does not exist', isAbsent: true };
+    return { text: errno === 'EACCES' ? 'is not executable' : `cannot be accessed (${errno})` };
   }
 };
 
@@ -37,14 +40,14 @@ export const locateProgram = (program: string, path = PATH_DEFAULT): Located => 
     const why = whyNotExecutable(program);
     return why === null
       ? { file: program, refusal: null }
-      : { file: null, refusal: `${program} ${why}` };
+      : { file: null, refusal: `${program} ${why.text}` };
   }
   let refusal = `${program} is not found in PATH`;
   for (const directory of path.split(delimiter)) {
     const file = directory === '' ? program : `${directory}/${program}`;
     const why = whyNotExecutable(file);
     if (why === null) return { file, refusal: null };
-    if (why !== ABSENT) refusal = `${program} in ${directory} ${why}`;
+    if (why.isAbsent !== true) refusal = `${program} in ${directory} ${why.text}`;
   }
   return { file: null, refusal };
 };

@@ -53,6 +53,7 @@ export const tightestTaskLimit = (): TaskLimit | null =>
     .flat()
     .sort((left, right) => left.free - right.free)[0] ?? null;
 
+/** base/records/proof-failure.ts decodes this text, so it must not change. */
 export const taskLimitText = ({ name, max, free }: TaskLimit): string =>
   `only ${free} of ${max} processes and threads are left here (${name})`;
 

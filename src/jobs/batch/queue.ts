@@ -12,7 +12,7 @@ import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { QUEUE } from '../../base/records/record-kinds.ts';
-import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
+import { outOfMemoryEnd } from '../../base/strings/error-text.ts';
 import { printable } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob } from './batch-system.ts';
@@ -100,7 +100,7 @@ const outOfMemoryText = async (submission: StoredSubmission): Promise<string | n
   const { system, record, tickets } = submission;
   for (const { id } of (await tickets.read()).open.slice(-LOGS_READ_MAX))
     if (id !== null && (await system.ranOutOfMemory?.(record, id)) === true)
-      return `batch job ${printable(id)} exceeded its memory limit in ${system.name}; ${MEMORY_REMEDY}`;
+      return outOfMemoryEnd(printable(id), system.name);
   return null;
 };
 

@@ -17,12 +17,12 @@ import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 import { readAddition } from '../../runner/steering/additions.ts';
-import { CANCELLED } from '../../runner/steering/cancel.ts';
 import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { readItemRequests, readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { readCheckedItems } from './checked-items.ts';
 import { StoredSubmission } from './submission.ts';
 import { AWAITS_RERUN } from '../reader/results/retained.ts';
+import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
 const UNCHECKED = {
   counts: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },

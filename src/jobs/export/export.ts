@@ -44,8 +44,11 @@ const HAS_FAILED =
   'it failed, so the files of its earlier success stay; move them away to export the failure';
 const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter directory';
 
+/** The manifest stores this text, so its form must not change. */
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
   `${status} ${startedAt} ${attempts}`;
+
+const isDoneAttempt = (attempt: string): boolean => attempt.startsWith('done ');
 
 /** Returns an entry's paths in removal order: each directory comes after its contents. */
 const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
@@ -253,7 +256,7 @@ export class Export {
     const isComplete = before?.withPickles === true || pythonCallOf(result) === null;
     if (isCurrent && isComplete && this.isIntact(before) && !this.mayBeEdited(before, result))
       return this.noteChanged(before);
-    const hadSucceeded = before?.of.startsWith('done ') === true;
+    const hadSucceeded = before !== undefined && isDoneAttempt(before.of);
     if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(before))
       return this.refuse(result, HAS_FAILED);
     const record = await this.readIntactRecord(result);

@@ -9,7 +9,7 @@ import type { ExportTree } from './tree.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import { ContentIndex } from '../store/content-index.ts';
 import { storedContentsOf, type StoredContent } from '../store/contents.ts';
-import { verifyStoredFile, matchesRecordedStatus } from '../store/damage.ts';
+import { verifyStoredFile, matchesRecordedStatus, type ContentFault } from '../store/damage.ts';
 import { Losses, LOST_RECORD } from '../store/lost-results.ts';
 import { remakeAdvice } from '../reader/states/suggested-commands.ts';
 import type { Loss } from '../../base/ports/store.ts';
@@ -128,14 +128,14 @@ export class ExportLosses {
       lanesFor(callsFor(output)),
       async (content) => {
         const problem = await this.faultOf(content);
-        return problem === null ? null : `${content.label} ${problem}`;
+        return problem === null ? null : `${content.label} ${problem.text}`;
       },
     );
     const reason = reasons.find((each) => each !== null);
     return reason === undefined ? null : this.losses.explain(record, reason);
   }
 
-  private async faultOf(content: StoredContent): Promise<string | null> {
+  private async faultOf(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
     // A small file is never linked, so its status is needed only to get past a cached absence.
     const isSmall = (content.bytes ?? Infinity) <= SMALL_CONTENT_BYTES_MAX;

@@ -51,6 +51,7 @@ import { isLocalFileSystem } from '../../host/fs/mount/mount.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import type { SharedLanes } from '../../base/ports/concurrency.ts';
 import { setAttributes, setDirectoryAttributes } from './attributes.ts';
+import type { ContentFault } from '../store/damage.ts';
 
 export type Content =
   | { readonly bytes: Uint8Array }
@@ -108,7 +109,7 @@ export const fitsBelow = (root: string, path: string): boolean => {
 /**
  * Verifies a stored file. Resolves to null if it is intact, or to a problem such as "is damaged".
  */
-type FileVerifier = (path: string) => Promise<string | null>;
+type FileVerifier = (path: string) => Promise<ContentFault | null>;
 
 export class ExportTree {
   readonly root: string;
@@ -246,7 +247,7 @@ export class ExportTree {
         ignoreFailure(error);
         if (errnoOf(error) === 'ENOENT') throw error;
         const problem = (await this.verifyFile?.(source)) ?? null;
-        if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem}`);
+        if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem.text}`);
       }
     // From Node 22 on, `copyFile` gives the copy the group of its source.
     if (this.needsOtherGroup(status))

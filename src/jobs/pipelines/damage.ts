@@ -10,12 +10,7 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';
-import {
-  verifyStoredFile,
-  matchesRecordedStatus,
-  IS_DAMAGED,
-  IS_MISSING,
-} from '../store/damage.ts';
+import { verifyStoredFile, matchesRecordedStatus, type ContentFault } from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
@@ -34,7 +29,7 @@ class FileHistory {
   /** Counts the links that these attempts have made. */
   links = 0;
   private readonly path: string;
-  private read: { readonly status: BigIntStats; readonly fault: Promise<string | null> } | null =
+  private read: { readonly status: BigIntStats; readonly fault: Promise<ContentFault | null> } | null =
     null;
 
   constructor(path: string) {
@@ -45,13 +40,13 @@ class FileHistory {
    * Verifies the file's content. A successful check is cached until the size or modification time
    * changes.
    */
-  faultOf(status: BigIntStats | null): Promise<string | null> {
+  faultOf(status: BigIntStats | null): Promise<ContentFault | null> {
     if (status === null) return verifyStoredFile(this.path);
     if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
       return this.read.fault;
     const fault = verifyStoredFile(this.path);
     const forget = (): void => void (this.read = null);
-    fault.then((text) => (text === null ? undefined : forget()), forget);
+    fault.then((found) => (found === null ? undefined : forget()), forget);
     this.read = { status, fault };
     return fault;
   }
@@ -76,7 +71,7 @@ interface Linked {
 const checkSinceLink = async (
   path: string,
   { before, history, links }: Linked,
-): Promise<string | null> => {
+): Promise<ContentFault | null> => {
   const now = await freshStatusAsync(path);
   if (before === null || now === null || before.mode !== now.mode) return verifyStoredFile(path);
   const change = changeBetween(before, now);
@@ -95,14 +90,14 @@ export class DamageCheck {
   }
 
   /** Resolves to null if the file is intact, otherwise to a description of the problem. */
-  async beforeLink({ path, size, attributes }: StoredFile): Promise<string | null> {
+  async beforeLink({ path, size, attributes }: StoredFile): Promise<ContentFault | null> {
     const status = await freshStatusAsync(path);
     const isAsStored =
       status !== null && matchesRecordedStatus(status, { bytes: size, ...attributes });
     return isAsStored ? null : this.histories.of(path).faultOf(status);
   }
 
-  async beforeCopy(path: string): Promise<string | null> {
+  async beforeCopy(path: string): Promise<ContentFault | null> {
     const fault = this.whole.has(path) ? null : await verifyStoredFile(path);
     if (fault === null) this.whole.add(path);
     return fault;
@@ -112,7 +107,7 @@ export class DamageCheck {
    * Many attempts may copy the same large file, so it is verified only once per size and
    * modification time.
    */
-  async beforeLargeCopy(path: string): Promise<string | null> {
+  async beforeLargeCopy(path: string): Promise<ContentFault | null> {
     return this.histories.of(path).faultOf(await freshStatusAsync(path));
   }
 
@@ -127,9 +122,9 @@ export class DamageCheck {
   async afterCommand(): Promise<string | null> {
     const causes = await mapConcurrently(this.linked, fileLanes, async ([path, linked]) => {
       const fault = await checkSinceLink(path, linked);
-      if (fault === IS_DAMAGED)
+      if (fault?.kind === 'damaged')
         return `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
-      return fault === null || fault === IS_MISSING ? null : `${path} ${fault}`;
+      return fault === null || fault.kind === 'missing' ? null : `${path} ${fault.text}`;
     });
     // The files were linked in no fixed order.
     return causes.filter((cause) => cause !== null).toSorted()[0] ?? null;

@@ -14,7 +14,7 @@ import { Losses } from '../store/lost-results.ts';
 import { recordNeeded } from '../store/needed.ts';
 import { remakeAdvice } from '../reader/states/suggested-commands.ts';
 import { attemptKey, type AttemptIdentity } from '../store/short-keys.ts';
-import { TO_REMAKE, type Loss } from '../../base/ports/store.ts';
+import type { Loss } from '../../base/ports/store.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -24,6 +24,7 @@ import type { EarlierJob } from './step.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { fileLanes } from '../../host/fs/lanes.ts';
+import { TO_REMAKE } from '../../base/records/items/failure-reasons.ts';
 
 /**
  * After this long, a result's files are assumed to be visible on every host, so a missing file is

@@ -24,7 +24,7 @@ import { readStepList, type StepStorage } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type ResolvedStep } from './step.ts';
 import { NEEDED } from '../store/lost-results.ts';
-import { NOT_RUN, type Loss } from '../../base/ports/store.ts';
+import type { Loss } from '../../base/ports/store.ts';
 import {
   requestFreedResults,
   hasStoredFiles,
@@ -42,6 +42,7 @@ import {
   type Part,
   type ResolvedPart,
 } from './input-files.ts';
+import { NOT_RUN } from '../../base/records/items/failure-reasons.ts';
 
 const POLL_INTERVAL_MS = 200;
 

@@ -20,6 +20,7 @@ import { groupBy } from '../../base/records/collections.ts';
 import { setAttributes } from '../export/attributes.ts';
 import type { SerialQueue } from '../../base/async/queues.ts';
 import type { ItemLayout } from '../export/item-layout.ts';
+import type { ContentFault } from '../store/damage.ts';
 
 /** The item cannot run, and the others can. */
 export class Refusal extends Error {}
@@ -68,8 +69,8 @@ const putFile = async (
   if ('bytes' in file) return tree.write(target, file.bytes);
   if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
   const { path, attributes } = file;
-  const refuseIf = (fault: string | null): void => {
-    if (fault !== null) throw new BadFile(`${label} ${fault}`);
+  const refuseIf = (fault: ContentFault | null): void => {
+    if (fault !== null) throw new BadFile(`${label} ${fault.text}`);
   };
   if (file.size <= SMALL_CONTENT_BYTES_MAX) {
     const bytes = await readStored(path, file.size);

@@ -22,7 +22,6 @@ import type {
   StepSource,
 } from '../../base/ports/inputs.ts';
 import { type Log, DESPITE_QUIET } from '../../base/ports/log.ts';
-import { NOT_COUNTED } from '../../base/ports/store.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import type { ScanContext } from './following.ts';
 import { awaitVisible, InputDirectories } from './input-directory.ts';
@@ -44,6 +43,7 @@ import { valuesOf } from '../../base/records/items/values.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { resolveFinalLink, isCoordination } from '../reader/locate.ts';
 import { readStep, type Problem } from '../reader/step-record.ts';
+import { NOT_COUNTED } from '../../base/records/items/failure-reasons.ts';
 
 const valuesChecker = (
   source: CommandSource,

@@ -68,7 +68,6 @@ export interface AuditSources {
   readonly output: Output | null;
 }
 
-export const RECORD_IS_MISSING = 'is missing, the ledger says done';
 
 export interface ResultFinding extends InspectionFinding {
   /** The items whose results are affected. */
@@ -78,6 +77,8 @@ export interface ResultFinding extends InspectionFinding {
    * item.
    */
   readonly isUnfinished?: true;
+  /** Set if the item is done but has no result record. */
+  readonly isRecordMissing?: true;
 }
 
 export interface Audit {
@@ -455,7 +456,7 @@ function* resultsOf(
       if (decided.phase !== 'done' || visible.has(item)) continue;
       if (decided.record === '') inLedger += 1;
       else if (!isReplaced({ epoch, item, token: decided.grants }))
-        findings.push({ path: outputLayout.result(item), text: RECORD_IS_MISSING, items: [item] });
+        findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done', items: [item], isRecordMissing: true });
     }
   for (const sha256 of kept)
     if (!exists(sha256))

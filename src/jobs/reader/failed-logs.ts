@@ -1,18 +1,14 @@
 /** Decides whether `logs --failed` is worth suggesting. */
-import { NOT_RUN, NOT_STARTED } from '../../base/ports/store.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
-import { CANCELLED } from '../../runner/steering/cancel.ts';
+import { decodeAttemptFailure, type StoredFailure } from '../../base/records/items/failure-reasons.ts';
 
-/**
- * The prefix of the failure reason for an item whose input no host could open
- * (host/inputs/files/file-inputs.ts).
- */
-const NO_INPUT = 'input ';
+
+const WITHOUT_COMMAND = new Set<StoredFailure>(['not-run', 'not-started', 'no-input', 'cancelled']);
 
 /** False if the item failed before its command started, or was cancelled. */
 export const isFailureOfCommand = ({ reason }: { readonly reason: string }): boolean =>
-  ![NOT_RUN, NOT_STARTED, NO_INPUT, CANCELLED].some((mark) => reason.startsWith(mark));
+  !WITHOUT_COMMAND.has(decodeAttemptFailure(reason));
 
 export const hasFailedCommand = (states: readonly ShardState[]): boolean =>
   states.some(({ items, selection }) => {

@@ -14,8 +14,14 @@ import { DAMAGED_SUFFIX, outputLayout } from '../../base/records/output-layout.t
 import { SMALL_CONTENT_BYTES_MAX, digestOfFile } from './file-digests.ts';
 import type { ContentName, Result } from '../../base/records/result.ts';
 
-export const IS_DAMAGED = 'is damaged';
-export const IS_MISSING = 'is missing';
+export interface ContentFault {
+  readonly kind: 'damaged' | 'missing' | 'unreadable';
+  /** Follows the file's name in a message. */
+  readonly text: string;
+}
+
+const DAMAGED: ContentFault = { kind: 'damaged', text: 'is damaged' };
+export const MISSING: ContentFault = { kind: 'missing', text: 'is missing' };
 
 /**
  * Whether the file still has its recorded size and modification time. If so, a caller that only
@@ -67,26 +73,26 @@ export const isStreamIntact = (output: string, result: Result, file: ContentName
 };
 
 /**
- * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to a description
- * such as "is damaged". Throws on a file system failure, because the file itself may be intact.
+ * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to the fault.
+ * Throws on a file system failure, because the file itself may be intact.
  */
 export const verifyContent = async (
   path: string,
   digest: string,
   onStatus: (status: BigIntStats) => void = () => undefined,
-): Promise<string | null> => {
+): Promise<ContentFault | null> => {
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, onStatus });
-  if (found.kind === 'content') return found.sha256.startsWith(digest) ? null : IS_DAMAGED;
-  if (found.kind === 'absent') return IS_MISSING;
+  if (found.kind === 'content') return found.sha256.startsWith(digest) ? null : DAMAGED;
+  if (found.kind === 'absent') return MISSING;
   const { text, errno } = found;
-  if (errno === undefined || !isOfFileSystem(errno)) return text;
+  if (errno === undefined || !isOfFileSystem(errno)) return { kind: 'unreadable', text };
   throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
 };
 
 /** Applies `verifyContent` to a stored file, and renames the file if it is damaged. */
-export const verifyStoredFile = async (path: string): Promise<string | null> => {
+export const verifyStoredFile = async (path: string): Promise<ContentFault | null> => {
   let read: BigIntStats | null = null;
   const problem = await verifyContent(path, basename(path), (status) => (read = status));
-  if (problem === IS_DAMAGED) renameDamaged(path, read);
-  return problem === IS_MISSING && existsSync(path + DAMAGED_SUFFIX) ? IS_DAMAGED : problem;
+  if (problem?.kind === 'damaged') renameDamaged(path, read);
+  return problem?.kind === 'missing' && existsSync(path + DAMAGED_SUFFIX) ? DAMAGED : problem;
 };

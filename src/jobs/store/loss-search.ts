@@ -11,12 +11,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
-import {
-  NOT_COUNTED,
-  NOT_RUN,
-  type FinishedItems,
-  type LostAttempts,
-} from '../../base/ports/store.ts';
+import type { FinishedItems, LostAttempts } from '../../base/ports/store.ts';
 import { isFlockstepError, storeErrnoOf } from '../../base/errors/errors.ts';
 import { isExpectedFailure, unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -43,6 +38,9 @@ import { listStore } from './store-names.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
+import { decodeAttemptFailure, type StoredFailure } from '../../base/records/items/failure-reasons.ts';
+
+const INPUT_FAILURES = new Set<StoredFailure>(['not-run', 'not-counted']);
 
 type Found = NonNullable<ReturnType<LostAttempts['get']>>;
 
@@ -231,7 +229,7 @@ const markNeededAsLost = async (losses: Map<string, Found>, job: Job): Promise<v
 export const findStoreLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
   const losses = new Map<string, Found>();
   for (const [item, { phase, grants: token, reason }] of items.failed())
-    if (phase === 'failed' && [NOT_RUN, NOT_COUNTED].some((mark) => reason.startsWith(mark)))
+    if (phase === 'failed' && INPUT_FAILURES.has(decodeAttemptFailure(reason)))
       losses.set(item, { token, loss: { state: 'lost', reason } });
   const notRun = losses.size;
   const output = new RealDirectory(resolve(job.output));

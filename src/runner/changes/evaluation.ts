@@ -5,7 +5,6 @@
 import type { CheckDeclaredPath, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
-import { decodeAttemptFailure } from '../../base/records/items/accepted-ends.ts';
 import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
 import type { FinishedFacts, LimitMismatches } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
@@ -20,6 +19,7 @@ import { finishedItems } from './lost-items.ts';
 import { readRerunDecisions, visitCompletions, type Comparison } from './rerun-decisions.ts';
 import type { JobPaths } from './rules/job-paths.ts';
 import { withDeclaredLosses } from './declared-losses.ts';
+import { decodeAttemptFailure } from '../../base/records/items/failure-reasons.ts';
 
 type Ports = Parameters<typeof visitCompletions>[0];
 

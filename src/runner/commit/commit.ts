@@ -508,7 +508,7 @@ export class CommitPath {
       lastedMs: clock.now() - lost.sinceMs,
       memberTtlMs: options.memberTtlMs,
     });
-    if (retryDecision === 'give up') throw error;
+    if (retryDecision === 'give-up') throw error;
   }
 }
 

@@ -11,7 +11,7 @@
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
-import { UNKNOWN_VERSION_PREFIX } from '../../base/records/envelope.ts';
+import { isUnknownFormat } from '../../base/records/envelope.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
@@ -121,7 +121,7 @@ export class ResultFiles {
   #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
     const opened = bytes === null ? null : openResult(bytes);
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
-    if (opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true) return null;
+    if (opened === null || !isUnknownFormat(opened.reason)) return null;
     const hostPath = this.#files.hostPath(path);
     throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to proceed`, {
       details: { path: hostPath, reason: opened.reason },

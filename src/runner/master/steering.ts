@@ -16,7 +16,6 @@ import { leasesOf } from '../ledger/rules/lease.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { AttemptOutcome } from '../scheduler/attempt-outcome.ts';
 import { applyRequests, type RequestEffect } from '../steering/apply.ts';
-import { CANCELLED } from '../steering/cancel.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import { appendRequest, type AppendOptions } from '../steering/log.ts';
 import { stateOfView, type OpenedView, type RequestState } from '../steering/rules/state.ts';
@@ -27,6 +26,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import { Condition } from '../../base/async/waiting.ts';
+import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
 /**
  * The minimum polling interval for the log: normally, and while a CLI command is waiting for a

@@ -9,7 +9,6 @@ import { hasSpool, type CommittableAttempt, type CommitPath } from '../commit/co
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
-import { INPUT_REPLACED_REASON } from '../ledger/rules/lease.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
@@ -17,18 +16,7 @@ import type { Inventory, OutputFile } from '../../base/ports/results.ts';
 import { printable } from '../../base/strings/words.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
-import {
-  isSuspended,
-  STOPPED,
-  summarizeAttempt,
-  failureCauseOf,
-  failureOf,
-  findingOf,
-  limitReached,
-  noResult,
-  failureMessageOf,
-  type WorkCounters,
-} from './attempt.ts';
+import { isSuspended, summarizeAttempt, failureCauseOf, failureOf, findingOf, limitReached, noResult, failureMessageOf, type WorkCounters } from './attempt.ts';
 import { limitsOf } from './attempt-limits.ts';
 import { fullDiskLineOf } from './full-disk.ts';
 import { NO_RETRY, decideRetry, type Retry } from './retry.ts';
@@ -38,6 +26,7 @@ import type { Interruptions } from './interruptions.ts';
 import type { WorkStatus } from './work-status.ts';
 import type { WorkContext } from './context.ts';
 import type { RunningAttempt } from './workload.ts';
+import { INPUT_REPLACED_REASON, decodeAttemptFailure } from '../../base/records/items/failure-reasons.ts';
 
 interface Parts {
   readonly commit: CommitPath;
@@ -123,18 +112,19 @@ export class AttemptOutcome {
         this.warnOnce('leftover', found.notice);
       }
     }
-    if (reason !== STOPPED && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
+    const isStopped = reason !== null && decodeAttemptFailure(reason) === 'stopped';
+    if (!isStopped && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
       return this.stopForSpace(
         lease,
         result,
         `ran out of space for its output: ${result.spoolErrno}`,
       );
     if (reason !== null) {
-      if (reason !== STOPPED) {
+      if (!isStopped) {
         await this.checkFreeSpace(lease, reason, result);
         if (await this.isStageLost(lease)) return this.runAgain(lease, result);
       }
-      const cause = reason === STOPPED ? null : failureCauseOf(result, options);
+      const cause = isStopped ? null : failureCauseOf(result, options);
       await this.fail(lease, reason, { final: false, result, cause });
       return;
     }
@@ -333,7 +323,7 @@ export class AttemptOutcome {
     const { result, files } = failure;
     // A command that this master killed has not failed, so its item waits for the next run.
     const isReleased = this.parts.isDraining() || isSuspended(failure.result);
-    if (isReleased && reason === STOPPED) return this.interrupt(lease, failure);
+    if (isReleased && decodeAttemptFailure(reason) === 'stopped') return this.interrupt(lease, failure);
     const hasUnlistedFiles = needsOut && result !== undefined && files === undefined;
     if (!hasUnlistedFiles || lease.attempts < this.retryAfter(lease, failure).limit)
       return this.recordFailure(lease, reason, failure);

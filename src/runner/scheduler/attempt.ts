@@ -1,21 +1,15 @@
 /** Classifies the result of one command, and converts it to the form that the ledger stores. */
-import { NOT_STARTED } from '../../base/ports/store.ts';
 import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { lastLineOfTail } from '../../base/records/output-cut.ts';
-import {
-  accepts,
-  memoryLimitText,
-  timeLimitText,
-  exitStatusText,
-  type LimitName,
-} from '../../base/records/items/accepted-ends.ts';
+import { accepts, type LimitName } from '../../base/records/items/accepted-ends.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
 import { messageBeforeBacktrace } from '../../base/strings/failure-message.ts';
 import type { AttemptResult, Lease } from '../ledger/ledger.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
 import { enforcesMemory, type AttemptLimits } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
+import { NOT_STARTED, STOPPED, timeLimitText, memoryLimitText, exitStatusText } from '../../base/records/items/failure-reasons.ts';
 
 /** Counts the events of this master only, each once. */
 export interface WorkCounters {
@@ -45,10 +39,6 @@ export const noCounters = (): WorkCounters => ({
   busyMs: 0,
 });
 
-/**
- * The reason of an attempt that this master killed while stopping. It is not a failure of the item.
- */
-export const STOPPED = 'ended because the job was stopped';
 
 /**
  * Whether the command was interrupted by a suspension, after which the job continues. Grid Engine

@@ -12,9 +12,9 @@ import type { ResultPort, StoredResults } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
-import { THREW_PREFIX } from '../../base/records/items/map-call.ts';
 import { inlineBytesOf, parseInlineResult, type Result } from '../../base/records/result.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
+import { decodeAttemptFailure } from '../../base/records/items/failure-reasons.ts';
 
 export interface FollowerContext {
   readonly ledger: Ledger;
@@ -179,7 +179,7 @@ export class MapFollower {
     { reason, grants }: ItemState,
     isOverdue: boolean,
   ): Promise<MapOutcome | null> {
-    const hasRecord = reason.startsWith(THREW_PREFIX);
+    const hasRecord = decodeAttemptFailure(reason) === 'threw';
     const record = hasRecord ? await this.context.stored.failure(item, grants) : null;
     if (hasRecord && record === null && !isOverdue) return null;
     const failure = { reason, stderr: textOf(record, 'stderr') };

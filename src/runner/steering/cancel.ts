@@ -6,8 +6,8 @@ import type { ItemState } from '../../base/records/items/item.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import type { SteeringRequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
+import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
-export const CANCELLED = 'cancelled on request';
 
 export type CancelOutcome = ControlCancelled['outcomes'][number];
 

@@ -9,8 +9,8 @@
 import type { HeldCancel } from '../ledger/rules/requests.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { readAddition } from './additions.ts';
-import { CANCELLED } from './cancel.ts';
 import { readItemRequests, type LogEnd, type LogPorts } from './log.ts';
+import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
 /** Returns the cancellations that are still in effect, by item name. */
 export const readHeldCancels = async (

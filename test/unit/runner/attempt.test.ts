@@ -1,9 +1,10 @@
 /** Whether an execution was a success, and why not. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failureOf, noResult, STOPPED } from '../../../src/runner/scheduler/attempt.ts';
+import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
 import type { CommandResult } from '../../../src/base/ports/workers.ts';
 import { golden } from '../../support/golden.ts';
+import { STOPPED } from '../../../src/base/records/items/failure-reasons.ts';
 
 const limits = { timeoutMs: 600_000, memoryBytes: 0 };
 const options = { acceptExit: [10], feedback: false };

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';
-import { decodeAttemptFailure } from '../../../src/base/records/items/accepted-ends.ts';
 import {
   findLimitMismatch,
   type CommandLimits,
 } from '../../../src/runner/changes/rules/command-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
+import { decodeAttemptFailure } from '../../../src/base/records/items/failure-reasons.ts';
 
 const MIB = 2 ** 20;
 const STREAM = { bytes: 0, sha256: '' };

@@ -44,14 +44,23 @@ export const EDITED_OUTPUT = 'edited output';
 export const AFTER_TOUCH = 'after --touch';
 /** The final message of a master that has run all the items selected by `--only`. */
 export const AFTER_ONLY = 'the items of --only have finished';
-
 /**
- * Decodes a master's stored final message. Returns the option, if any, that prevented it from
- * running the remaining items.
+ * The last message that a master records when its run finishes. It may no longer be true, because
+ * items can be added later.
  */
-export const restrictionIn = (message: string): '--touch' | '--only' | null => {
-  if (message === AFTER_ONLY) return '--only';
-  return message.includes(AFTER_TOUCH) ? '--touch' : null;
+export const NOTHING_LEFT = 'nothing is left';
+
+interface FinalMessage {
+  /** The option, if any, that prevented the master from running the remaining items. */
+  readonly restriction: '--touch' | '--only' | null;
+  readonly wasNothingLeft: boolean;
+}
+
+/** A master's final message is stored only as text, so the three texts above must not change. */
+export const decodeFinalMessage = (message: string): FinalMessage => {
+  if (message === AFTER_ONLY) return { restriction: '--only', wasNothingLeft: false };
+  if (message.includes(AFTER_TOUCH)) return { restriction: '--touch', wasNothingLeft: false };
+  return { restriction: null, wasNothingLeft: message === NOTHING_LEFT };
 };
 
 /** With `--with`, an item's key ends with this many digits that identify the versions of those paths. */

@@ -14,11 +14,6 @@ const KEY_SUFFIX = '666c6f636b6d6170';
  */
 export const SHOWN_VALUE = 'map-value';
 
-/**
- * The prefix of the failure reason of a call that threw. The error itself is in the item's failure
- * record. This text is stored, so it must not change.
- */
-export const THREW_PREFIX = 'threw ';
 
 export const mapCallKeyOf = (identity: string): string =>
   hash('sha256', identity).slice(0, -KEY_SUFFIX.length) + KEY_SUFFIX;

@@ -32,7 +32,7 @@ import {
 } from './records.ts';
 import { finishedNotice, otherComputationNotices } from './notices.ts';
 import { stateValueFile } from './state-store.ts';
-import { RECOVER_ADVICE, type Collectives } from '../collectives.ts';
+import { withoutRecoverAdvice, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';
 import { describeRosterMember, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
@@ -411,7 +411,7 @@ export class Computation {
   ): Promise<Instruction> {
     const { name, code } = failure;
     // Remove the advice to call recover(), which a step must not do.
-    const message = failure.message.replace(`; ${RECOVER_ADVICE}`, '');
+    const message = withoutRecoverAdvice(failure.message);
     const who = describeRosterMember(roster, roster.ids[rank] ?? '');
     if (name === undefined)
       throw new FlockstepError(knownCode(code ?? ''), `iterate failed on ${who}: ${message}`);

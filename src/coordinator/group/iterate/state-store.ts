@@ -10,7 +10,7 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
-import { sealRecord, UNKNOWN_VERSION_PREFIX } from '../../../base/records/envelope.ts';
+import { sealRecord, isUnknownFormat } from '../../../base/records/envelope.ts';
 import { FlockstepError, hasCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { ITERATION } from '../../../base/records/generated/iteration.ts';
@@ -187,7 +187,7 @@ export class StateStore {
       return computationKey(record.program) === this.key ? record : null;
     } catch (error) {
       const isRefused = hasCode(error, 'E_RECORD');
-      if (isRefused && !String(error.details.reason).startsWith(UNKNOWN_VERSION_PREFIX))
+      if (isRefused && !isUnknownFormat(String(error.details.reason)))
         return null;
       throw error;
     }

@@ -42,7 +42,7 @@ export const builtInNamed = (word: string): BuiltInColumn | undefined =>
 export const readingFor = (wanted: string | undefined): { fields: boolean; lastLines: boolean } => {
   const named = wanted?.split(',').map(builtInNamed);
   const fields = named?.some((column) => column?.keepsName !== true) ?? false;
-  const lastLines = named?.some((column) => column?.reads === 'last line') ?? true;
+  const lastLines = named?.some((column) => column?.reads === 'last-line') ?? true;
   return { fields, lastLines: fields || lastLines };
 };
 

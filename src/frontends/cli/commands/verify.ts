@@ -4,7 +4,7 @@ import { openCoordinationForReading, openForReading } from '../../../host/fs/ope
 import { plural, printable, shellWords } from '../../../base/strings/words.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { VERIFICATION, type Verification } from '../../../base/records/generated/verification.ts';
-import { auditWithPrefetch, type Audit, RECORD_IS_MISSING } from '../../../jobs/reader/audit.ts';
+import { auditWithPrefetch, type Audit } from '../../../jobs/reader/audit.ts';
 import {
   auditKeptFiles,
   auditRetiredCopies,
@@ -124,7 +124,7 @@ const evaluateLosses = async (
   const hasEarlier = audit.findings.some(({ items = [] }) => items.some(isEarlier));
   const replaced = isLedgerIntact && hasEarlier ? await replacedItems(job, output) : new Set();
   const findings = audit.findings.filter(
-    ({ text, items = [] }) => text !== RECORD_IS_MISSING || !replaced.has(items[0]),
+    ({ isRecordMissing, items = [] }) => !isRecordMissing || !replaced.has(items[0]),
   );
   const losses = findings.filter(({ root, isUnfinished }) => root === 'output' && !isUnfinished);
   const earlier = losses.flatMap(({ items = [] }) => items.filter(isEarlier));

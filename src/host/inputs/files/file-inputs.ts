@@ -54,6 +54,7 @@ import { yieldToEventLoop } from '../../fs/listing.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
 import { FirstListing } from './appeared-files.ts';
 import { MadeFiles } from './made-files.ts';
+import { NO_INPUT } from '../../../base/records/items/failure-reasons.ts';
 
 export interface InputsOptions extends ReaderOptions {
   readonly sources: readonly InputSource[];
@@ -230,7 +231,7 @@ export class Inputs {
         });
       // The master is stopping and may have aborted the read, so do not blame the input.
       if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
-        return { unseen: `input ${abbreviateName(name)}` };
+        return { unseen: NO_INPUT + abbreviateName(name) };
       if (!paths.includes(path)) continue;
       if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false, origin });
       else if (found.kind !== 'absent') why = found.text;
@@ -238,7 +239,7 @@ export class Inputs {
     if (changed !== null) return { changed };
     const where =
       paths.length > 1 ? ` (looked for ${paths.map(abbreviateName).join(' and ')})` : '';
-    return { missing: `input ${abbreviateName(name)} ${why}${where}` };
+    return { missing: `${NO_INPUT}${abbreviateName(name)} ${why}${where}` };
   }
 
   /**

@@ -6,7 +6,6 @@ import { resolve } from 'node:path';
 import { storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { AttemptControl, ConflictOf, PreparedPaths } from '../../../base/ports/inputs.ts';
-import { NOT_RUN } from '../../../base/ports/store.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -28,6 +27,7 @@ import { startOutputAttempt, type OutputAttempt } from './output-attempt.ts';
 import type { OldOutput, PlannedAction } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
 import { readTree } from './trees.ts';
+import { NOT_RUN } from '../../../base/records/items/failure-reasons.ts';
 
 /** The item's input and its values, any of which may be a path. */
 export const possibleInputPathsOf = ({ path, parameters }: ItemValues): string[] =>

@@ -20,9 +20,9 @@ import { readStepList, type StepStorage } from '../lists.ts';
 import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
-import { NOT_RUN } from '../../../base/ports/store.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { Refusal } from '../input-files.ts';
+import { withoutNotRun, NOT_RUN } from '../../../base/records/items/failure-reasons.ts';
 
 const CHECK_INTERVAL_MS_MIN = 100;
 const PAUSE_PER_CHECK = 9;
@@ -151,7 +151,7 @@ export class PreparedShared {
       [{ epoch: this.run.epoch, list }],
       () => this.isClosed,
     );
-    if ('refusal' in made) throw new Refusal(made.refusal.replace(NOT_RUN, ''));
+    if ('refusal' in made) throw new Refusal(withoutNotRun(made.refusal));
     const files = await listFiles(path);
     const look = async (): Promise<string | null> => {
       const changed = await firstChanged(path, files);

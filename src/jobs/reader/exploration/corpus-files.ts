@@ -8,7 +8,7 @@ import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import type { KeptFiles } from '../../../runner/explore/audit.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
-import { verifyContent } from '../../store/damage.ts';
+import { verifyContent, type ContentFault } from '../../store/damage.ts';
 
 const NO_COPY = 'no run recreates it, so restore it from a backup';
 
@@ -19,7 +19,7 @@ export const auditKeptFiles = async (
 ): Promise<InspectionFinding[]> => {
   const findings: InspectionFinding[] = [];
   for (const [sha256, copies] of kept) {
-    const problems = new Map<string, string | null>();
+    const problems = new Map<string, ContentFault | null>();
     for (const path of [outputLayout.file(sha256), ...copies])
       problems.set(path, await verifyContent(output.hostPath(path), sha256));
     const intact = [...problems.keys()].find((path) => problems.get(path) === null);
@@ -32,7 +32,7 @@ export const auditKeptFiles = async (
         intact === undefined
           ? NO_COPY
           : `restore it: ${shellWords(['install', '-D', '-m', '644', output.hostPath(intact), to])}`;
-      findings.push({ path, text: `${problem}; ${remedy}` });
+      findings.push({ path, text: `${problem.text}; ${remedy}` });
     }
   }
   return findings;
@@ -49,7 +49,7 @@ export const auditRetiredCopies = async (output: RealDirectory): Promise<Inspect
       const path = `${directory}/${name}`;
       if (!/^[0-9a-f]{64}$/.test(name)) continue;
       const problem = await verifyContent(output.hostPath(path), name);
-      if (problem !== null) findings.push({ path, text: `${problem}; ${NO_COPY}` });
+      if (problem !== null) findings.push({ path, text: `${problem.text}; ${NO_COPY}` });
     }
   return findings;
 };

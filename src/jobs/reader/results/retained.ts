@@ -29,6 +29,7 @@ export const AWAITS_NEW_CONTENT = {
 const RETAINED_STATES = [AWAITS_RERUN, RERUN_FAILED, AWAITS_NEW_CONTENT];
 export type RetainedState = (typeof RETAINED_STATES)[number];
 
+/** Decodes a row's public `stateReason`. Each of the states above must have a distinct text. */
 export const retainedStateOf = (row: ItemResult): RetainedState | undefined =>
   RETAINED_STATES.find(({ stateReason }) => stateReason === row.stateReason);
 

@@ -9,7 +9,6 @@ import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { lossesAlone } from '../../../runner/ledger/rules/lease.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
-import { memoryLimitText, timeLimitText } from '../../../base/records/items/accepted-ends.ts';
 import { ADOPTED, type ItemState } from '../../../base/records/items/item.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { summaryStreamOf, type Result } from '../../../base/records/result.ts';
@@ -17,6 +16,7 @@ import { LastLines } from '../logs/last-lines.ts';
 import type { ItemResult, ResultField, ResultsOptions } from './item-result.ts';
 import { NOT_MEASURED } from './measures.ts';
 import { ResultRecords } from '../../store/records.ts';
+import { timeLimitText, memoryLimitText } from '../../../base/records/items/failure-reasons.ts';
 
 interface ItemFacts {
   readonly status: ItemResult['status'];

@@ -9,7 +9,7 @@ import { readingProgress } from '../../../base/async/reading-progress.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import { readAllResults } from '../../store/published.ts';
 import { storedContentsOf } from '../../store/contents.ts';
-import { verifyStoredFile, IS_MISSING } from '../../store/damage.ts';
+import { verifyStoredFile, MISSING } from '../../store/damage.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import type { Audit, ResultFinding } from '../audit.ts';
 import { readRetired } from './retired.ts';
@@ -55,12 +55,12 @@ export const auditContents = async (
         await renewDirectoryAsync(dirname(output.hostPath(path)));
         const problem = existsNow(output.hostPath(path))
           ? await verifyStoredFile(output.hostPath(path))
-          : IS_MISSING;
+          : MISSING;
         checkedBytes += bytes;
         show();
-        if (problem === IS_MISSING) return;
+        if (problem?.kind === 'missing') return;
         files += 1;
-        if (problem !== null) findings.set(path, { path, text: `${owner} ${problem}`, items });
+        if (problem !== null) findings.set(path, { path, text: `${owner} ${problem.text}`, items });
       },
     );
   } finally {

@@ -11,7 +11,7 @@ import {
 } from '../../../coordinator/group/iterate/records.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { hashFile } from '../../../host/fs/content.ts';
-import { IS_MISSING } from '../../store/damage.ts';
+import { MISSING } from '../../store/damage.ts';
 
 interface StateFile {
   readonly path: string;
@@ -49,11 +49,11 @@ const checkStateFile = async (
   isRead: boolean,
 ): Promise<string | null> => {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
-  if (size === undefined) return IS_MISSING;
+  if (size === undefined) return MISSING.text;
   if (size !== file.bytes) return `has ${size} bytes instead of ${file.bytes}`;
   if (!isRead) return null;
   const found = await hashFile(path, { maxBytes: size, follow: true });
-  if (found.kind === 'absent') return IS_MISSING;
+  if (found.kind === 'absent') return MISSING.text;
   if (found.kind !== 'content') return found.text;
   return found.sha256 === file.sha256 ? null : 'is damaged';
 };

@@ -24,7 +24,7 @@ import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/ove
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { upstreamErrorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
 import { isJobActive, readActivity } from '../../../jobs/pipelines/activity.ts';
-import { restrictionIn } from '../../../base/records/items/item.ts';
+import { decodeFinalMessage } from '../../../base/records/items/item.ts';
 import { notesOf } from '../../../jobs/reader/why/logs.ts';
 import { resumeText } from '../../../display/text/why.ts';
 
@@ -75,7 +75,7 @@ const withResumeAdvice = (
   const root = job?.view.members[0];
   if (error?.code !== 'E_INTERRUPTED' || job === null || root === undefined) return error;
   const notes = notesOf({ root: job.directory.root, epoch: job.view.epoch }, root.incarnation);
-  const restriction = restrictionIn(notes.findLast(({ kind }) => kind === 'ended')?.text ?? '');
+  const { restriction } = decodeFinalMessage(notes.findLast(({ kind }) => kind === 'ended')?.text ?? '');
   if (restriction === null) return error;
   return new FlockstepError(error.code, error.message, {
     details: { remedy: resumeText(restriction) },

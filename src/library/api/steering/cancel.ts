@@ -5,7 +5,7 @@
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { type CancelOutcome, CANCELLED } from '../../../runner/steering/cancel.ts';
+import type { CancelOutcome } from '../../../runner/steering/cancel.ts';
 import { storeCancel, storeHeldCancel } from '../../../runner/steering/store.ts';
 import { StoredLogs, openStoredSelector } from '../../../runner/steering/target.ts';
 import {
@@ -30,6 +30,7 @@ import {
   type Steerable,
 } from './request.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
+import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
   'a master started in the meantime, and may have missed it: cancel the items again';
@@ -100,7 +101,7 @@ const resolveQueries = async (
 const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
   if (status === 'done') return 'done';
   if (status !== 'failed') return 'cancelled-waiting';
-  return reason === CANCELLED ? 'cancelled-before' : 'failed';
+  return decodeAttemptFailure(reason) === 'cancelled' ? 'cancelled-before' : 'failed';
 };
 
 /**

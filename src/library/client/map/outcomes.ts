@@ -6,7 +6,6 @@
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { boundedText } from '../../../base/errors/errors.ts';
-import { THREW_PREFIX } from '../../../base/records/items/map-call.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { callForeign } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
@@ -20,6 +19,7 @@ import {
   unpack,
 } from '../../../coordinator/wire/values/pack.ts';
 import { isError } from '../../../base/errors/is-error.ts';
+import { THREW_PREFIX } from '../../../base/records/items/failure-reasons.ts';
 
 /** The error with which a map rejects if a call fails. */
 export interface MapError extends Error {

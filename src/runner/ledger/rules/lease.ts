@@ -21,6 +21,7 @@ import { assignInput } from '../../../base/records/items/item-input.ts';
 import type { Interruption, OperationOf, ItemState } from '../../../base/records/items/item.ts';
 import { isFaultInjected } from '../../../base/errors/fault-points.ts';
 import { merged } from '../../../base/errors/merged.ts';
+import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 export type TransitionRefusal =
   /** The item was never added. */
@@ -84,11 +85,6 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Item
   return refusal ?? { ...item, phase: 'withdrawn' };
 };
 
-/**
- * The reason for a `miss` when the holder found that the input's content had changed, and added it
- * as a new item. This text is stored and compared, so it must not change.
- */
-export const INPUT_REPLACED_REASON = 'its input has another content';
 
 /**
  * The holder cannot find the input, so the item returns to pending for other members. Once every
@@ -107,14 +103,15 @@ export const missItem = (
   if (refusal !== null) return refusal;
   const unseenBy = [...new Set([...(item.unseenBy ?? []), actor.incarnation])];
   const isSeen = [...actor.members].some((member) => !unseenBy.includes(member));
-  const why = item.reason === INPUT_REPLACED_REASON ? INPUT_REPLACED_REASON : reason;
+  const why = decodeAttemptFailure(item.reason) === 'input-replaced' ? item.reason : reason;
+  const isReplaced = decodeAttemptFailure(why) === 'input-replaced';
   const attempts = item.attempts - 1;
   if (!isSeen && setAside === true && item.selection !== undefined) {
     const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
     return { ...unselected, phase: 'pending', owner: '', attempts };
   }
   if (!isSeen)
-    return { ...item, phase: why === INPUT_REPLACED_REASON ? 'withdrawn' : 'failed', reason: why };
+    return { ...item, phase: isReplaced ? 'withdrawn' : 'failed', reason: why };
   return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
 };
 

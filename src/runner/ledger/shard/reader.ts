@@ -8,7 +8,7 @@
  */
 import { pacer } from '../../../base/async/pacer.ts';
 import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
-import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
+import { openRecord, decodeRecordFault } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { applyTransaction, emptyShard, type Draft, type ShardState } from '../rules/ledger.ts';
 import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
@@ -243,9 +243,12 @@ export class ShardReader {
         this.#context.counters.transactionsRead++;
         if (opened.ok) return this.apply(opened.value, { path, bytes: bytes.length });
         reason = opened.reason;
-        if (reason !== EMPTY) timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
+        if (decodeRecordFault(reason) !== 'empty') timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
       }
-      if (ports.clock.now() >= startedMs + timeoutMs) throw this.damaged(path, reason);
+      if (ports.clock.now() >= startedMs + timeoutMs) {
+const remedy = bytes === null ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
+throw this.damaged(path, reason, remedy);
+}
       await ports.clock.sleep(nextPauseMs());
       if (bytes === null) await this.loadNewerSnapshot();
       // The writer loop may have applied this number meanwhile.
@@ -273,10 +276,8 @@ export class ShardReader {
     return damage === '' ? '' : `; ${damage}`;
   }
 
-  damaged(path: string, reason: string): FlockstepError {
+  damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
-    const remedy =
-      reason === MISSING_TRANSACTION ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
     const text = withRemedy(boundedText(reason) + this.#alsoDamaged(), remedy);
     return new FlockstepError('E_RECORD', `ledger transaction ${place}: ${text}`, {
       details: { path, reason },

@@ -16,7 +16,7 @@ import { pacer } from '../../../base/async/pacer.ts';
 import { damagedRecord, listEvenIfNew } from '../../../base/async/record-reader.ts';
 import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
-import { isMissingCapabilityReason } from '../../../base/records/envelope.ts';
+import { decodeRecordFault } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { type ShardState } from '../rules/ledger.ts';
 import { segmentStart, snapshotNumber } from '../../../base/records/segment.ts';
@@ -90,7 +90,7 @@ export class Snapshots {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
     }
-    if (isMissingCapabilityReason(reason)) throw damagedRecord(ports.directory, path, reason);
+    if (decodeRecordFault(reason) === 'missing-capability') throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
     ports.log.warn(fields, 'a snapshot of the job is damaged; an older one is used');

@@ -10,11 +10,7 @@
  * case the caller registers again with a new session. The outbox holds neither queued calls nor the
  * partial results of a call that continued after DELAY.
  */
-import {
-  parseSealedRecord,
-  sealText,
-  UNKNOWN_VERSION_PREFIX,
-} from '../../../../base/records/envelope.ts';
+import { parseSealedRecord, sealText, isUnknownFormat } from '../../../../base/records/envelope.ts';
 import { parseSealedCall, type Call } from '../envelope.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { outstandingIn, type RequesterConfig, type RequesterState } from './state.ts';
@@ -146,7 +142,7 @@ const foldLine = (fold: Fold, text: string): string => {
   if (!settled.ok) {
     // Report the reason from the schema that the line claims to have.
     const reasons = [session.reason, posted.reason, settled.reason];
-    return reasons.find((reason) => !reason.startsWith(UNKNOWN_VERSION_PREFIX)) ?? settled.reason;
+    return reasons.find((reason) => !isUnknownFormat(reason)) ?? settled.reason;
   }
   foldSettled(fold, settled.value);
   return '';
