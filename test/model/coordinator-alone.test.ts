@@ -51,7 +51,6 @@ const endlessWork = (calls: string[]): MemberWork => ({
     close: done,
     settled: done,
   }),
-  contestedItems: () => [],
   enterView: ignore,
   pollWhileOpening: ignore,
   open: done,

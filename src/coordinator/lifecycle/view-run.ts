@@ -100,7 +100,6 @@ export class ViewRun {
       heartbeat: async () => {
         own.beat();
         own.flush();
-        return lifecycle.work.contestedItems();
       },
       fatal: (error) => {
         if (this.isCurrent) lifecycle.fatal(error);

@@ -27,11 +27,6 @@ export interface MemberWork {
   apply(effect: MasterEffect): void;
   /** Called after each heartbeat. Running commands must be suspended unless it is called again in time. */
   permitRunning?(forMs: number): void;
-  /**
-   * The items in progress that another master has also claimed. Called before each renewal of the
-   * proof [P-93].
-   */
-  contestedItems(): string[];
 
   /** Called before the lock is proved in a view. */
   enterView(membership: ViewMembership): void;

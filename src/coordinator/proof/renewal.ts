@@ -56,8 +56,8 @@ export interface RenewalContext {
   readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
   readonly nonceFiles: NonceFiles;
   readonly proved: ProvedFiles;
-  /** Checks this master's leases and writes a heartbeat [P-93]. */
-  readonly heartbeat: () => Promise<unknown>;
+  /** Writes a heartbeat [P-93]. */
+  readonly heartbeat: () => Promise<void>;
   /** Reports and stores the result of each generation. */
   readonly record: (result: ProofResult) => Promise<void>;
   readonly fatal: (error: unknown) => void;

@@ -77,10 +77,6 @@ export class JobRunner implements MemberWork {
     this.job.pool?.permitRunning?.(forMs);
   }
 
-  contestedItems(): string[] {
-    return this.job.opened?.work.lostLeases() ?? [];
-  }
-
   enterView({ view, rank, peers, observation }: ViewMembership): void {
     this.membership = { ...this.membership, view, rank, peers, observation };
     this.steering.enterView(this.membership);

@@ -234,18 +234,6 @@ export class Scheduler {
   }
 
   /**
-   * Lists the items that this master still holds although the ledger, as read so far, has leased
-   * them again without revoking this master's lease.
-   */
-  lostLeases(): string[] {
-    const held = [...this.queue.leases, ...[...this.running.values()].map(({ lease }) => lease)];
-    return held
-      .filter((lease) => !this.context.ledger.wasRevoked(lease))
-      .filter(({ item, token }) => this.context.ledger.item(item)?.grants !== token)
-      .map(({ item }) => item);
-  }
-
-  /**
    * True if no worker is waiting for a claim, because all are running commands or leases are queued
    * for them.
    */

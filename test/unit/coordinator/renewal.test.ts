@@ -45,7 +45,7 @@ class World {
   readonly reported: Reported[] = [];
   /** What stands in root's register. */
   request: object | null = null;
-  heartbeat: RenewalContext['heartbeat'] = async () => [];
+  heartbeat: RenewalContext['heartbeat'] = async () => {};
   private readonly buses = new Map<bigint, Bus>();
 
   constructor(clients: readonly string[]) {
@@ -217,7 +217,7 @@ test('P-93: a heartbeat that fails or hangs is told by its master to all', async
   ] as const) {
     const world = await World.of(['a', 'b']);
     world.heartbeat = () => {
-      world.heartbeat = async () => [];
+      world.heartbeat = async () => {};
       return heartbeat();
     };
     await world.turn();
