@@ -80,7 +80,7 @@ class Job {
   async assertObeyed(request: Request, masters: readonly Started[], forMs: number): Promise<void> {
     assert.equal(await this.startsWithin(forMs), 0, `commands that began after the ${request}`);
     if (request === 'pause') {
-      assert.equal((await this.ask('resume')).trouble, '');
+      assert.equal((await this.ask('resume')).trouble, null);
       assert.ok((await this.startsWithin(10_000)) > 0, 'the job goes on after the pause');
       return;
     }
@@ -109,7 +109,7 @@ for (const request of ['stop', 'pause'] as const) {
       masters[0]?.master.pause(80_000);
       const [askedAt, started] = [world.now, job.starts.length];
       const { trouble, isLive } = await job.ask(request);
-      assert.deepEqual([trouble, isLive], ['', true]);
+      assert.deepEqual([trouble, isLive], [null, true]);
       assert.ok(world.now - askedAt >= 80_000, 'only the master can confirm it');
       assert.equal(job.starts.length, started, 'the master reads the log before its next command');
       await job.assertObeyed(request, masters, 20_000);
@@ -123,7 +123,7 @@ for (const request of ['stop', 'pause'] as const) {
       await world.sleep(10_000);
       for (const { master } of masters) master.pause(20_000);
       const started = job.starts.length;
-      assert.equal((await job.ask(request)).trouble, '');
+      assert.equal((await job.ask(request)).trouble, null);
       assert.equal(job.starts.length, started);
     }));
 
@@ -133,7 +133,7 @@ for (const request of ['stop', 'pause'] as const) {
       masters[0]?.master.pause(60_000);
       const askedAt = world.now;
       const { trouble, isLive } = await job.ask(request);
-      assert.deepEqual([trouble, isLive], ['', false]);
+      assert.deepEqual([trouble, isLive], [null, false]);
       const waitedMs = world.now - askedAt;
       assert.ok(waitedMs >= 4_000 && waitedMs < 8_000, `it has waited for ${waitedMs} ms`);
       await job.assertObeyed(request, masters, 90_000);
@@ -144,7 +144,7 @@ for (const request of ['stop', 'pause'] as const) {
       const masters = await job.working(2);
       masters[1]?.master.pause(40_000);
       const { trouble, unconfirmed } = await job.ask(request, 15_000);
-      assert.deepEqual([trouble !== '', unconfirmed], [true, 1]);
+      assert.deepEqual([trouble !== null, unconfirmed], [true, 1]);
       await job.assertObeyed(request, masters, 60_000);
     }));
 
@@ -153,7 +153,11 @@ for (const request of ['stop', 'pause'] as const) {
       const [root, ...others] = await job.working(3);
       root?.master.kill();
       const { trouble, unconfirmed } = await job.ask(request, 20_000);
-      assert.deepEqual([trouble !== '', unconfirmed], [true, 1], 'only root has not confirmed it');
+      assert.deepEqual(
+        [trouble !== null, unconfirmed],
+        [true, 1],
+        'only root has not confirmed it',
+      );
       await job.assertObeyed(request, others, 200_000);
     }));
 
@@ -180,7 +184,7 @@ for (const request of ['stop', 'pause'] as const) {
       dead.master.kill();
       const waiting = job.start(1, {});
       await world.until(() => isWaiting(waiting), 20_000, 'the second master waits');
-      assert.equal((await job.ask(request)).trouble, '');
+      assert.equal((await job.ask(request)).trouble, null);
       await job.assertObeyed(request, [waiting], 60_000);
       assert.equal(job.starts.includes(1), request === 'pause');
     }));
@@ -199,14 +203,14 @@ test('P-246: an add that comes while root is opening the job is confirmed with i
       const { record } = await storeAdd(ports, epoch, items, { retryFailed: false });
       return confirmRequest(ports, record, { key: null, signal: new AbortController().signal });
     });
-    assert.deepEqual([trouble, counts], ['', { added: 1, open: 0, done: 0, failed: 0 }]);
+    assert.deepEqual([trouble, counts], [null, { added: 1, open: 0, done: 0, failed: 0 }]);
   }));
 
 test('P-249: a stop binds masters that wait to meet, and not those of a later run', () =>
   inJob({ size: 3, joinTimeoutMs: 600_000 }, async (job, world) => {
     const early = [0, 1].map((rank) => job.start(rank, { rank }));
     await world.sleep(10_000);
-    assert.equal((await job.ask('stop')).trouble, '');
+    assert.equal((await job.ask('stop')).trouble, null);
     await job.assertObeyed('stop', early, 10_000);
     for (const rank of [0, 1, 2]) job.start(rank, { rank, run: 'later' });
     await world.until(() => job.starts.length > 30, 60_000, 'the later run works');
@@ -230,7 +234,7 @@ test('P-249: a stop binds a master that is joining, whenever it comes', async ()
       await world.until(() => job.starts.length > 0, 60_000, 'a command');
       const joiner = job.start(1, {});
       await world.sleep(afterMs);
-      assert.equal((await job.ask('stop')).trouble, '');
+      assert.equal((await job.ask('stop')).trouble, null);
       await job.assertObeyed('stop', [first, joiner], 40_000);
     });
 });
@@ -240,7 +244,7 @@ test('P-249: a master that was stalled through a stop does not end the run that 
     const old = job.start(0, {});
     await world.until(() => job.starts.length > 0, 60_000, 'a command');
     old.master.pause(60_000);
-    assert.equal((await job.ask('stop')).trouble, '');
+    assert.equal((await job.ask('stop')).trouble, null);
     const started = job.starts.length;
     job.start(1, {});
     assert.equal(outcomeOf(await old.exit).exitCode, 75);

@@ -108,7 +108,7 @@ const stepsOf = (state: State, variant: Variant): State[] | string => {
       if (number === view ? isFree || variant === 'overwrites' : number <= VIEWS_MAX) {
         const linked = { ...master.proposal, view: number };
         const fault = validateViewTransition(views[number - 2] ?? founded, linked);
-        if (fault !== '') return `view ${number}: ${fault}`;
+        if (fault !== null) return `view ${number}: ${fault}`;
         const kept = [...views.slice(0, number - 1), linked, ...views.slice(number)];
         put({ proposal: null }, { views: kept, claim: null });
       } else put({ proposal: null });

@@ -784,7 +784,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'damaged-live-register-is-ignored',
     file: 'coordinator/members/peers.ts',
-    text: "if (this.damage === '') return;",
+    text: 'if (this.damage === null) return;',
     replacement: 'return;',
     tests: ['model/bad-input'],
     pattern: /replaced by another file/,

@@ -177,7 +177,7 @@ export class SteeredJob {
     const results = given.corpus(record.state.epoch);
     const options = { key: null, signal: timeout.signal, results };
     const confirmation = await confirmRequest(ports, record, options);
-    if (confirmation.trouble === '') this.count(confirmation.isLive ? 'live' : 'stored');
+    if (confirmation.trouble === null) this.count(confirmation.isLive ? 'live' : 'stored');
     return exitStatusOf(confirmation);
   }
 

@@ -4,7 +4,14 @@
  * unreadable throws E_RECORD and is never skipped.
  */
 import { FlockstepError, hasCode } from '../errors/errors.ts';
-import { openRecord, type Opened, type RecordKind, ABSENT, decodeRecordFault, isUnknownFormat } from '../records/envelope.ts';
+import {
+  openRecord,
+  type Opened,
+  type RecordKind,
+  ABSENT,
+  decodeRecordFault,
+  isUnknownFormat,
+} from '../records/envelope.ts';
 import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';

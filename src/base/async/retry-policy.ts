@@ -47,9 +47,9 @@ const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
   'seal',
 ]);
 
-/** The errno of a failed file operation, or '' for any other error. */
-const storeErrno = (error: unknown): string =>
-  hasCode(error, 'E_STORE') ? storeErrnoOf(error) : '';
+/** The errno of a failed file operation, or null for any other error. */
+const storeErrno = (error: unknown): string | null =>
+  hasCode(error, 'E_STORE') ? storeErrnoOf(error) : null;
 
 /** Whether the error is a failed file operation that a retry may cure. */
 export const isTransientStoreError = (error: unknown): boolean => mayBeTransient(storeErrno(error));
@@ -312,13 +312,13 @@ export const withRetry = <T>(port: object, step: () => T | Promise<T>): Promise<
 
 /**
  * Retries a step that returns its failure instead of throwing it. `errnoIn` extracts an outcome's
- * errno, or ''. Resolves to the first outcome that is not a server or connection error, or to the
+ * errno, or null. Resolves to the first outcome that is not a server or connection error, or to the
  * last outcome if the retry loop `persist` gives up.
  */
 export const retryOutcome = async <T>(
   persist: (step: () => Promise<T>) => Promise<T> | T,
   step: () => Promise<T>,
-  errnoIn: (outcome: T) => string,
+  errnoIn: (outcome: T) => string | null,
 ): Promise<T> => {
   const last: { failed?: { readonly outcome: T } } = {};
   try {
@@ -326,7 +326,7 @@ export const retryOutcome = async <T>(
       delete last.failed;
       const outcome = await step();
       const errno = errnoIn(outcome);
-      if (!isMomentary(errno)) return outcome;
+      if (errno === null || !isMomentary(errno)) return outcome;
       last.failed = { outcome };
       throw new FlockstepError('E_STORE', errno, { details: { errno } });
     });

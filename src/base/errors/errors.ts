@@ -413,9 +413,9 @@ export const isProgrammingError = (error: unknown): boolean => {
   return isError(error) && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message);
 };
 
-/** The errno of an error created by `storeError`, or ''. */
-export const storeErrnoOf = (error: unknown): string =>
-  (isFlockstepError(error) ? error.details.errno : undefined) ?? '';
+/** The errno of an error created by `storeError`, or null. */
+export const storeErrnoOf = (error: unknown): string | null =>
+  (isFlockstepError(error) ? error.details.errno : undefined) ?? null;
 
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>

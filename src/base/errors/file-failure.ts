@@ -59,14 +59,16 @@ const TRANSIENT: ReadonlySet<string> = new Set([
  */
 const FAILURES_MIN = 5;
 
-export const isMomentary = (errno: string): boolean => MOMENTARY.has(errno);
+export const isMomentary = (errno: string | null): boolean =>
+  errno !== null && MOMENTARY.has(errno);
 
 /** Extracts the errnos from a message formatted by `storeError` or by Node. */
 const errnosIn = (text: string): string[] =>
   [...text.matchAll(/: (E[A-Z]+)(?: \(|: )/g)].map(([, errno = '']) => errno);
 
-/** The first server or connection errno in a message, or ''. */
-export const momentaryErrnoIn = (text: string): string => errnosIn(text).find(isMomentary) ?? '';
+/** The first server or connection errno in a message, or null. */
+export const momentaryErrnoIn = (text: string): string | null =>
+  errnosIn(text).find(isMomentary) ?? null;
 
 /**
  * Whether a message reports a full disk. A proof that failed for this reason is no evidence against
@@ -75,7 +77,8 @@ export const momentaryErrnoIn = (text: string): string => errnosIn(text).find(is
 export const isFullDisk = (text: string): boolean =>
   errnosIn(text).some((errno) => NO_SPACE_ERRNOS.has(errno));
 
-export const mayBeTransient = (errno: string): boolean => TRANSIENT.has(errno);
+export const mayBeTransient = (errno: string | null): boolean =>
+  errno !== null && TRANSIENT.has(errno);
 
 /**
  * Whether the errno indicates a problem with the host or server, rather than with the file itself.
@@ -94,5 +97,5 @@ export interface Failing {
 export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: Failing): boolean =>
   failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
 
-export const decideRetry = (failing: Failing & { readonly errno: string }): RetryDecision =>
+export const decideRetry = (failing: Failing & { readonly errno: string | null }): RetryDecision =>
   mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give-up';

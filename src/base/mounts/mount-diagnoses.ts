@@ -254,20 +254,22 @@ const causeWithRemedy = (code: DiagnosisCode, evidence: string): string =>
 const shortDetail = (detail: string): string => boundedText(detail).slice(0, DETAIL_CHARACTERS_MAX);
 
 /**
- * Formats the cause and its remedy, or returns ''. `place` formats the location of the suspected
+ * Formats the cause and its remedy, or returns null. `place` formats the location of the suspected
  * mount.
  */
-export const suspicionText = (suspicion: Suspicion | null, place = masterOn): string => {
-  if (suspicion === null) return '';
+export const suspicionText = (suspicion: Suspicion | null, place = masterOn): string | null => {
+  if (suspicion === null) return null;
   const { code, mount } = suspicion;
   const evidence = mount && ` (${shortDetail(mount.detail)}; ${place(mount.host, mount.rank)})`;
   return causeWithRemedy(code, evidence ?? '');
 };
 
-/** Why a master may never see masters on other hosts or mounts; '' if no cause is known. */
-export const explainIsolation = (mount: MountDescription): string => {
+/** Why a master may never see masters on other hosts or mounts; null if no cause is known. */
+export const explainIsolation = (mount: MountDescription): string | null => {
   const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
-  return found === undefined ? '' : causeWithRemedy(found.code, ` (${shortDetail(found.detail)})`);
+  return found === undefined
+    ? null
+    : causeWithRemedy(found.code, ` (${shortDetail(found.detail)})`);
 };
 
 /**
@@ -299,8 +301,9 @@ export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFac
   const isUnrelated = isSlow(failure) || failure.kind === 'lock-process-lost';
   if (!failure.concernsLocks || failure.hasLikelyCause || isUnrelated) return text;
   const cause = suspicionText(suspicionOf(facts, failure));
+  if (cause === null) return text;
   const whole = `${boundedText(text)}; ${cause}`;
-  return cause === '' || whole.length > TEXT_CHARACTERS_MAX ? text : whole;
+  return whole.length > TEXT_CHARACTERS_MAX ? text : whole;
 };
 
 /** A description of a host. Its names and its mount are only displayed, never compared. */

@@ -41,4 +41,3 @@ export interface StorePort {
    */
   beginView(removal: string | undefined): Promise<void>;
 }
-

@@ -105,7 +105,6 @@ const MISSING_CAPABILITY_PREFIX = `${UNKNOWN_VERSION_PREFIX}: it requires `;
 export const missingCapabilityReason = (capabilities: readonly string[]): string =>
   `${MISSING_CAPABILITY_PREFIX}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
 
-
 type RecordFault = 'absent' | 'empty' | 'missing-capability' | 'unknown-version' | 'damaged';
 
 /**

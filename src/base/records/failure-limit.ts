@@ -26,11 +26,11 @@ export class FailureLimit {
 
   /** Whether the job would stop if `more` further items failed. Call `check` first. */
   wouldStop(counts: Ended, more: number): boolean {
-    return this.check({ ...counts, failed: counts.failed + more }) !== '';
+    return this.check({ ...counts, failed: counts.failed + more }) !== null;
   }
 
-  /** Returns why the job must stop, or ''. */
-  check({ done, failedBefore = 0, ...counts }: Ended): string {
+  /** Returns why the job must stop, or null. */
+  check({ done, failedBefore = 0, ...counts }: Ended): string | null {
     const { limit } = this;
     // Items that failed in earlier runs are added back to `failed` as their inputs are listed.
     // Exclude them.
@@ -45,7 +45,7 @@ export class FailureLimit {
       'count' in limit
         ? failures >= limit.count
         : ended >= ENDED_MIN && failures * 100 >= limit.percent * ended;
-    if (!isReached || failures === 0) return '';
+    if (!isReached || failures === 0) return null;
     return `${failures} of ${ended} items that finished in this run failed permanently`;
   }
 }

@@ -30,8 +30,8 @@ const endOfString = (text: string, start: number): number => {
   return text.length;
 };
 
-/** Why the text must not be parsed, or ''. */
-export const whyUnparsable = (text: string): string => {
+/** Why the text must not be parsed, or null. */
+export const whyUnparsable = (text: string): string | null => {
   let depth = 0;
   for (let index = 0; index < text.length; index += 1) {
     const code = text.charCodeAt(index);
@@ -44,7 +44,7 @@ export const whyUnparsable = (text: string): string => {
     } else if ((code | CURLY_BIT) === CLOSING) depth -= 1;
   }
   // Between unescaped quotes and before a colon, the word can only be a key.
-  return text.includes('"__proto__":') ? 'key __proto__' : '';
+  return text.includes('"__proto__":') ? 'key __proto__' : null;
 };
 
 const COLON = 0x3a;

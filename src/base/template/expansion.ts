@@ -175,12 +175,12 @@ export const replacementOf = (
   return textsOf({ ...values, path: values.original ?? values.path }).map(cut);
 };
 
-/** Returns '' if `command` can be expanded, and otherwise a message for the user. */
-export const whyNotCommand = (command: readonly string[]): string => {
+/** Returns null if `command` can be expanded, and otherwise a message for the user. */
+export const whyNotCommand = (command: readonly string[]): string | null => {
   if (command.length === 0) return 'no command given: put it after `--`';
   if (command[0] === '') return 'the program name is empty';
   const withNul = command.findIndex((argument) => argument.includes('\0'));
-  return withNul < 0 ? '' : `argument ${withNul} contains a NUL character`;
+  return withNul < 0 ? null : `argument ${withNul} contains a NUL character`;
 };
 
 /** True when the program itself may depend on the item and so cannot be checked in advance. */
@@ -518,14 +518,14 @@ const POINTER_BYTES = 8;
 const NUL_BYTES = 1;
 
 /**
- * Returns '' if `argv` and `environment` fit the kernel's limits, and otherwise a message that
+ * Returns null if `argv` and `environment` fit the kernel's limits, and otherwise a message that
  * names the exceeded limit.
  */
 export const whyTooLong = (
   argv: readonly string[],
   environment: Readonly<Record<string, string>>,
   { textBytesMax, totalBytesMax }: StartLimits,
-): string => {
+): string | null => {
   let total = 0;
   const isTooLong = (text: string): boolean => {
     const bytes = bytesOfText(text).length + NUL_BYTES;
@@ -542,7 +542,7 @@ export const whyTooLong = (
     if (isTooLong(variable)) return describe(`the environment variable ${name}`, variable);
   }
   return total <= totalBytesMax
-    ? ''
+    ? null
     : `its ${argv.length} words and the environment have ${total} bytes, the limit is ${totalBytesMax} ` +
         '(a quarter of `ulimit -s`, at most 6 MiB)';
 };

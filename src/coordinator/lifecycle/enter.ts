@@ -181,7 +181,7 @@ const withMountHint = (
 ): unknown => {
   if (!hasCode(error, 'E_RENDEZVOUS') || identity === null) return error;
   const why = explainIsolation(identity.mount);
-  if (why === '') return error;
+  if (why === null) return error;
   return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
 };
 

@@ -17,9 +17,9 @@ export class TimeUp {
 
 type Requests = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
 
-/** Describes the time limit that made this master leave, or returns '' if none did. */
-export const timeLimitReason = ({ leave, drain }: Requests): string =>
-  [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why ?? '';
+/** Describes the time limit that made this master leave, or returns null if none did. */
+export const timeLimitReason = ({ leave, drain }: Requests): string | null =>
+  [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why || null;
 
 /**
  * The error in a master's outcome. If the time limit caused an interruption, the message mentions
@@ -30,7 +30,7 @@ export const outcomeErrorOf = (
   control: Requests,
 ): MasterOutcome['error'] => {
   const why = timeLimitReason(control);
-  if (code !== 'E_INTERRUPTED' || why === '') return { code, message };
+  if (code !== 'E_INTERRUPTED' || why === null) return { code, message };
   const stopped = stoppedBefore === undefined ? message : `stopped in time before ${stoppedBefore}`;
   return { code, message: `${stopped} (${why})` };
 };

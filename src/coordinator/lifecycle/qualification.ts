@@ -128,7 +128,7 @@ class QualificationRun {
       membership,
       isReliedOn: false,
       measuresVisibility: true,
-      heartbeat: async () => [],
+      heartbeat: async () => {},
       fatal: (error) => {
         failure.set(error);
         membership.ports.wakeup.nudge();

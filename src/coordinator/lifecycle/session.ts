@@ -227,7 +227,7 @@ const nextMembership = async (
     rank,
     peers: next,
     observation: await observeHost({
-      localError: '',
+      localError: null,
       capability: { known: observation.capability },
       identity: ports.identity,
     }),

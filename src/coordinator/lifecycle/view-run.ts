@@ -145,9 +145,13 @@ export class ViewRun {
     const change = await detectRootChange(this.membership, this.lifecycle.proved);
     if (change?.kind !== 'changed') return;
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
-    throw new FlockstepError('E_CONTROL', boundedText(`${change.text} (another master is silent)`), {
-      details: { failedGeneration },
-    });
+    throw new FlockstepError(
+      'E_CONTROL',
+      boundedText(`${change.text} (another master is silent)`),
+      {
+        details: { failedGeneration },
+      },
+    );
   }
 
   /** True until a newer view is seen. */
@@ -155,14 +159,14 @@ export class ViewRun {
     return this.next === null;
   }
 
-  /** The reason to interrupt waits in this view, or ''. */
-  private interruptReason(): string {
+  /** The reason to interrupt waits in this view, or null. */
+  private interruptReason(): string | null {
     const { state, failure } = this.lifecycle;
     if (!this.isCurrent) return 'the view has changed';
-    if (!state.mayChange) return '';
+    if (!state.mayChange) return null;
     if (state.stage === 'finishing')
-      return this.isAwaitedLost() ? 'a master was lost at the end' : '';
-    return this.loop === null ? (failure.error?.message ?? '') : '';
+      return this.isAwaitedLost() ? 'a master was lost at the end' : null;
+    return this.loop === null ? (failure.error?.message ?? null) : null;
   }
 
   /** True if `error` is the eviction that this master requested, and it had no work in progress. */
@@ -223,7 +227,7 @@ export class ViewRun {
       this.lifecycle.checkStopRequest();
       this.lifecycle.work.pollWhileOpening();
       const why = this.interruptReason();
-      if (why !== '') this.interruption.reject(new FlockstepError('E_CONTROL', why));
+      if (why !== null) this.interruption.reject(new FlockstepError('E_CONTROL', why));
       else await ports.clock.sleep(pauseMs, signal);
     }
     ports.wakeup.nudge();
@@ -274,7 +278,7 @@ export class ViewRun {
       });
     else await Promise.race([work.ready(), this.interruption.promise]);
     const why = this.interruptReason();
-    if (why !== '') throw new FlockstepError('E_CONTROL', why);
+    if (why !== null) throw new FlockstepError('E_CONTROL', why);
     lifecycle.onProved(prover);
   }
 

@@ -68,8 +68,8 @@ export class PastMembers {
     const end = Math.min(view.view, this.next + VIEWS_PER_CALL);
     while (this.next < end) {
       const why = this.read(ports, this.next);
-      if (why !== '' && ++this.tries < TRIES_MAX) return false;
-      if (why !== '')
+      if (why !== null && ++this.tries < TRIES_MAX) return false;
+      if (why !== null)
         ports.log.warn({ view: this.next, why }, 'a record of earlier masters cannot be read');
       this.tries = 0;
       this.next += 1;
@@ -77,12 +77,12 @@ export class PastMembers {
     return this.next >= view.view;
   }
 
-  private read({ directory }: ControlPorts, number: number): string {
+  private read({ directory }: ControlPorts, number: number): string | null {
     try {
       const opened = readRecordOnce(directory, layout.view(number), VIEW);
       if (!opened.ok) return opened.reason;
       for (const { incarnation } of opened.value.members) this.incarnations.add(incarnation);
-      return '';
+      return null;
     } catch (error) {
       ignoreFailure(error);
       return messageOf(error);

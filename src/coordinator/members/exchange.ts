@@ -30,8 +30,8 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
   readonly peers: Peers;
   /** Receives a debug message when root rejects a message from another generation or view. */
   readonly log?: Log;
-  /** The reason to abandon the exchange, such as a view change, or ''. */
-  readonly interrupted?: () => string;
+  /** The reason to abandon the exchange, such as a view change, or null. */
+  readonly interrupted?: () => string | null;
   /** Whether a peer's failure with this code ends the exchange. By default every failure does. */
   readonly countsFailure?: (code: string) => boolean;
   /**
@@ -97,8 +97,8 @@ const pollUntil = async <T>(
 type Failed = Extract<ExchangeResult, { ok: false }>;
 
 const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
-  const why = context.interrupted?.() ?? '';
-  if (why !== '') return { ok: false, error: why, silent: true };
+  const why = context.interrupted?.() ?? null;
+  if (why !== null) return { ok: false, error: why, silent: true };
   const failure = context.peers.failure(context.countsFailure);
   if (failure === null || (only !== undefined && failure.rank !== only)) return null;
   const { rank, text, code } = failure;

@@ -77,7 +77,7 @@ export class PeerRegister {
   private readonly watchedFromMs: number;
   private reconnection = { untilMs: Number.NEGATIVE_INFINITY, moves: 0 };
   private damagedSinceMs: number | null = null;
-  private damage = '';
+  private damage: string | null = null;
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
   /** Bytes prefetched for the next poll (parallel-reads.ts). */
   private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
@@ -247,7 +247,7 @@ export class PeerRegister {
     if (bytes === null) return;
     const isKnown =
       bytes === this.bytes || (this.bytes !== null && Buffer.compare(bytes, this.bytes) === 0);
-    if (isKnown && this.damage === '') return;
+    if (isKnown && this.damage === null) return;
     this.decode(bytes);
     this.bytes = bytes;
   }
@@ -274,7 +274,7 @@ export class PeerRegister {
         : chooseNewestLine(this.lines[0], this.lines[1]);
     if (reading.kind === 'frame' && this.accept('in-place', reading.frame)) {
       this.damagedSinceMs = null;
-      this.damage = '';
+      this.damage = null;
       return;
     }
     if (reading.kind !== 'blank')
@@ -290,7 +290,7 @@ export class PeerRegister {
 
   /** Throws E_RECORD, naming the file, if the last poll found no valid line. */
   throwIfDamaged(): void {
-    if (this.damage === '') return;
+    if (this.damage === null) return;
     throw new FlockstepError(
       'E_RECORD',
       `${this.directory.hostPath(this.path)}: ${this.damage}; its master must be stopped and the file moved away`,

@@ -160,7 +160,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     previous = latest;
     probation.follow(latest, reader.invitations);
     const other = reader.describeOtherRelease();
-    if (other !== '') throw otherReleaseError(context, other);
+    if (other !== null) throw otherReleaseError(context, other);
     const decision = reader.judge();
     if (decision.kind === 'refuse')
       throw new FlockstepError(knownCode(decision.code), decision.text);
@@ -213,7 +213,7 @@ const otherReleaseError = ({ directory }: RendezvousContext, other: string): Flo
  */
 const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
   const { trouble } = context.probation;
-  const cause = trouble === '' ? '' : ` (its lock could not be proved with them: ${trouble})`;
+  const cause = trouble === null ? '' : ` (its lock could not be proved with them: ${trouble})`;
   const late = `${why} after ${Math.round(context.options.joinTimeoutMs / 1000)} s${cause}`;
   const full = context.lacksRoom?.() ?? '';
   if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);

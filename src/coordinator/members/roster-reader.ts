@@ -75,8 +75,8 @@ export interface CandidateProbation {
    * deadlines [P-19].
    */
   readonly isAwaited: boolean;
-  /** Why the last probation was inconclusive, or ''. */
-  readonly trouble: string;
+  /** Why the last probation was inconclusive, or null. */
+  readonly trouble: string | null;
   /**
    * Updates the probation with the latest view and root's invitations. Throws once this candidate
    * has been rejected.
@@ -392,7 +392,7 @@ export class RosterReader {
     const path = layout.view(latest);
     const view = await readRecord(this.context, path, VIEW, this.waiting);
     const problem = validateView(view, latest);
-    if (problem !== '') throw damagedRecord(directory, path, problem);
+    if (problem !== null) throw damagedRecord(directory, path, problem);
     if (rankIn(view, this.self.incarnation) === null) await this.checkNeverAdmitted(latest);
     [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
   }
@@ -479,8 +479,8 @@ export class RosterReader {
     this.registers.set(incarnation, register);
   }
 
-  /** Describes a live master of another release, whose records are incompatible, or returns ''. */
-  describeOtherRelease(): string {
+  /** Describes a live master of another release, whose records are incompatible, or returns null. */
+  describeOtherRelease(): string | null {
     const { directory } = this.context;
     const previous = this.seenOfPrevious();
     const alive = (previous?.members ?? []).filter(({ state }) => state === 'alive');
@@ -496,7 +496,7 @@ export class RosterReader {
     }
     const { candidates } = this.snapshot();
     const other = candidates.find(({ live, roster }) => live && roster.schema !== ROSTER.schema);
-    return other === undefined ? '' : `pid ${other.roster.pid} on ${other.roster.host}`;
+    return other === undefined ? null : `pid ${other.roster.pid} on ${other.roster.host}`;
   }
 
   snapshot(): RendezvousSnapshot {

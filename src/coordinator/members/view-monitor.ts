@@ -154,7 +154,7 @@ export class ViewMonitor {
     const path = layout.view(latest);
     const next = await readRecord(ports, path, VIEW, LISTED);
     const problem = validateView(next, latest);
-    if (problem !== '') throw damagedRecord(directory, path, problem);
+    if (problem !== null) throw damagedRecord(directory, path, problem);
     if (this.change !== null && rankIn(next, incarnation) !== null) return next;
     throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
   }

@@ -46,7 +46,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
   const run = async (): Promise<string> =>
     isOffered ? probes() : `the lock port of this program does not support ${kind}`;
   const capability = { probe: run, roots: ports.roots, kind };
-  return observeHost({ localError: '', capability, identity: ports.identity });
+  return observeHost({ localError: null, capability, identity: ports.identity });
 };
 
 /**
@@ -102,7 +102,7 @@ const observationFor = async (
   if (kind === lock.probedFirst) return observation;
   const known = lock.probedLater.get(kind);
   if (known !== undefined)
-    return observeHost({ localError: '', capability: { known }, identity: ports.identity });
+    return observeHost({ localError: null, capability: { known }, identity: ports.identity });
   const probed = await probe(ports, kind);
   if (probed.capability !== null) lock.probedLater.set(kind, probed.capability);
   return probed;

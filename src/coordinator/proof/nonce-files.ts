@@ -58,8 +58,8 @@ export const parseLatestNonce = (bytes: Uint8Array): string | null => {
   return latest?.nonce ?? null;
 };
 
-/** For each read method: '' if it returned the nonce, otherwise what was wrong. */
-export type NonceReadings = Readonly<Record<ReadMethod, string>>;
+/** For each read method: null if it returned the nonce, otherwise what was wrong. */
+export type NonceReadings = Readonly<Record<ReadMethod, string | null>>;
 
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
@@ -189,15 +189,15 @@ export class NonceFiles {
     });
   }
 
-  #readByReopening(file: string, nonce: string): string {
+  #readByReopening(file: string, nonce: string): string | null {
     const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
     if (bytes === null) return 'file is absent';
     const found = parseLatestNonce(bytes);
     if (found === null) return 'content is damaged';
-    return found === nonce ? '' : 'content is stale';
+    return found === nonce ? null : 'content is stale';
   }
 
-  #readByFreshName(nonce: string): string {
+  #readByFreshName(nonce: string): string | null {
     const names = this.#directory.listFresh(this.#root);
     if (names === null) return 'directory is absent';
     if (!names.includes(`${nonce}.fresh`)) return 'name is not listed';
@@ -205,10 +205,10 @@ export class NonceFiles {
     if (bytes === null) return 'name is listed but absent';
     const opened = openRecord(bytes, NONCE);
     if (!opened.ok) return `content is damaged: ${opened.reason}`;
-    return opened.value.nonce === nonce ? '' : 'content is foreign';
+    return opened.value.nonce === nonce ? null : 'content is foreign';
   }
 
-  #contained(read: () => string): string {
+  #contained(read: () => string | null): string | null {
     try {
       return read();
     } catch (error) {

@@ -34,8 +34,8 @@ export const observeRoots = async (roots: readonly RootObserver[]): Promise<Root
 };
 
 export interface InputSources {
-  /** The failure of an earlier local step, or ''. */
-  readonly localError: string;
+  /** The failure of an earlier local step, or null. */
+  readonly localError: string | null;
   /**
    * At startup: the local probes, which return '' or a failure, and the roots that they test
    * [P-40]. For later proofs: the capability found at startup, because the probes run only once.
@@ -52,7 +52,7 @@ export interface InputSources {
 
 /** Queries each source once, and continues with the others if one fails. */
 export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
-  const errors = sources.localError === '' ? [] : [sources.localError];
+  const errors = sources.localError === null ? [] : [sources.localError];
   let full = false;
   const capability = await observeCapability(sources.capability, errors, () => (full = true));
   const identity = observeIdentity(sources.identity, errors);

@@ -63,10 +63,10 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
   const { directory, clock } = side.ports;
   const isRoot = rank === EXAMINER;
   const other = new PeerRegister(directory, clock, isRoot ? invitation.candidate : invitation.id);
-  const interrupted = (): string => {
+  const interrupted = (): string | null => {
     if (signal.aborted) return 'the probation was ended';
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_SHARE;
-    return isRoot && isSilent ? 'the candidate is silent' : '';
+    return isRoot && isSilent ? 'the candidate is silent' : null;
   };
   // Use a plain sleep. The master's shared `Wakeup` would trigger a poll whenever a command exits.
   const sleep = (untilMs: number): Promise<void> =>

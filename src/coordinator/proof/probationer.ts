@@ -23,11 +23,11 @@ interface Running {
 
 export class Probationer implements CandidateProbation {
   isAwaited = false;
-  trouble = '';
+  trouble: string | null = null;
   private readonly context: Context;
   private readonly begun = new Set<string>();
   private running: Running | null = null;
-  private refusal = '';
+  private refusal: string | null = null;
 
   constructor(context: Context) {
     this.context = context;
@@ -43,7 +43,7 @@ export class Probationer implements CandidateProbation {
   }
 
   follow(view: View | null, invitations: readonly Invitation[]): void {
-    if (this.refusal !== '') throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
+    if (this.refusal !== null) throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
     const ofView = invitations.filter((each) => each.view === view?.view);
     const current = ofView.filter(({ candidate }) => candidate === this.context.ports.incarnation);
     this.isAwaited = ofView.length > 0 && this.begun.size <= AWAITED_MAX;
@@ -61,7 +61,7 @@ export class Probationer implements CandidateProbation {
     const side = { ...this.context, rank: CANDIDATE, view, invitation, signal } as const;
     const ended = runProbation(side).then((decision) => {
       if (decision.kind === 'refused') this.refusal = decision.text;
-      this.trouble = decision.kind === 'undecided' ? decision.why : '';
+      this.trouble = decision.kind === 'undecided' ? decision.why : null;
       this.running = null;
     });
     this.begun.add(invitation.id);

@@ -132,15 +132,15 @@ class ProofRun {
   }
 
   /**
-   * Why this master cannot take part in the proof, or ''. Also checks that the job's directories
+   * Why this master cannot take part in the proof, or null. Also checks that the job's directories
    * are unchanged.
    */
-  async #localError(): Promise<string> {
+  async #localError(): Promise<string | null> {
     const { observation, generation, epoch, roots, lock } = this.#input;
     const { capability, identity, localError } = observation;
     const client = identity?.client;
     const error = preconditionError({ localError, generation, client, epoch, capability, lock });
-    if (error !== '' || capability === null) return error;
+    if (error !== null || capability === null) return error;
     try {
       const observed = await retryProofStep(this.#input, () =>
         this.steps.bounded('observing the roots', () => observeRoots(roots)),
@@ -203,7 +203,7 @@ class ProofRun {
     const { capability } = observation;
     const evidence = { ...topology, ...counts, generation, holders, ways, capability, lock };
     const refusal = validateProofEvidence(evidence);
-    const isRefused = refusal !== '';
+    const isRefused = refusal !== null;
     const transcript = isRefused
       ? ''
       : proofTranscript({ epoch, generation, ...topology, ...counts, lock });

@@ -69,8 +69,8 @@ export interface ProverContext extends Pick<RenewalContext, 'membership' | 'hear
   readonly onTimeout?: (error: FlockstepError) => void;
   /** See RenewalContext. Default: true. */
   readonly isReliedOn?: boolean;
-  /** The reason to abandon the exchanges of this view, or ''. */
-  readonly interrupted?: () => string;
+  /** The reason to abandon the exchanges of this view, or null. */
+  readonly interrupted?: () => string | null;
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
   readonly countsFailure?: (code: string) => boolean;
   /** The renewal totals of this master's earlier views. */
@@ -323,7 +323,7 @@ export class Prover {
     const { evidence } = this;
     if (evidence === null) return;
     // An interrupted proof is no evidence against the lock.
-    if (!result.clean && (this.context.interrupted?.() ?? '') !== '') return;
+    if (!result.clean && (this.context.interrupted?.() ?? null) !== null) return;
     if (!result.clean) {
       await shutdownStep(ports, 'storing the evidence', () => evidence.store(result, visibility));
       return;

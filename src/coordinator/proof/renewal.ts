@@ -165,12 +165,12 @@ export class Renewal {
     if (request === null || text === this.lastChecked || text === this.lastAccepted) return false;
     this.lastChecked = text;
     const error = validateRenewalRequest(this.state, request);
-    if (error === '') this.lastAccepted = text;
+    if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
       ports.log.warn({ error }, 'a malformed request to prove the lock again is ignored');
     }
-    return error === '';
+    return error === null;
   }
 
   private start(task: () => Promise<void>): void {
@@ -212,7 +212,7 @@ export class Renewal {
       proved,
     });
     const refusal = validateRenewalResult(this.state, result);
-    if (refusal === '') {
+    if (refusal === null) {
       this.state = renewed(this.state, result.elapsedMs, this.nowSeconds);
       await record(result);
       return;
@@ -236,13 +236,13 @@ export class Renewal {
 
   /**
    * Runs the heartbeat once, without retry, because a failed one may be partly done. Returns its
-   * error or '' [P-93].
+   * error or null [P-93].
    */
-  private async tryHeartbeat(untilMs: number): Promise<string> {
+  private async tryHeartbeat(untilMs: number): Promise<string | null> {
     const { heartbeat, membership } = this.context;
     try {
       await boundedBy(membership.ports.clock, untilMs)('the heartbeat', heartbeat);
-      return '';
+      return null;
     } catch (error) {
       if (mustPropagate(error)) throw error;
       return boundedText(`pre-renewal work lease heartbeat failed: ${describe(error)}`);
@@ -302,7 +302,7 @@ export class Renewal {
     const request = rank === 0 ? null : (peers.frame(0)?.renewal ?? null);
     const { failedGeneration } = cause.details;
     const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
-    const isAsked = validateRenewalRequest(this.state, request) === '';
+    const isAsked = validateRenewalRequest(this.state, request) === null;
     this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
   }
 

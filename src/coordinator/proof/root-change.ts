@@ -25,7 +25,6 @@ export const ROOT_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set([
 ]);
 const ROOTS_MS_MAX = 800;
 
-
 interface RootChange {
   /** `unreadable` means that the directories could not be checked, so they may be unchanged. */
   readonly kind: 'changed' | 'unreadable';
@@ -47,18 +46,23 @@ export const detectRootChange = async (
   try {
     const observed = await bounded('observing the roots', () => observeRoots(roots));
     const change = describeRootMismatch(observation.capability?.roots ?? observed, observed);
-    if (change !== '') return changed(change);
+    if (change !== null) return changed(change);
     if (proved.root === null) return null;
   } catch (error) {
     if (mustPropagate(error)) throw error;
     if (isMomentary(storeErrnoOf(error))) return null;
-    return { kind: 'unreadable', text: `the directories of the job cannot be read: ${describe(error)}` };
+    return {
+      kind: 'unreadable',
+      text: `the directories of the job cannot be read: ${describe(error)}`,
+    };
   }
   try {
     const opening = () => locks.anchor(layout.state(view.epoch));
     const anchor = await bounded('opening the state root', opening, (late) => late.close());
     await bounded('closing the state root', () => anchor.close());
-    return sameFile(anchor.identity, proved.root) ? null : changed('cluster lock root identity changed');
+    return sameFile(anchor.identity, proved.root)
+      ? null
+      : changed('cluster lock root identity changed');
   } catch (error) {
     if (mustPropagate(error)) throw error;
     const isStore = error instanceof FlockstepError && error.code === 'E_STORE';

@@ -48,7 +48,7 @@ const POLL_MS = 5;
 const NAME_VISIBLE_MS_MAX = 6_000;
 
 const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
-  READ_METHODS.filter((way) => readings[way] === '');
+  READ_METHODS.filter((way) => readings[way] === null);
 
 /** Unwraps a value that an earlier phase must have set. */
 const opened = <T>(value: T | null | undefined): T => {

@@ -51,21 +51,21 @@ const isJson = (value: unknown): boolean => {
   return text !== undefined && tryStringifyJson(JSON.parse(text) as object) === text;
 };
 
-/** Why `name` is not a valid procedure name, or ''. */
-const validateProcedureName = (name: unknown): string => {
+/** Why `name` is not a valid procedure name, or null. */
+const validateProcedureName = (name: unknown): string | null => {
   if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
     return 'a name is a lowercase letter and up to 63 lowercase letters, digits, dots and hyphens';
   if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
   return name.startsWith(BUILT_IN_PREFIX)
     ? `names that begin with ${BUILT_IN_PREFIX} are taken`
-    : '';
+    : null;
 };
 
 /** Validates a definition and compiles its schemas. Throws E_USAGE. */
 export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): Procedure => {
   const { name, effect } = spec;
   const why = validateProcedureName(name);
-  if (why !== '') throw refused(name, why);
+  if (why !== null) throw refused(name, why);
   if (!Object.hasOwn(FUNCTIONS, effect))
     throw refused(name, `effect is one of ${Object.keys(FUNCTIONS).join(', ')}`);
   for (const key of FUNCTIONS[effect])

@@ -19,16 +19,16 @@ const isExact = (literal: string): boolean => {
 };
 
 /**
- * Returns an error message if parsing would change a number in this valid JSON text, or else ''.
+ * Returns an error message if parsing would change a number in this valid JSON text, or else null.
  */
-export const validateJsonNumbers = (json: string): string => {
+export const validateJsonNumbers = (json: string): string | null => {
   let isInString = false;
   for (const [token] of json.matchAll(TOKEN)) {
     if (token === '"') isInString = !isInString;
     else if (!isInString && !isExact(token))
       return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to arrive unchanged: send it as a string`;
   }
-  return '';
+  return null;
 };
 
 const refuseLost = (_key: string, value: unknown): unknown => {

@@ -79,13 +79,13 @@ const LONG_TEXTS = {
   stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
 } as const;
 
-const validateTextLengths = (request: object): string => {
+const validateTextLengths = (request: object): string | null => {
   for (const [name, { max, instead }] of Object.entries(LONG_TEXTS)) {
     const text: unknown = (request as Record<string, unknown>)[name];
     if (typeof text === 'string' && text.length > max)
       return `${name} is longer than 1 MiB, ${instead}`;
   }
-  return '';
+  return null;
 };
 
 /** Parses one request. `line` is null if it exceeded the length limit. */
@@ -95,7 +95,7 @@ export const parseRequest = (line: string | null): ParsedRequest => {
     return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, pass a path`);
   line = withJoinedSurrogates(line);
   const unparsable = whyUnparsable(line);
-  if (unparsable !== '') return refused(unparsable);
+  if (unparsable !== null) return refused(unparsable);
   const value = parseJson(line);
   if (value === undefined) return refused('not JSON');
   if (typeof value !== 'object' || value === null || Array.isArray(value))
@@ -108,7 +108,7 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   if (type === 'hello' && v !== AGENT_VERSION)
     return refused(`version ${JSON.stringify(v) ?? 'none'}; this agent speaks ${AGENT_VERSION}`);
   const tooLong = validateTextLengths(value);
-  if (tooLong !== '') return refused(`${type}: ${tooLong}`);
+  if (tooLong !== null) return refused(`${type}: ${tooLong}`);
   if (!AGENT_REQUEST.is(value)) return refused(`${type}: ${AGENT_REQUEST.why()}`);
   return { ok: true, request: value };
 };

@@ -101,13 +101,13 @@ const environmentOf = (
   return environment;
 };
 
-/** Returns why the command failed, or ''. */
+/** Returns why the command failed, or null. */
 const runCommand = async (
   command: string,
   environment: NodeJS.ProcessEnv,
   text: string,
   limitMs: number,
-): Promise<string> => {
+): Promise<string | null> => {
   const child = new Child('/bin/sh', ['-c', command], {
     env: environment,
     // A separate process group lets us kill the command with all its children, and shields it from
@@ -125,7 +125,7 @@ const runCommand = async (
   child.process.stderr?.destroy();
   if (startError !== null) return messageOf(startError);
   if (timedOut) return `did not exit within ${duration(limitMs / 1000)}`;
-  if (status === 0) return '';
+  if (status === 0) return null;
   const last = lastLine(child.stderrTail, Infinity);
   const how = signal === null ? `exited with ${status}` : `was killed by ${signal}`;
   return `${how}${last === '' ? '' : `: ${last}`}`;
@@ -160,7 +160,7 @@ export class Notifier {
     const environment = environmentOf(notice, this.settings);
     const text = `${notice.message}\n`;
     const why = await runCommand(this.command, environment, text, this.limitMs);
-    if (why !== '') this.print(`flockstep: warning: the --notify command ${printable(why)}\n`);
+    if (why !== null) this.print(`flockstep: warning: the --notify command ${printable(why)}\n`);
   }
 
   /** Resolves when every command started by `notify` has exited or timed out. */

@@ -4,7 +4,11 @@
  */
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
-import { MEMORY_REMEDY, isOutOfMemoryEnd, withoutMemoryRemedy } from '../../base/strings/error-text.ts';
+import {
+  MEMORY_REMEDY,
+  isOutOfMemoryEnd,
+  withoutMemoryRemedy,
+} from '../../base/strings/error-text.ts';
 import { plural } from '../../base/strings/words.ts';
 
 export type Allocations = NonNullable<Status['allocations']>;
@@ -54,12 +58,12 @@ const remedyOf = ({ reasons }: Allocations): string => {
 
 /**
  * The message that `submit` and `wait` print about batch jobs that cannot start without
- * intervention, or '' if there are none.
+ * intervention, or null if there are none.
  */
-export const stuckText = (allocations: Allocations): string => {
+export const stuckText = (allocations: Allocations): string | null => {
   const { running, reasons } = allocations;
   const blocked = reasons.filter(needsAction);
-  if (blocked.length === 0) return '';
+  if (blocked.length === 0) return null;
   const who = running === 0 && blocked.length === reasons.length ? 'the' : 'some';
   const how = blocked.every(({ isStuck }) => isStuck) ? 'can never start' : 'are blocked';
   const state = allocationsText(allocations);
@@ -192,11 +196,11 @@ const withRefusal = (causes: WhyCause[], { refusal }: Allocations): WhyCause[] =
 };
 
 /**
- * Adds a cause for a submission that ended before any master started. `end` is the reason, or '' if
+ * Adds a cause for a submission that ended before any master started. `end` is the reason, or null if
  * this did not happen.
  */
-export const whyWithEarlyEnd = (why: Why, end: string): Why => {
-  if (end === '') return why;
+export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
+  if (end === null) return why;
   const text = `The submission ended before any node started: ${end.replace(/\.$/, '')}.`;
   const cause = jobCause('allocations-ended', text, 'Submit it again.');
   const others = why.causes.filter((each) => each.cause !== 'nobody-works');

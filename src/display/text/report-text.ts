@@ -92,11 +92,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
   if (concernsOtherItems(report, context))
-    return [
-      'green',
-      'the named items are done',
-      `; the job has ${briefStateOf(report)}`,
-    ];
+    return ['green', 'the named items are done', `; the job has ${briefStateOf(report)}`];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');

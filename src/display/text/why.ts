@@ -17,7 +17,11 @@ import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
-import { decodeProofFailure, isLocalOrMissing, causeOfRenewalFailure } from '../../base/records/proof-failure.ts';
+import {
+  decodeProofFailure,
+  isLocalOrMissing,
+  causeOfRenewalFailure,
+} from '../../base/records/proof-failure.ts';
 import { describeOutage } from './outages.ts';
 
 interface CauseText {
@@ -50,7 +54,7 @@ const describeSilence = ({
     held === 0
       ? 'It has no items.'
       : `It has ${plural(held, 'item')}; others get ${held === 1 ? 'it' : 'them'} ${whenReassigned(backMs)}.`;
-  const lock = locks === '' ? '' : `It holds a lock that others are waiting for (${locks}).`;
+  const lock = locks === null ? '' : `It holds a lock that others are waiting for (${locks}).`;
   const silence = `Its last heartbeat was ${seconds(silentMs)} ago.`;
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
@@ -74,7 +78,6 @@ const someOf = (names: readonly string[]): string => abridgeList(names, HOSTS_NA
 
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
-
 
 /** How to run the items that a run with this option left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
@@ -255,8 +258,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       restriction !== null
         ? resumeText(restriction)
         : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
-    const isMessageIrrelevant =
-      (said === '' && gone.length > 0) || (wasNothingLeft && left > 0);
+    const isMessageIrrelevant = (said === '' && gone.length > 0) || (wasNothingLeft && left > 0);
     return {
       text: compact([
         failure !== null && failure.text,
@@ -337,7 +339,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'failing-host': ({ master, isOnly }) => ({
     text: [
       `All commands of master ${master.rank} on ${master.host} fail immediately`,
-      master.lastFailure === '' ? '.' : `, the last one with ${master.lastFailure}.`,
+      master.lastFailure === null ? '.' : `, the last one with ${master.lastFailure}.`,
       isOnly ? ' Other masters are succeeding and take over its items.' : '',
     ].join(''),
     remedy: `Check that the program and its dependencies are installed on ${master.host}.`,

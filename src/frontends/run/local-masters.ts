@@ -50,8 +50,8 @@ export interface MasterEnd {
   readonly rank: number;
   /** A master that was killed by a signal counts as lost, with status 75. */
   readonly exitCode: number;
-  /** How the master was lost, or '' if it exited normally. */
-  readonly lost: string;
+  /** How the master was lost, or null if it exited normally. */
+  readonly lost: string | null;
   readonly report: Report | null;
 }
 
@@ -75,7 +75,7 @@ export const endOf = (
 ): MasterEnd =>
   exit.status === null && exit.signal !== exit.asked
     ? { rank, exitCode: 75, lost: `was killed by ${exit.signal ?? 'a signal'}`, report }
-    : { rank, exitCode: exit.status ?? 75, lost: '', report };
+    : { rank, exitCode: exit.status ?? 75, lost: null, report };
 
 /**
  * The most severe exit status of the masters. If the others completed the job, a master that was
@@ -239,7 +239,7 @@ export const runLocalMasters = async (
         for (const each of listeners.consumers) each.onMasterEnd(master.rank);
         // Stop the others, which would otherwise wait until the join timeout for a master that
         // failed to start.
-        if (end.exitCode === 69 && end.lost !== '')
+        if (end.exitCode === 69 && end.lost !== null)
           for (const other of masters) other.signal('SIGTERM');
         return end;
       }),
@@ -271,7 +271,7 @@ export const combinedReport = (run: LocalRun): Report | null => {
     known.find((report) => report.view !== null) ??
     known[0];
   if (chosen === undefined) return null;
-  const lost = run.ends.find((end) => end.lost !== '');
+  const lost = run.ends.find((end) => end.lost !== null);
   const worst = run.ends.find((end) => end.exitCode === run.exitCode);
   let { error } = chosen;
   if (
@@ -290,7 +290,7 @@ export const remarks = (run: LocalRun, report: Report | null): string[] => {
   const printed = new Set(report?.error === null ? [] : [report?.error.message]);
   for (const end of run.ends) {
     const message = end.report?.error?.message;
-    if (end.lost !== '') lines.push(`[master ${end.rank}] ${end.lost}`);
+    if (end.lost !== null) lines.push(`[master ${end.rank}] ${end.lost}`);
     else if (message !== undefined && !printed.has(message)) {
       printed.add(message);
       lines.push(`[master ${end.rank}] ${printable(message)} [${end.report?.error?.code ?? ''}]`);
@@ -301,9 +301,10 @@ export const remarks = (run: LocalRun, report: Report | null): string[] => {
 
 /** The error for a run in which no master printed a report. */
 export const noReportError = (run: LocalRun): FlockstepError => {
-  if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === '')) return stoppedEarly();
+  if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === null))
+    return stoppedEarly();
   const ends = run.ends.map(
-    (end) => `master ${end.rank} ${end.lost || `exited with status ${end.exitCode}`}`,
+    (end) => `master ${end.rank} ${end.lost ?? `exited with status ${end.exitCode}`}`,
   );
   return new FlockstepError('E_MEMBER_LOST', ends.join('; '));
 };

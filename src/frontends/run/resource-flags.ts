@@ -32,7 +32,7 @@ export const workersThatFit = (
   values: FlagValues,
   workers: number,
   capacity: HostCapacity,
-): { readonly workers: number; readonly notice: string } => {
+): { readonly workers: number; readonly notice: string | null } => {
   const cpus = plainValue(values['cpus-per-item']);
   const memory = plainValue(values['memory-per-item']);
   const gpus = plainValue(values['gpus-per-item']);
@@ -41,7 +41,7 @@ export const workersThatFit = (
       ? workers
       : Math.min(workers, Math.max(1, Math.floor(capacity.processors / cpus)));
   let fit = byCpus;
-  let why = '';
+  let why = null as string | null;
   const lower = (count: number, cause: string): void => {
     if (count >= fit) return;
     fit = count;
@@ -67,7 +67,9 @@ export const workersThatFit = (
     lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
   const notice =
-    why === '' ? '' : `at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
+    why === null
+      ? null
+      : `at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
   return { workers: fit, notice };
 };
 
@@ -127,7 +129,7 @@ export const withResources = (
   settings: Settings,
   values: FlagValues,
   place: { readonly processors: number; readonly launched: Launched },
-): { readonly settings: Settings; readonly notice: string } => {
+): { readonly settings: Settings; readonly notice: string | null } => {
   const { master, localMasters } = settings;
   const { setup, 'gpus-per-item': perItem } = values;
   const all = perItem === undefined ? null : devicesFor(process.env);

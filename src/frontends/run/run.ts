@@ -441,7 +441,7 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   );
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
-  if (binding !== '' && isFirst) printWarning(binding);
+  if (binding !== null && isFirst) printWarning(binding);
   for (const text of isFirst ? await checkForScriptBuilds(settings.master.explore?.coverage) : [])
     printWarning(text);
   if (bareMemory !== null) await printNotice(bareMemory);
@@ -451,7 +451,7 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
     return touches ? touchJob(settings, null) : dryRun(settings);
-  if (notice !== '' && isFirst && !settings.quiet) await printNotice(notice);
+  if (notice !== null && isFirst && !settings.quiet) await printNotice(notice);
   if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
     await printNotice('no inputs specified: continuing with those of the last run');
   // The parent `run` has already checked the limits for all its masters.

@@ -131,7 +131,7 @@ class Allocation {
     this.start = { slot, number: historyOf(submission.marks, slot).starts + 1 };
   }
 
-  private get whyNoStart(): string {
+  private get whyNoStart(): string | null {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
       this.values;
@@ -140,7 +140,7 @@ class Allocation {
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
     const why = whyNoStart(history, { replacementsMax, maxInterruptions });
-    return why === '' ? '' : `this node is released because ${why}`;
+    return why === null ? null : `this node is released because ${why}`;
   }
 
   /** Resolves to null if the master may run, and otherwise to the exit status. */
@@ -149,7 +149,7 @@ class Allocation {
     if (!(await ticket.begin(id))) return 0;
     const text = this.whyNoStart;
     await submission.mark(start, 'began');
-    if (text === '') return (await this.yieldToUpstreamStep()) ? 0 : null;
+    if (text === null) return (await this.yieldToUpstreamStep()) ? 0 : null;
     const { exitCode } = ERRORS.E_INTERRUPTED;
     await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
     await this.ticket.giveUp(null);
@@ -334,13 +334,11 @@ class Allocation {
     setTimeout(() => void this.ticket.markDueIfValid(), SLOW_ANSWER_MS).unref();
     const isCancelled = await system.isCancelled(record, receivedSignals()).catch(onFailure(false));
     // A file system that has failed on this node must not prevent the replacement.
-    const why = isCancelled
-      ? 'the batch job was cancelled'
-      : (unlessFailing(() => this.whyNoStart) ?? '');
-    const text = why === '' ? end.text : `${end.text}; ${why}`;
+    const why = isCancelled ? 'the batch job was cancelled' : unlessFailing(() => this.whyNoStart);
+    const text = why === null ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
-    await notify(why === '' ? 'work remains, so this allocation is replaced' : why);
-    if (why === '') return this.ticket.arrangeReplacement();
+    await notify(why ?? 'work remains, so this allocation is replaced');
+    if (why === null) return this.ticket.arrangeReplacement();
     await this.ticket.giveUp(null);
     return null;
   }

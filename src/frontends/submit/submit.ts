@@ -216,7 +216,8 @@ const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promi
     order.warn('the job is paused: it requests no nodes until `flockstep resume`');
   else if (!submission.isClosed) {
     const allocations = await allocationsOf(submission, 0);
-    if (stuckText(allocations) !== '') order.warn(`warning: ${stuckText(allocations)}`);
+    const stuck = stuckText(allocations);
+    if (stuck !== null) order.warn(`warning: ${stuck}`);
     const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
     say(`\`${shellWords(['flockstep', 'wait', ...place])}\` follows the job`);
   }

@@ -61,10 +61,10 @@ const CODE_BY_ERRNO: Readonly<Record<string, DiagnosisCode>> = {
 
 /**
  * Finds the errno in an error or its chain of causes, since a FlockstepError wraps the system
- * error. Returns '' if there is none.
+ * error. Returns null if there is none.
  */
-const deepErrno = (error: unknown, depth = 0): string => {
-  if (!isError(error) || depth === 5) return '';
+const deepErrno = (error: unknown, depth = 0): string | null => {
+  if (!isError(error) || depth === 5) return null;
   if (isFlockstepError(error)) return error.details.errno ?? deepErrno(error.cause, depth + 1);
   return errnoOf(error) ?? deepErrno(error.cause, depth + 1);
 };
@@ -73,8 +73,9 @@ export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
   const errno = deepErrno(error);
   const message = messageOf(error);
   // Node's message gives only a number for some errors (EDQUOT, ESTALE).
-  const named = errno === '' || message.includes(errno) ? message : `${errno}, ${message}`;
-  return createDiagnosis(CODE_BY_ERRNO[errno] ?? 'operation-refused', `${operation}: ${named}`);
+  const named = errno === null || message.includes(errno) ? message : `${errno}, ${message}`;
+  const code = errno === null ? undefined : CODE_BY_ERRNO[errno];
+  return createDiagnosis(code ?? 'operation-refused', `${operation}: ${named}`);
 };
 
 const operation = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
@@ -128,11 +129,11 @@ const writeBack = ({ left }: LocalContext): ProbeMeasurement => {
   };
 };
 
-/** Returns the errno with which `act` fails, or '' if it succeeds. */
-const errnoOfAttempt = (act: () => void): string => {
+/** Returns the errno with which `act` fails, or null if it succeeds. */
+const errnoOfAttempt = (act: () => void): string | null => {
   try {
     act();
-    return '';
+    return null;
   } catch (error) {
     ignoreFailure(error);
     return errnoOf(error) ?? messageOf(error);
@@ -147,7 +148,7 @@ const createOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const linked = errnoOfAttempt(() => linkSync(second, first));
   const opened = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
-  const figure = `link: ${linked || 'replaced it'}, O_EXCL: ${opened || 'opened it'}`;
+  const figure = `link: ${linked ?? 'replaced it'}, O_EXCL: ${opened ?? 'opened it'}`;
   if (linked !== 'EEXIST' || opened !== 'EEXIST' || content !== 'first')
     throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
   return { figure };
@@ -159,7 +160,7 @@ const renameOverOpen = ({ left }: LocalContext): ProbeMeasurement => {
   writeFileSync(target, 'old');
   return withFileSync(target, 'r', () => {
     const refused = errnoOfAttempt(() => renameSync(source, target));
-    if (refused === '') return { figure: 'replaced' };
+    if (refused === null) return { figure: 'replaced' };
     return { figure: refused, diagnoses: [createDiagnosis('rename-over-open', refused)] };
   });
 };

@@ -46,7 +46,7 @@ import { doublingPauses } from '../../base/async/waiting.ts';
  * the server was busy. Other errors, such as a denied permission, are thrown immediately.
  */
 export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
-  retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? ''));
+  retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? null));
 
 export interface ContentOptions {
   readonly maxBytes: number;

@@ -93,7 +93,8 @@ const temporaryIn = (directory: string): string =>
 
 /** Ignores a name that was removed or replaced, because the caller checks the name afterwards. */
 const ignoreGone = (error: unknown): null => {
-  if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(storeErrnoOf(error))) throw error;
+  const errno = storeErrnoOf(error);
+  if (errno !== 'ENOENT' && errno !== 'ENOTDIR' && errno !== 'ELOOP') throw error;
   return null;
 };
 

@@ -59,7 +59,12 @@ const LOST_REPLY_MS = 50;
 const POLL_MS_MAX = 100;
 
 /** Reading a newly published name may briefly fail with these errnos (SMB: EINVAL, EACCES). */
-const TRANSIENT_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'EACCES', 'EBUSY', 'EAGAIN']);
+const TRANSIENT_ERRNOS: ReadonlySet<string | null> = new Set([
+  'EINVAL',
+  'EACCES',
+  'EBUSY',
+  'EAGAIN',
+]);
 
 export interface CreateOnceRequest {
   /** Directory for the temporary file, on the same file system as `target`. */

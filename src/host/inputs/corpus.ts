@@ -307,6 +307,6 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   async lacksRoom(wantedBytes?: number): Promise<string> {
-    return findSpaceShortage(this.settings.output, wantedBytes);
+    return findSpaceShortage(this.settings.output, wantedBytes) ?? '';
   }
 }

@@ -22,7 +22,8 @@ const whyNotExecutable = (path: string): NotExecutable | null => {
   } catch (error) {
     ignoreFailure(error);
     const errno = errnoOf(error);
-    if (errno === 'ENOENT' || errno === 'ENOTDIR') return { text: 'does not exist', isAbsent: true };
+    if (errno === 'ENOENT' || errno === 'ENOTDIR')
+      return { text: 'does not exist', isAbsent: true };
     return { text: errno === 'EACCES' ? 'is not executable' : `cannot be accessed (${errno})` };
   }
 };

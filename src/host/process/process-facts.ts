@@ -28,8 +28,8 @@ export const processFacts = (pid: number): ProcessFacts => {
   return { state: isWaiting ? 'in-call' : 'there', waitsIn: isWaiting ? waitsIn : '' };
 };
 
-/** The first of `files` on which the process or one of its children holds a lock, or ''. */
-export const lockedBy = (pid: number, files: readonly string[]): string => {
+/** The first of `files` on which the process or one of its children holds a lock, or null. */
+export const lockedBy = (pid: number, files: readonly string[]): string | null => {
   const own = new Set([pid, ...childrenOf(pid)]);
   const inodes = new Set<string>();
   for (const line of textOrEmpty('/proc/locks').split('\n')) {
@@ -39,10 +39,10 @@ export const lockedBy = (pid: number, files: readonly string[]): string => {
     if ((kind === 'FLOCK' || kind === 'POSIX') && own.has(Number(holder)))
       inodes.add(place.split(':')[2] ?? '');
   }
-  if (inodes.size === 0) return '';
+  if (inodes.size === 0) return null;
   const isLocked = (path: string): boolean => {
     const status = statSync(path, { bigint: true, throwIfNoEntry: false });
     return status !== undefined && inodes.has(String(BigInt.asUintN(64, status.ino)));
   };
-  return files.find(isLocked) ?? '';
+  return files.find(isLocked) ?? null;
 };

@@ -142,7 +142,7 @@ export class LogWriter {
     const descriptor = await retryBriefly(
       () => this.open(),
       sleep,
-      (error) => isMomentary(errnoOf(error) ?? ''),
+      (error) => isMomentary(errnoOf(error) ?? null),
     );
     const bytes = Buffer.from(this.torn ? `\n${text}` : text, 'utf8');
     await closeAfter(descriptor, async () => {

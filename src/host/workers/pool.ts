@@ -248,7 +248,7 @@ export class HostedWorkerPool implements WorkerPool {
     invariant(this.shutdownState === null, 'no work is given after the shutdown began');
     const refusal = this.checkStart(assignment);
     // Deferred, because the caller may record the assignment only after this call.
-    if (refusal !== '') return void setImmediate(() => this.refuse(worker, assignment, refusal));
+    if (refusal !== null) return void setImmediate(() => this.refuse(worker, assignment, refusal));
     assigned.push(assignment);
     const message = assignMessage(worker, assignment);
     if (!this.idle.delete(worker)) message.isAhead = true;

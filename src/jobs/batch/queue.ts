@@ -155,11 +155,11 @@ export const readAllocations = async (directory: RealDirectory): Promise<Allocat
 
 /**
  * If the last submission failed before any of its masters started, returns the reason. Otherwise
- * returns ''.
+ * returns null.
  */
-export const readEarlyEnd = async (directory: RealDirectory): Promise<string> => {
+export const readEarlyEnd = async (directory: RealDirectory): Promise<string | null> => {
   const submission = await StoredSubmission.open(directory);
   const end = await submission?.readEnd();
-  if (!submission || !end || end.code === '' || submission.foundedViews.length > 0) return '';
-  return (await submission.isOvertaken()) ? '' : printable(end.text);
+  if (!submission || !end || end.code === '' || submission.foundedViews.length > 0) return null;
+  return (await submission.isOvertaken()) ? null : printable(end.text);
 };

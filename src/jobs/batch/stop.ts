@@ -9,8 +9,8 @@ export interface StoppedAllocations {
   readonly cancelled: number;
   /** The number of batch jobs left running. They end when their masters exit. */
   readonly running: number;
-  /** Why the batch system did not cancel anything, or ''. */
-  readonly trouble: string;
+  /** Why the batch system did not cancel anything, or null. */
+  readonly trouble: string | null;
 }
 
 export const stoppedEnd = (text: string): End => ({
@@ -43,11 +43,11 @@ export const stopAllocations = async (
   if (trouble !== null)
     return wasOpen ? { cancelled: 0, running: 0, trouble: trouble.message } : null;
   if (!wasOpen && cancelled + running.length === 0) return null;
-  return { cancelled, running: running.length, trouble: '' };
+  return { cancelled, running: running.length, trouble: null };
 };
 
 export const stoppedText = ({ cancelled, running, trouble }: StoppedAllocations): string => {
-  if (trouble !== '')
+  if (trouble !== null)
     return `no batch job could be cancelled (${trouble}); those that still start will exit immediately`;
   const rest = running === 0 ? '' : `, ${running} running will end with the job`;
   return `${plural(cancelled, 'batch job')} cancelled${rest}; none will be replaced`;

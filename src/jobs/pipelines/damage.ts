@@ -29,8 +29,10 @@ class FileHistory {
   /** Counts the links that these attempts have made. */
   links = 0;
   private readonly path: string;
-  private read: { readonly status: BigIntStats; readonly fault: Promise<ContentFault | null> } | null =
-    null;
+  private read: {
+    readonly status: BigIntStats;
+    readonly fault: Promise<ContentFault | null>;
+  } | null = null;
 
   constructor(path: string) {
     this.path = path;

@@ -285,14 +285,14 @@ export class EarlierResults {
     return outputDigest(record, output, targets);
   }
 
-  private whyUnfinished(activity: JobActivity): string {
+  private whyUnfinished(activity: JobActivity): string | null {
     const { kind, state, submission } = activity;
     if (isJobActive(activity)) return `is still ${kind}`;
     if (kind === 'stuck') return 'has batch jobs that never start';
     if (!this.isCurrent && submission?.isUnlisted === true)
       return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
     if (state === null || !this.isCurrent) return 'stopped before it listed its inputs';
-    if (state.phase === 'done') return '';
+    if (state.phase === 'done') return null;
     const left = openCount(state.items);
     if (left === 0) return 'stopped before it had all its inputs';
     const names = this.follower
@@ -362,8 +362,8 @@ export class EarlierResults {
     const fail = (text: string): void => void problems.push(problem('failed', text));
     const refusal = await refusalIn(activity);
     if (refusal !== null) fail(`${name} ${refusal}`);
-    if (why === '' && problems.length === 0) this.warnOfLeftOut();
-    if (why !== '') problems.push(problem('unfinished', `${name} ${why}`));
+    if (why === null && problems.length === 0) this.warnOfLeftOut();
+    if (why !== null) problems.push(problem('unfinished', `${name} ${why}`));
     else if (lost.length > 0)
       fail(
         `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,

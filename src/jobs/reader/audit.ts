@@ -68,7 +68,6 @@ export interface AuditSources {
   readonly output: Output | null;
 }
 
-
 export interface ResultFinding extends InspectionFinding {
   /** The items whose results are affected. */
   readonly items?: readonly string[];
@@ -456,7 +455,12 @@ function* resultsOf(
       if (decided.phase !== 'done' || visible.has(item)) continue;
       if (decided.record === '') inLedger += 1;
       else if (!isReplaced({ epoch, item, token: decided.grants }))
-        findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done', items: [item], isRecordMissing: true });
+        findings.push({
+          path: outputLayout.result(item),
+          text: 'is missing, the ledger says done',
+          items: [item],
+          isRecordMissing: true,
+        });
     }
   for (const sha256 of kept)
     if (!exists(sha256))
@@ -521,5 +525,5 @@ const checkResult = (result: Result, bytes: Uint8Array | null, known: Expected):
     const size = known.output.sizeOf?.(outputLayout.file(file.sha256)) ?? file.bytes;
     return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];
   });
-  return [...(problem === '' ? [] : [problem]), ...damaged];
+  return [...(problem === null ? [] : [problem]), ...damaged];
 };

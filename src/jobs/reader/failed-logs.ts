@@ -1,8 +1,10 @@
 /** Decides whether `logs --failed` is worth suggesting. */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
-import { decodeAttemptFailure, type StoredFailure } from '../../base/records/items/failure-reasons.ts';
-
+import {
+  decodeAttemptFailure,
+  type StoredFailure,
+} from '../../base/records/items/failure-reasons.ts';
 
 const WITHOUT_COMMAND = new Set<StoredFailure>(['not-run', 'not-started', 'no-input', 'cancelled']);
 

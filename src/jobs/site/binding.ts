@@ -37,20 +37,20 @@ export const boundCpus = (launched: Launched): number => {
     : Math.max(own, Math.min(own * masters, launcherAffinity(launched).length));
 };
 
-/** Returns a warning if a binding remains that leaves CPUs unused, and otherwise ''. */
-export const undoDefaultBinding = (environment: Environment, launched: Launched): string => {
-  if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return '';
+/** Returns a warning if a binding remains that leaves CPUs unused, and otherwise null. */
+export const undoDefaultBinding = (environment: Environment, launched: Launched): string | null => {
+  if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return null;
   const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;
-  if (!isVersion4 && environment['PRTE_LAUNCHED'] === undefined) return '';
-  if (Object.keys(environment).some((name) => CHOICE.test(name))) return '';
+  if (!isVersion4 && environment['PRTE_LAUNCHED'] === undefined) return null;
+  if (Object.keys(environment).some((name) => CHOICE.test(name))) return null;
   const all = launcherAffinity(launched);
-  if (all.length <= availableParallelism()) return '';
+  if (all.length <= availableParallelism()) return null;
   const taskset = isVersion4 ? locateProgram('taskset').file : null;
   if (taskset !== null)
     spawnSync(taskset, ['-a', '-c', '-p', all.join(), `${process.pid}`], { stdio: 'ignore' });
   const bound = boundCpus(launched);
   return bound >= all.length
-    ? ''
+    ? null
     : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +
         'CPUs; `mpirun --bind-to none` gives them all';
 };

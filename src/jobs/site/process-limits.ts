@@ -35,11 +35,11 @@ const THREADS = 12;
 /** The master itself and its two child processes: one makes lock calls, and one starts commands. */
 const PROCESSES_OF_MASTER = 3;
 
-/** Returns an error message if a limit is too low, and '' otherwise. */
+/** Returns an error message if a limit is too low, and null otherwise. */
 export const validateProcessLimits = (
   { masters, workers }: PlannedProcesses,
   limits: ProcessLimits,
-): string => {
+): string | null => {
   const who =
     masters === 1
       ? `a master with ${plural(workers, 'worker')}`
@@ -55,12 +55,12 @@ export const validateProcessLimits = (
       `this user may start only ${limits.processes} more processes and threads here, ` +
       `and ${who} may need ${processes} (ulimit -u)`
     );
-  return '';
+  return null;
 };
 
 /** Throws E_LIMIT if a limit is too low. */
 export const checkResources = (needs: PlannedProcesses): void => {
   const processes = userTaskLimit()?.free ?? Infinity;
   const why = validateProcessLimits(needs, { files: ownLimit('Max open files'), processes });
-  if (why !== '') throw new FlockstepError('E_LIMIT', why);
+  if (why !== null) throw new FlockstepError('E_LIMIT', why);
 };

@@ -38,7 +38,10 @@ import { listStore } from './store-names.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
-import { decodeAttemptFailure, type StoredFailure } from '../../base/records/items/failure-reasons.ts';
+import {
+  decodeAttemptFailure,
+  type StoredFailure,
+} from '../../base/records/items/failure-reasons.ts';
 
 const INPUT_FAILURES = new Set<StoredFailure>(['not-run', 'not-counted']);
 

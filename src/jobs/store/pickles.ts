@@ -53,16 +53,16 @@ export const packedResultOf = (record: Result | null, output: string): string | 
   outcomeFieldsOf(record, output)?.pickle;
 
 /**
- * Returns '' if the file is intact, and otherwise describes the problem. The size of a pickle is
+ * Returns null if the file is intact, and otherwise describes the problem. The size of a pickle is
  * not recorded, so the whole file is hashed.
  */
-const verifyPickle = (path: string): string => {
+const verifyPickle = (path: string): string | null => {
   const status = freshStatus(path);
   if (status === null)
     return freshStatus(path + DAMAGED_SUFFIX) === null ? 'is missing' : 'is damaged';
   const digest = digestOfFile(path, Number(status.size));
   if (digest === null) return 'cannot be read';
-  return digest === basename(path) ? '' : 'is damaged';
+  return digest === basename(path) ? null : 'is damaged';
 };
 
 interface CallFiles {
@@ -117,7 +117,7 @@ export class PickleAudit {
       checked.add(name);
       const path = `${PYTHON_DIRECTORY}/${name}`;
       const problem = verifyPickle(join(this.output, path));
-      if (problem !== '')
+      if (problem !== null)
         findings.push({ path, text: `${problem}: it holds the ${role} of ${call}` });
     };
     const inputs = new InputPickles(this.output);

@@ -114,8 +114,8 @@ const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): vo
  */
 const checkNumbers = (request: AgentRequest, line: string): AgentRequest => {
   const hasData = ['call', 'respond', 'exchange', 'iterate', 'send'].includes(request.type);
-  const why = hasData ? validateJsonNumbers(line) : '';
-  if (why === '') return request;
+  const why = hasData ? validateJsonNumbers(line) : null;
+  if (why === null) return request;
   if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
   if (request.type === 'iterate')
     return { type: 'iterate', id: request.id, error: { name: 'RangeError', message: why } };

@@ -117,16 +117,16 @@ const controlPorts = (
     }),
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,
-    lacksRoom: () => findSpaceShortage(dir),
+    lacksRoom: () => findSpaceShortage(dir) ?? '',
     isMissing: isMissingHere,
     ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
     identity: new RealIdentity(dir),
-    probes: (kind = 'flock') => {
+    probes: async (kind = 'flock') => {
       // Start the child process that makes lock calls now, so that it is ready when the local
       // probes finish.
       locks.warmUp();
-      return runLocalProbes({
+      const failure = await runLocalProbes({
         stateRoot: dir,
         publicationRoot: output,
         locks,
@@ -134,6 +134,7 @@ const controlPorts = (
         outageTimeoutMs,
         kind,
       });
+      return failure ?? '';
     },
     roots: [rootObserver('state root', dir), rootObserver('publication root', output)],
     log,

@@ -70,7 +70,7 @@ export type StreamSaver = (path: string, name: string) => Promise<void>;
  */
 const ignorePermanentError = (error: unknown): void => {
   const errno = storeErrnoOf(error);
-  if (errno === '' || isMomentary(errno)) throw error;
+  if (errno === null || isMomentary(errno)) throw error;
 };
 
 export class StagingArea {
@@ -233,7 +233,7 @@ export class StagingArea {
         // These errors also occur if the file was removed, made unreadable, or replaced by a pipe
         // or socket. In that case, report changed output rather than a disk error.
         const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
-        if (CHANGED_FILE_ERRNOS.has(errno))
+        if (errno !== null && CHANGED_FILE_ERRNOS.has(errno))
           await this.#verify(file, new HashedFiles(this.#files)).catch((second: unknown) => {
             if (isChangedOutput(second) || isProgrammingError(second)) throw second;
           });

@@ -27,15 +27,15 @@ export interface CoverageAudit {
 /** Returns the entry, the reason why it is invalid, or null if it is absent. */
 type Open = (path: string) => CoverageEntry | string | null;
 
-/** Returns why `entry` cannot follow the entries already applied to `map`, or '' if it is valid. */
-const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
+/** Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid. */
+const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string | null => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
   if (number !== map.number + 1) return 'has a number that does not match its name';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
     return 'lacks the state that the entries before it add up to';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));
-  return isRepeated ? 'claims a feature that an earlier entry has' : '';
+  return isRepeated ? 'claims a feature that an earlier entry has' : null;
 };
 
 const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
@@ -69,7 +69,7 @@ export const auditCoverage = (
     const entry = open(path) ?? 'is missing, though a later entry exists';
     if (typeof entry === 'string') return until({ path, text: entry });
     const text = validateEntry(entry, map, epoch);
-    if (text !== '') return until({ path, text });
+    if (text !== null) return until({ path, text });
     map.apply(entry);
     for (const input of entry.inputs) note(contents, input);
   }

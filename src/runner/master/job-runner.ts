@@ -201,10 +201,10 @@ export class JobRunner implements MemberWork {
         : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
     const timeUp = timeLimitReason(control);
     const asked = control.touch === undefined ? 'on request' : AFTER_TOUCH;
-    const cause = timeUp === '' ? asked : `in time (${timeUp})`;
+    const cause = timeUp === null ? asked : `in time (${timeUp})`;
     const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
     // The other masters may have the same time limit, so do not claim that they continue.
-    const others = timeUp === '' ? '; the others continue' : '';
+    const others = timeUp === null ? '; the others continue' : '';
     const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
   }

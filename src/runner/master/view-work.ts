@@ -80,7 +80,7 @@ export class JobInView implements ViewWork {
 
   get mayEndInStop(): boolean {
     const { membership, job } = this.context;
-    if (timeLimitReason(membership.control) === '' || this.work.imports.wasCutShort) return false;
+    if (timeLimitReason(membership.control) === null || this.work.imports.wasCutShort) return false;
     if (membership.rank !== 0) return true;
     if (job.isListing || job.parts.explorer !== null) return false;
     const { pending, leased, committing } = this.ledger.counts();

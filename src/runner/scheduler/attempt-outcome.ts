@@ -16,7 +16,17 @@ import type { Inventory, OutputFile } from '../../base/ports/results.ts';
 import { printable } from '../../base/strings/words.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
-import { isSuspended, summarizeAttempt, failureCauseOf, failureOf, findingOf, limitReached, noResult, failureMessageOf, type WorkCounters } from './attempt.ts';
+import {
+  isSuspended,
+  summarizeAttempt,
+  failureCauseOf,
+  failureOf,
+  findingOf,
+  limitReached,
+  noResult,
+  failureMessageOf,
+  type WorkCounters,
+} from './attempt.ts';
 import { limitsOf } from './attempt-limits.ts';
 import { fullDiskLineOf } from './full-disk.ts';
 import { NO_RETRY, decideRetry, type Retry } from './retry.ts';
@@ -26,7 +36,10 @@ import type { Interruptions } from './interruptions.ts';
 import type { WorkStatus } from './work-status.ts';
 import type { WorkContext } from './context.ts';
 import type { RunningAttempt } from './workload.ts';
-import { INPUT_REPLACED_REASON, decodeAttemptFailure } from '../../base/records/items/failure-reasons.ts';
+import {
+  INPUT_REPLACED_REASON,
+  decodeAttemptFailure,
+} from '../../base/records/items/failure-reasons.ts';
 
 interface Parts {
   readonly commit: CommitPath;
@@ -323,7 +336,8 @@ export class AttemptOutcome {
     const { result, files } = failure;
     // A command that this master killed has not failed, so its item waits for the next run.
     const isReleased = this.parts.isDraining() || isSuspended(failure.result);
-    if (isReleased && decodeAttemptFailure(reason) === 'stopped') return this.interrupt(lease, failure);
+    if (isReleased && decodeAttemptFailure(reason) === 'stopped')
+      return this.interrupt(lease, failure);
     const hasUnlistedFiles = needsOut && result !== undefined && files === undefined;
     if (!hasUnlistedFiles || lease.attempts < this.retryAfter(lease, failure).limit)
       return this.recordFailure(lease, reason, failure);

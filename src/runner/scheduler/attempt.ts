@@ -9,7 +9,13 @@ import type { AttemptResult, Lease } from '../ledger/ledger.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
 import { enforcesMemory, type AttemptLimits } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
-import { NOT_STARTED, STOPPED, timeLimitText, memoryLimitText, exitStatusText } from '../../base/records/items/failure-reasons.ts';
+import {
+  NOT_STARTED,
+  STOPPED,
+  timeLimitText,
+  memoryLimitText,
+  exitStatusText,
+} from '../../base/records/items/failure-reasons.ts';
 
 /** Counts the events of this master only, each once. */
 export interface WorkCounters {
@@ -38,7 +44,6 @@ export const noCounters = (): WorkCounters => ({
   duplicatesRefused: 0,
   busyMs: 0,
 });
-
 
 /**
  * Whether the command was interrupted by a suspension, after which the job continues. Grid Engine

@@ -52,7 +52,7 @@ export const createInputSubmitter = (
     work.counters.imported += added;
     if (name !== null) {
       const replaced = await names.record(name, { item, atNs }, added > 0);
-      if (replaced !== '') await withdrawIfFailed(context, replaced, name);
+      if (replaced !== null) await withdrawIfFailed(context, replaced, name);
     }
     return { kind: added > 0 ? 'added' : 'known', item, bytes };
   };

@@ -126,8 +126,8 @@ export class TooManyFailures {
   /** Returns why the job must stop, or null. */
   check(): FlockstepError | null {
     const { ledger } = this;
-    const why = this.limit?.check(ledger.counts()) ?? '';
-    if (why === '') return null;
+    const why = this.limit?.check(ledger.counts()) ?? null;
+    if (why === null) return null;
     const examples = ledger.claims.health.examples.map(
       ({ name, reason, said }) => `${name}: ${reason}${said === '' ? '' : `: ${said}`}`,
     );

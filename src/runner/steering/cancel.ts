@@ -8,7 +8,6 @@ import type { SteeringRequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
-
 export type CancelOutcome = ControlCancelled['outcomes'][number];
 
 /**

@@ -61,8 +61,8 @@ export interface Confirmation extends RequestEffect {
   readonly isLive: boolean;
   /** True if a master sent no heartbeat for its member TTL, without having recorded its exit. */
   readonly isSilent?: boolean;
-  /** Why the request is not confirmed, or '' if it is. */
-  readonly trouble: string;
+  /** Why the request is not confirmed, or null if it is. */
+  readonly trouble: string | null;
   /** The number of masters that have not confirmed a stop, pause or resume. */
   readonly unconfirmed: number;
   /** True if every master has ended after a stop. */
@@ -77,7 +77,7 @@ const TOO_LATE: ReadonlySet<CancelOutcome> = new Set(['done', 'failed', 'withdra
  * for.
  */
 export const exitStatusOf = ({ trouble, outcomes = [] }: Confirmation, isPartial = false): 0 | 1 =>
-  trouble !== '' || isPartial || outcomes.some((outcome) => TOO_LATE.has(outcome)) ? 1 : 0;
+  trouble !== null || isPartial || outcomes.some((outcome) => TOO_LATE.has(outcome)) ? 1 : 0;
 
 /**
  * Removes the members that are absent from the `latest` view. A later run deletes their registers
@@ -123,7 +123,7 @@ class Confirmer {
     return {
       isLive,
       isSilent: this.watch.hasSilentMember,
-      trouble: '',
+      trouble: null,
       unconfirmed: this.unconfirmed,
       ...found,
     };

@@ -46,7 +46,7 @@ export const REQUEST_NAME = /^[1-9][0-9]{0,14}\.json$/;
 const BOUND = { maxBytes: REQUEST_RECORD_BYTES_MAX };
 
 /** A file system call that fails with one of these errors has certainly not created the file. */
-const REFUSALS: ReadonlySet<string> = new Set([...NO_SPACE_ERRNOS, 'EACCES', 'EROFS']);
+const REFUSALS: ReadonlySet<string | null> = new Set([...NO_SPACE_ERRNOS, 'EACCES', 'EROFS']);
 
 /** Reads a record that is known to exist. Throws E_RECORD. */
 export const readRequest = async (ports: LogPorts, position: number): Promise<StoredRequest> => {

@@ -110,7 +110,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     // outage.
     const readWithRetry = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
       retryOutcome(persist, read, (found) =>
-        found?.kind === 'refused' ? momentaryErrnoIn(found.text) : '',
+        found?.kind === 'refused' ? momentaryErrnoIn(found.text) : null,
       );
     const names = await persist(async () => [...this.walk(this.input, '')]);
     for (const name of names) {

@@ -199,7 +199,7 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
     shim.alone(join(fixture.path, 'rules'), ['link delay 3600000 * /ledger/ main.js']);
     const pid = pidOf(sleeper);
     await waitUntil(() => shim.struck(join(fixture.path, 'rules')).length > 0, 'a transaction');
-    await waitUntil(() => lockedBy(pid, lockFilesIn(dir)) !== '', 'a lock');
+    await waitUntil(() => lockedBy(pid, lockFilesIn(dir)) !== null, 'a lock');
     process.kill(pid, 'SIGSTOP');
     await sleep(2_000);
     const asleep = first(await whyOnce(t, dir, 'sleeping-master'));

@@ -12,9 +12,9 @@ import { CLI } from '../../support/processes.ts';
 
 test('the required limits grow with the number of masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
-  assert.equal(validateProcessLimits({ masters: 64, workers: 64 }, plenty), '');
+  assert.equal(validateProcessLimits({ masters: 64, workers: 64 }, plenty), null);
   const one = { masters: 1, workers: 1 };
-  assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), '');
+  assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), null);
   assert.match(
     validateProcessLimits(one, { ...plenty, files: 64 }),
     /only 64 files .* need 96 \(ulimit -n 96\)/,
@@ -31,7 +31,7 @@ test('the required limits grow with the number of masters and workers', (t) => {
   const threads = 4 * (37 + addedThreads(4));
   for (const processes of [threads - 1, threads]) {
     const why = validateProcessLimits({ masters: 4, workers: 1 }, { ...plenty, processes });
-    assert.equal(why === '', processes === threads, 'the thread pools of the masters count');
+    assert.equal(why === null, processes === threads, 'the thread pools of the masters count');
   }
 });
 

@@ -21,7 +21,7 @@ const runOn = (fixture: Fixture, more: readonly string[], command: readonly stri
 /** Whether the kernel starts it, and whether we say that it would. */
 const bothVerdicts = (argv: readonly string[]): [boolean, boolean] => {
   const { error } = spawnSync(argv[0] as string, argv.slice(1), { env: {} });
-  return [error === undefined, whyTooLong(argv, {}, startLimits()) === ''];
+  return [error === undefined, whyTooLong(argv, {}, startLimits()) === null];
 };
 
 test('the limits are the kernel’s own, for one text and for all together', () => {

@@ -160,7 +160,7 @@ describe('findings of a mount', () => {
       `mfsmaster: 10.0.0.1\nmfsport: 9421\nmfsnoposixlocks: (defined)\nmfsnobsdlocks: ${flag}\nmoosefs_mount_version: 3.0.117-1\n`;
     assert.equal(moosefsOptions(params('(defined)')), 'mfsmaster=10.0.0.1:9421,mfsnobsdlocks');
     assert.equal(moosefsOptions(params('(not defined)')), 'mfsmaster=10.0.0.1:9421,mfsbsdlocks');
-    assert.equal(moosefsOptions('mfsnobsdlocks: (defined)\n'), '');
+    assert.equal(moosefsOptions('mfsnobsdlocks: (defined)\n'), null);
   });
 
   it('read options whole, and the last of two', () => {

@@ -324,7 +324,7 @@ test('input observation turns ordinary failures into text and asks each source o
   let observations = 0;
   const observe = (probe: () => unknown, identify: () => unknown) =>
     observeHost({
-      localError: '',
+      localError: null,
       capability: {
         probe: () => {
           probes++;
@@ -393,7 +393,7 @@ test('a renewal brings the capability of the start, and never runs the probes', 
   const { identity, capability } = observationFor(new Disk(), 'a');
   assert.ok(identity !== null);
   const port = { observe: () => identity };
-  const known = (value: unknown, localError = '') =>
+  const known = (value: unknown, localError: string | null = null) =>
     observeHost({
       localError,
       capability: { known: value as Capability | null },

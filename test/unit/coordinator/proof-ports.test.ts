@@ -35,7 +35,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
       master.run(async (ports) => {
         const { locks, directory, random, identity, roots } = ports;
         const observation = await observeHost({
-          localError: '',
+          localError: null,
           capability: { probe: ports.probes, roots },
           identity,
         });

@@ -52,7 +52,7 @@ const started = (clients: readonly string[]): ProofProgress => {
   const ranks = clients.map((_, rank) => rank);
   const admitted = evaluateMembership(
     ranks,
-    clients.map((client, rank) => membershipMessage(member(rank, client), '')),
+    clients.map((client, rank) => membershipMessage(member(rank, client), null)),
     FIRST,
   );
   assert.ok(admitted.ok);
@@ -231,14 +231,14 @@ test('a missing, foreign or misplaced word is malformed, and named by rank', () 
 });
 
 test('membership: shape, rank and the duty to know one’s client', () => {
-  const words = [membershipMessage(member(0, 'a'), ''), membershipMessage(member(2, 'b'), '')];
+  const words = [membershipMessage(member(0, 'a'), null), membershipMessage(member(2, 'b'), null)];
   assert.equal(evaluateMembership([0, 2], words, FIRST).ok, true);
   const refused = (payloads: unknown[]): string => {
     const admitted = evaluateMembership([0, 2], payloads, FIRST);
     return admitted.ok ? '' : admitted.error;
   };
-  assert.match(refused([words[0], membershipMessage(member(1, 'b'), '')]), /from master 2$/);
-  assert.match(refused([words[0], membershipMessage(member(2, ''), '')]), /from master 2$/);
+  assert.match(refused([words[0], membershipMessage(member(1, 'b'), null)]), /from master 2$/);
+  assert.match(refused([words[0], membershipMessage(member(2, ''), null)]), /from master 2$/);
   assert.match(refused([words[0], { ...words[1], client: 'x'.repeat(256) }]), /from master 2$/);
   assert.match(refused([{ ...words[0], client: 'a\0b' }, words[1]]), /from master 0$/);
   assert.match(refused([words[0]]), /^incomplete/);
@@ -324,7 +324,7 @@ const evidence = (): ProofEvidence => ({
 });
 
 test('the upgrade gate lets complete evidence through and names what is missing', (t) => {
-  assert.equal(validateProofEvidence(evidence()), '');
+  assert.equal(validateProofEvidence(evidence()), null);
   const without = (name: string) => ({
     operations: LOCAL_OPERATIONS.filter((each) => each !== name),
     roots: [],
@@ -388,7 +388,7 @@ test('local preconditions are told in a fixed order', () => {
     epoch: EPOCH,
     capability: evidence().capability as unknown,
   };
-  assert.equal(preconditionError(right), '');
+  assert.equal(preconditionError(right), null);
   const broken = {
     localError: 'supplied',
     generation: true,
@@ -416,7 +416,7 @@ test('local preconditions are told in a fixed order', () => {
 test('the binding check compares each root, and the set of roots', (t) => {
   const root = { label: 'state root', device: '1', inode: '2' };
   const output = { label: 'publication root', device: '1', inode: '9' };
-  assert.equal(describeRootMismatch([root, output], [output, root]), '');
+  assert.equal(describeRootMismatch([root, output], [output, root]), null);
   golden(t, describeRootMismatch([root], [{ ...root, inode: '3' }]));
   golden(t, describeRootMismatch([root, output], [root]));
   golden(t, describeRootMismatch([root], [root, output]));

@@ -228,8 +228,8 @@ test('view numbers: foreign names are ignored; a view must be what its name says
   );
   const view = previousView('r', 'gone')?.view;
   assert.ok(view);
-  assert.equal(validateView(view, 3), '');
-  assert.match(validateView(view, 4), /named 4/);
+  assert.equal(validateView(view, 3), null);
+  assert.match(validateView(view, 4) ?? '', /named 4/);
   const twice = { ...view, members: [...view.members, { ...view.members[0], rank: 1 }] } as View;
-  assert.match(validateView(twice, 3), /twice/);
+  assert.match(validateView(twice, 3) ?? '', /twice/);
 });

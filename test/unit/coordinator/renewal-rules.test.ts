@@ -95,7 +95,7 @@ test('P-92: a request for any generation but the next one of this view is refuse
   const state = renewed(started(), 20, 15);
   const request = nextRequest(state);
   assert.equal(request.generation, '2');
-  assert.equal(validateRenewalRequest(state, JSON.parse(JSON.stringify(request))), '');
+  assert.equal(validateRenewalRequest(state, JSON.parse(JSON.stringify(request))), null);
   for (const [asking, other] of [
     [started(), 'generation'],
     [renewed(state, 20, 20), 'generation'],
@@ -126,7 +126,7 @@ test('P-92: a request for any generation but the next one of this view is refuse
 
 test('P-95: only a proof of the same clients and capability renews', (t) => {
   const refusal = (result: ProofResult) => validateRenewalResult(started(), result);
-  assert.equal(refusal(proofOf()), '');
+  assert.equal(refusal(proofOf()), null);
   const clients = 'clients changed without the agreement of the view';
   for (const others of [
     ['a', 'c'],
@@ -165,7 +165,7 @@ test('P-99: the failed generation that others tell of is counted if it is the ne
 
 test('P-99: changed mount options of a root are reported with their differences', (t) => {
   const root = { ...ROOT, mount: 'nfs4 s:/x rw,hard' };
-  assert.equal(describeRootMismatch([root], [{ ...root }]), '');
+  assert.equal(describeRootMismatch([root], [{ ...root }]), null);
   assert.equal(
     describeRootMismatch([root], [{ ...root, mount: 'nfs4 s:/x rw,soft' }]),
     'state root was mounted anew: had hard, has soft',

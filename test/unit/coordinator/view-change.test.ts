@@ -109,7 +109,7 @@ test('P-171 a view that does not follow is refused by name', (t) => {
     next([0, 1, 2], cause([], [], [])),
     next([7], founded),
   ])
-    assert.equal(validateViewTransition(before, view), '');
+    assert.equal(validateViewTransition(before, view), null);
   const table: View[] = [
     next([1], { ...founded, joined: [name(1)] }),
     next([0, 2], cause([], [], [1]), { view: 3 }),

@@ -25,9 +25,9 @@ const master = (rank: number, more: Partial<MasterFacts> = {}): MasterFacts => (
   held: 1,
   process: 'there',
   waitsIn: '',
-  locks: '',
+  locks: null,
   isFailing: false,
-  lastFailure: '',
+  lastFailure: null,
   failure: null,
   ...more,
 });

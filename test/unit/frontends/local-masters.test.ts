@@ -35,7 +35,7 @@ const ended = (
   message?: string,
 ): Omit<MasterEnd, 'rank'> => ({
   exitCode,
-  lost: '',
+  lost: null,
   report: report(exitCode, code, message),
 });
 const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' }, null);
@@ -85,7 +85,7 @@ test('a master that ends by the signal it was sent was interrupted, not lost', (
 });
 
 test('if no master reports, the error lists how each one exited', () => {
-  const run = runOf(killed, { exitCode: 70, lost: '', report: null });
+  const run = runOf(killed, { exitCode: 70, lost: null, report: null });
   assert.equal(combinedReport(run), null);
   assert.equal(
     noReportError(run).message,

@@ -175,7 +175,7 @@ test('an invalid command is rejected in one line', (t) => {
   golden(t, whyNotCommand([]));
   golden(t, whyNotCommand(['']));
   golden(t, whyNotCommand(['p', 'a\0b']));
-  assert.equal(whyNotCommand(['p']), '');
+  assert.equal(whyNotCommand(['p']), null);
 });
 
 test('a program is found as execvp would find it', (t) => {

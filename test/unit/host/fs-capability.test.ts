@@ -53,7 +53,7 @@ describe('local probes', () => {
       locks,
       timeoutMs: LONG_TIMEOUT_MS,
     };
-    assert.equal(await runLocalProbes(options), '');
+    assert.equal(await runLocalProbes(options), null);
     rmSync(`${root}/state`, { recursive: true });
     symlinkSync('.', `${root}/state`);
     golden(test, await runLocalProbes(options));

@@ -10,8 +10,8 @@ const GIB = 2 ** 30;
 const room = { processors: 16, memory: 60 * GIB, devices: 4, masters: 1 };
 
 test('processors, memory and devices each set a bound, and --workers is one', () => {
-  assert.deepEqual(workersThatFit({}, 16, room), { workers: 16, notice: '' });
-  assert.deepEqual(workersThatFit({ 'cpus-per-item': 4 }, 16, room), { workers: 4, notice: '' });
+  assert.deepEqual(workersThatFit({}, 16, room), { workers: 16, notice: null });
+  assert.deepEqual(workersThatFit({ 'cpus-per-item': 4 }, 16, room), { workers: 4, notice: null });
   assert.equal(workersThatFit({ 'cpus-per-item': 4 }, 3, room).workers, 3);
   assert.equal(workersThatFit({ 'cpus-per-item': 32 }, 16, room).workers, 1);
   assert.equal(workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).workers, 8);
@@ -24,7 +24,7 @@ test('one line says why fewer run than processors allow', () => {
     workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
     'at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, and 60.0 GiB are available here',
   );
-  assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, '');
+  assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, null);
 });
 
 test('a host that cannot run even one command reports that in one line', (t) => {

@@ -18,7 +18,7 @@ import { golden, goldenError } from '../../support/golden.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** One word for each start of slot 7: what it did besides beginning. */
-const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string => {
+const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string | null => {
   const marks = starts
     .split(' ')
     .flatMap((mark, at) => [`7.${at + 1}.began`, `7.${at + 1}.${mark}`]);
@@ -26,15 +26,15 @@ const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string
 };
 
 test('replacement stops without progress, and at its number', (context) => {
-  assert.equal(whyNoStart(historyOf([], '7'), { replacementsMax: 0, maxInterruptions: 1 }), '');
-  assert.equal(why('- - -'), '');
+  assert.equal(whyNoStart(historyOf([], '7'), { replacementsMax: 0, maxInterruptions: 1 }), null);
+  assert.equal(why('- - -'), null);
   golden(context, why('- - - -'));
-  assert.equal(why('- - - worked - - -'), '');
-  assert.equal(why('- - - - - -', 20, 6), '', 'an item with checkpoints may need that many');
-  assert.equal(why('- - - - - - - -', 20, 0), '');
-  assert.equal(why('worked worked', 2), '');
+  assert.equal(why('- - - worked - - -'), null);
+  assert.equal(why('- - - - - -', 20, 6), null, 'an item with checkpoints may need that many');
+  assert.equal(why('- - - - - - - -', 20, 0), null);
+  assert.equal(why('worked worked', 2), null);
   golden(context, why('worked worked worked', 2));
-  assert.equal(why('idle idle idle idle idle', 0), '', 'a node that was given back was not lost');
+  assert.equal(why('idle idle idle idle idle', 0), null, 'a node that was given back was not lost');
 });
 
 test('only an allocation that another could continue is replaced', () => {

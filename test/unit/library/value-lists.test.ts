@@ -69,8 +69,9 @@ test('masters must agree on retries and on lists, but not on one value of memory
     configuration: configurationDigest(optionsWith(given)),
     timing: '',
   });
-  const differing = (given: Given): string => differingOptions(agreement({}), agreement(given));
-  assert.equal(differing({ memoryPerItemBytes: [G] }), '');
+  const differing = (given: Given): string | null =>
+    differingOptions(agreement({}), agreement(given));
+  assert.equal(differing({ memoryPerItemBytes: [G] }), null);
   assert.equal(differing({ laterTimeoutsMs: [HOUR] }), '--timeout');
   const others: Given[] = [
     { retryOn: [75] },

@@ -176,15 +176,15 @@ test('a failing host backs off with growing pauses, and resumes if the others ar
 
 test('the limit counts what has ended in this run, and a part only of enough items', () => {
   const byCount = new FailureLimit({ count: 2 });
-  assert.equal(byCount.check({ done: 10, failed: 5 }), '');
-  assert.equal(byCount.check({ done: 10, failed: 6 }), '');
-  assert.match(byCount.check({ done: 12, failed: 7 }), /^2 of 4 items/);
+  assert.equal(byCount.check({ done: 10, failed: 5 }), null);
+  assert.equal(byCount.check({ done: 10, failed: 6 }), null);
+  assert.match(byCount.check({ done: 12, failed: 7 }) ?? '', /^2 of 4 items/);
   // Failed ones are run again.
-  assert.equal(byCount.check({ done: 12, failed: 0 }), '');
-  assert.match(byCount.check({ done: 12, failed: 2 }), /^2 of 4 items/);
+  assert.equal(byCount.check({ done: 12, failed: 0 }), null);
+  assert.match(byCount.check({ done: 12, failed: 2 }) ?? '', /^2 of 4 items/);
   const byPart = new FailureLimit({ percent: 10 });
-  assert.equal(byPart.check({ done: 0, failed: 0 }), '');
-  assert.equal(byPart.check({ done: 0, failed: 19 }), '');
-  assert.match(byPart.check({ done: 18, failed: 2 }), /^2 of 20 items/);
-  assert.equal(byPart.check({ done: 19, failed: 2 }), '');
+  assert.equal(byPart.check({ done: 0, failed: 0 }), null);
+  assert.equal(byPart.check({ done: 0, failed: 19 }), null);
+  assert.match(byPart.check({ done: 18, failed: 2 }) ?? '', /^2 of 20 items/);
+  assert.equal(byPart.check({ done: 19, failed: 2 }), null);
 });

@@ -88,7 +88,7 @@ test('a request to leave takes precedence over a later deadline', () => {
   const bound = withTimeLimit({ maxTime, timeoutMs: 0 }, clockOf(), controlOf(leave.signal));
   leave.abort('SIGTERM');
   assert.equal(bound.control.leave?.aborted, true);
-  assert.equal(timeLimitReason(bound.control), '');
+  assert.equal(timeLimitReason(bound.control), null);
   bound.dispose();
 });
 

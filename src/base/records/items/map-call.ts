@@ -14,7 +14,6 @@ const KEY_SUFFIX = '666c6f636b6d6170';
  */
 export const SHOWN_VALUE = 'map-value';
 
-
 export const mapCallKeyOf = (identity: string): string =>
   hash('sha256', identity).slice(0, -KEY_SUFFIX.length) + KEY_SUFFIX;
 

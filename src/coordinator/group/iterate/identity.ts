@@ -42,10 +42,10 @@ export const differingParts = (own: Identity, other: Identity): Part[] =>
   (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
 
 /** For example "another first state and another version". Empty if `own` may continue `other`. */
-export const differenceOf = (own: Identity, other: Identity): string =>
+export const differenceOf = (own: Identity, other: Identity): string | null =>
   differingParts(own, other)
     .map((part) => `another ${PART_NAMES[part]}`)
-    .join(' and ');
+    .join(' and ') || null;
 
 /**
  * Finds the stored computation that `own` continues. `records` must list the most recently run
@@ -56,7 +56,7 @@ export const continuedRecord = (
   records: readonly Iteration[],
 ): Iteration | undefined => {
   const [last, before] = records.filter(
-    (record) => record.state.round > 0 && differenceOf(own, record) === '',
+    (record) => record.state.round > 0 && differenceOf(own, record) === null,
   );
   if (last === undefined || before === undefined || own.caller?.compareCode !== false) return last;
   // Users typically discover `compareCode` after a code change has restarted their computation.

@@ -41,7 +41,7 @@ export const decideAfterMeeting = (
   if (own.program.position < latest) return { kind: 'behind' };
   const leading = statuses.find(({ program }) => program.position === latest) ?? own;
   const difference = differenceOf(own, leading);
-  if (difference !== '') return { kind: 'refused', difference };
-  const areAlike = statuses.every((each) => differenceOf(each, leading) === '');
+  if (difference !== null) return { kind: 'refused', difference };
+  const areAlike = statuses.every((each) => differenceOf(each, leading) === null);
   return areAlike ? { kind: 'compute', program: leading.program } : { kind: 'meet-again' };
 };

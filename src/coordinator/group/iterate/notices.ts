@@ -45,10 +45,12 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const withRounds = records.filter(({ state }) => state.round > 0);
   const edited = withRounds.find((record) => differingParts(own, record).join() === 'step');
   const closest = edited ?? withRounds[0] ?? records[0];
-  const parts = closest === undefined ? [] : differingParts(own, closest);
-  if (closest === undefined || parts.length === 0) return null;
+  if (closest === undefined) return null;
+  const difference = differenceOf(own, closest);
+  if (difference === null) return null;
+  const parts = differingParts(own, closest);
   const notice =
-    `the computation restarts from scratch because it has ${differenceOf(own, closest)} than the stored one` +
+    `the computation restarts from scratch because it has ${difference} than the stored one` +
     (parts.includes('first') ? changesOfFirst(own, closest) : '');
   const { round } = closest.state;
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
@@ -71,7 +73,7 @@ export const otherComputationNotices = (
   if (chosen === undefined || chosen.state.round === 0) return [];
   const notices: string[] = [];
   const rounds = records
-    .filter((record) => record !== chosen && differenceOf(own, record) === '')
+    .filter((record) => record !== chosen && differenceOf(own, record) === null)
     .map(({ state }) => state.round);
   const longest = Math.max(0, ...rounds);
   const isOptionNew = own.caller?.compareCode === false && chosen.caller?.compareCode !== false;

@@ -187,8 +187,7 @@ export class StateStore {
       return computationKey(record.program) === this.key ? record : null;
     } catch (error) {
       const isRefused = hasCode(error, 'E_RECORD');
-      if (isRefused && !isUnknownFormat(String(error.details.reason)))
-        return null;
+      if (isRefused && !isUnknownFormat(String(error.details.reason))) return null;
       throw error;
     }
   }

@@ -64,13 +64,14 @@ const differing = (options: readonly string[], left: string, right: string): str
   });
 };
 
-/** Names the options in which two masters differ. Returns '' if they may work together. */
-export const differingOptions = (left: Agreement, right: Agreement): string => {
+/** Names the options in which two masters differ. Returns null if they may work together. */
+export const differingOptions = (left: Agreement, right: Agreement): string | null => {
   const names = [
     ...differing(OPTIONS, left.configuration, right.configuration),
     ...differing(TIMING, left.timing, right.timing),
   ];
-  const last = names.pop() ?? '';
+  const last = names.pop();
+  if (last === undefined) return null;
   return names.length === 0 ? last : `${names.join(', ')} and ${last}`;
 };
 

@@ -130,7 +130,7 @@ const checkAgreement = (
         `${describeCandidate(roster)} was started with --size ${roster.size}, this one with ${self.size}`,
       );
     const options = differingOptions(roster, self);
-    if (options !== '')
+    if (options !== null)
       return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherOptions(options)}`);
     if (roster.clusterKey !== self.clusterKey)
       return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherKey(roster, self)}`);
@@ -188,7 +188,7 @@ export const decideJoin = ({
     );
   const { configuration } = view;
   const options = differingOptions({ configuration, timing: member?.timing ?? self.timing }, self);
-  if (options !== '') return refuse('E_RENDEZVOUS', `${they} ${otherOptions(options)}`);
+  if (options !== null) return refuse('E_RENDEZVOUS', `${they} ${otherOptions(options)}`);
   if (member !== null && member.clusterKey !== self.clusterKey)
     return refuse('E_RENDEZVOUS', `${they} ${otherKey(member, self)}`);
   if (lock !== null && !locksAgree(self.lock, lock))

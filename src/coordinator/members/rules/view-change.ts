@@ -88,17 +88,17 @@ export const turnOf = (members: readonly MemberStatus[], incarnation: string): n
   return turn < 0 ? order.length : turn;
 };
 
-/** Why `view` is not a valid successor of `previous`, or ''. */
-export const validateViewTransition = (previous: View, view: View): string => {
+/** Why `view` is not a valid successor of `previous`, or null. */
+export const validateViewTransition = (previous: View, view: View): string | null => {
   const problem = validateView(view, previous.view + 1);
-  if (problem !== '') return problem;
+  if (problem !== null) return problem;
   if (view.previous !== previous.digest) return 'it does not follow its predecessor';
   if (view.epoch !== previous.epoch) return 'it is of another epoch';
   const { kind, joined, left, evicted } = view.cause;
   const before = previous.members.map(({ incarnation }) => incarnation);
   const after = view.members.map(({ incarnation }) => incarnation);
   if (kind === 'founded')
-    return after.some((one) => before.includes(one)) ? 'it is founded by members of another' : '';
+    return after.some((one) => before.includes(one)) ? 'it is founded by members of another' : null;
   if (view.run !== previous.run) return 'it changes the run';
   if (view.configuration !== previous.configuration) return 'it changes the options';
   const dropped = new Set([...left, ...evicted]);
@@ -108,7 +108,7 @@ export const validateViewTransition = (previous: View, view: View): string => {
   if ([...dropped].some((one) => !before.includes(one)))
     return 'it drops a master that was not a member';
   return after.length === expected.length && after.every((one, rank) => one === expected[rank])
-    ? ''
+    ? null
     : 'its members do not match its cause';
 };
 

@@ -57,8 +57,8 @@ export const latestViewNumber = (names: readonly string[]): number =>
     return isNumberName(stem) ? Math.max(latest, Number(stem)) : latest;
   }, 0);
 
-/** Why a view is invalid although it matches its schema, or ''. */
-export const validateView = (view: View, number: number): string => {
+/** Why a view is invalid although it matches its schema, or null. */
+export const validateView = (view: View, number: number): string | null => {
   if (view.view !== number) return `says it is view ${view.view}, but is named ${number}`;
   if (view.members.some((member, index) => member.rank !== index))
     return 'its ranks are not 0..n-1 in order';
@@ -69,7 +69,7 @@ export const validateView = (view: View, number: number): string => {
   const { kind, left, evicted } = view.cause;
   if (kind === 'founded' && left.length + evicted.length > 0)
     return 'it is founded, yet drops members';
-  return '';
+  return null;
 };
 
 /** Names a member in an error message. */

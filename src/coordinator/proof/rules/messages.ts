@@ -32,14 +32,14 @@ export const failedMessage = (rank: number, error: string): PayloadPhase => {
 
 export const membershipMessage = (
   member: Pick<PayloadMembership, 'rank' | 'client' | 'synthetic'>,
-  localError: string,
+  localError: string | null,
 ): PayloadMembership => ({
   schema: 'flockstep-payload-membership-v1',
   rank: member.rank,
   client: member.client,
   synthetic: member.synthetic,
-  localProbeOk: localError === '',
-  localError: boundedText(localError),
+  localProbeOk: localError === null,
+  localError: boundedText(localError ?? ''),
 });
 
 export const transcriptMessage = (
@@ -82,7 +82,7 @@ export const LOCK_FAILURES = {
    * `readings` describes what each read method returned instead of the value that the previous
    * holder wrote.
    */
-  stale: (readings: Readonly<Record<string, string>>): string => {
+  stale: (readings: Readonly<Record<string, string | null>>): string => {
     const seen = Object.entries(readings).map(([way, found]) => `${way}: ${found}`);
     return `${LOCK_TEXTS.staleData} under the reacquired lock (${seen.join(', ')})`;
   },

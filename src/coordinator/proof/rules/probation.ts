@@ -70,7 +70,7 @@ const onHost = (host: string, rank: number): string =>
  * Describes the likely cause when all members share one client. Only two mounts are then involved,
  * and either could be the faulty one.
  */
-const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
+const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string | null => {
   const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
     (rank) => suspicionBy(facts, [rank], failure)?.code,
   );
@@ -115,7 +115,7 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
           suspectOfTwo(facts, failure),
           causeBetweenTwo(facts, failure),
         ];
-  return parts.filter((part) => part !== '').join('; ');
+  return parts.filter((part) => part !== null).join('; ');
 };
 
 /**

@@ -143,19 +143,22 @@ export const nextRequest = ({ epoch, view, timing, generation }: RenewalState): 
   };
 };
 
-/** Why `request` is not a valid request for the next generation, or '' [P-92]. */
-export const validateRenewalRequest = (state: RenewalState, request: unknown): string => {
+/** Why `request` is not a valid request for the next generation, or null [P-92]. */
+export const validateRenewalRequest = (state: RenewalState, request: unknown): string | null => {
   if (!isRenewalRequest(request)) return 'the request is malformed';
   const expected = nextRequest(state);
   const fields = Object.keys(expected) as (keyof RenewalRequest)[];
   const other = fields.find((field) => request[field] !== expected[field]);
-  return other === undefined ? '' : `the request is of another ${other}`;
+  return other === undefined ? null : `the request is of another ${other}`;
 };
 
 export const begun = (state: RenewalState): RenewalState => ({ ...state, isInFlight: true });
 
-/** Why a result does not renew the proof, or '' [P-95]. */
-export const validateRenewalResult = ({ first }: RenewalState, result: ProofResult): string => {
+/** Why a result does not renew the proof, or null [P-95]. */
+export const validateRenewalResult = (
+  { first }: RenewalState,
+  result: ProofResult,
+): string | null => {
   const { clean, verified, error, members, capability } = result;
   if (!clean) return error;
   if (!verified) return 'only one client is left: no lock can be proved across clients';
@@ -163,7 +166,7 @@ export const validateRenewalResult = ({ first }: RenewalState, result: ProofResu
   if (JSON.stringify(members) !== JSON.stringify(first.members))
     return 'clients changed without the agreement of the view';
   return JSON.stringify(capability) === JSON.stringify(first.capability)
-    ? ''
+    ? null
     : 'filesystem capability is not that of the view';
 };
 

@@ -53,10 +53,10 @@ export interface Preconditions {
 }
 
 /**
- * The local failure that this master reports in the membership phase, or ''. The order of the
+ * The local failure that this master reports in the membership phase, or null. The order of the
  * checks decides which of several causes the peers see: an invalid epoch or generation comes first.
  */
-export const preconditionError = (given: Preconditions): string => {
+export const preconditionError = (given: Preconditions): string | null => {
   if (!isHex256(given.epoch)) return 'invalid work epoch';
   if (!isGeneration(given.generation)) return 'invalid cluster lock generation';
   if (given.localError !== '') return boundedText(given.localError);
@@ -68,7 +68,7 @@ export const preconditionError = (given: Preconditions): string => {
   const missing = operationsFor(given.lock).filter((name) => !capability.operations.includes(name));
   if (missing.length > 0)
     return boundedText(`local filesystem operations are not qualified: ${missing.join(', ')}`);
-  return '';
+  return null;
 };
 
 /** Describes how two mounts differ, leaving out the options that they share. */
@@ -82,13 +82,13 @@ const changedOptions = (before: string, after: string): string => {
 };
 
 /**
- * Describes how the job's directories differ from those that were probed at startup, or returns ''
+ * Describes how the job's directories differ from those that were probed at startup, or returns null
  * if they match.
  */
 export const describeRootMismatch = (
   expected: readonly RootIdentity[],
   observed: readonly RootIdentity[],
-): string => {
+): string | null => {
   for (const root of expected) {
     const current = observed.find(({ label }) => label === root.label);
     if (current?.device === root.device && current.inode === root.inode) {
@@ -104,7 +104,7 @@ export const describeRootMismatch = (
     );
   }
   return expected.length === observed.length
-    ? ''
+    ? null
     : 'filesystem roots differ from those that were probed';
 };
 
@@ -127,7 +127,7 @@ export interface ProofEvidence extends Counts {
 
 export const COUNT_NAMES = Object.keys(NO_COUNTS) as readonly (keyof Counts)[];
 
-const validateMembers = (members: readonly ProofMember[]): string => {
+const validateMembers = (members: readonly ProofMember[]): string | null => {
   const ranks = new Set<number>();
   for (const { rank, client } of members) {
     if (!Number.isSafeInteger(rank) || rank < 0)
@@ -136,14 +136,14 @@ const validateMembers = (members: readonly ProofMember[]): string => {
     if (!isClient(client)) return 'a member has no valid client';
     ranks.add(rank);
   }
-  return members.length < 2 ? 'fewer than two members' : '';
+  return members.length < 2 ? 'fewer than two members' : null;
 };
 
 /**
- * Returns why the lock cannot count as verified, or ''. This runs several times per proof while
+ * Returns why the lock cannot count as verified, or null. This runs several times per proof while
  * peers are waiting, so it avoids allocations.
  */
-export const validateProofEvidence = (evidence: ProofEvidence): string => {
+export const validateProofEvidence = (evidence: ProofEvidence): string | null => {
   const { capability, members, representatives, generation, holders, ways } = evidence;
   const local = capability?.operations ?? [];
   const isProbed =
@@ -151,7 +151,7 @@ export const validateProofEvidence = (evidence: ProofEvidence): string => {
   if (evidence.lock !== 'names' && !isProbed)
     return 'local lock exclusion and release are not both proved';
   const refusal = validateMembers(members);
-  if (refusal !== '') return refusal;
+  if (refusal !== null) return refusal;
   const topology = topologyOf(members.toSorted((left, right) => left.rank - right.rank));
   if (topology.representatives.length < 2) return 'fewer than two clients';
   if (!isDeepStrictEqual(representatives, topology.representatives))
@@ -164,7 +164,7 @@ export const validateProofEvidence = (evidence: ProofEvidence): string => {
       return `${name} is ${evidence[name]} instead of ${expected[name]}`;
   if (ways.length === 0 || !ways.every((way) => READ_METHODS.includes(way)))
     return 'no way of reading was current under the lock';
-  return '';
+  return null;
 };
 
 /** What a clean result proved, and by which means. A failed result has 'none'. */
@@ -240,7 +240,7 @@ export const verifiedResult = (
     error: '',
   };
   check(
-    validateProofEvidence(result) === '',
+    validateProofEvidence(result) === null,
     'only evidence that passed the gate is called verified',
   );
   check(isHex256(proof.transcript), 'a proof has a transcript');

@@ -131,7 +131,7 @@ export class Transfer {
     }
     const bytes = Buffer.concat(chunks);
     const isJson =
-      parts.marks.length === 0 && whyUnparsable(REQUEST_LEVELS + bytes.toString()) === '';
+      parts.marks.length === 0 && whyUnparsable(REQUEST_LEVELS + bytes.toString()) === null;
     const inline = isJson
       ? { json: parts.json }
       : { json: null, packed: { base64: bytes.toString('base64') } };

@@ -239,7 +239,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
           ),
         ),
       ],
-      findings: problem === '' ? [] : [problem],
+      findings: problem === null ? [] : [problem],
     };
   }),
   sealedRecordRow('abort record', ABORT, RECORD_BYTES_MAX, (abort) => ({

@@ -10,10 +10,10 @@ const FREE_BYTES_MIN = 16 * 1024 * 1024;
 const FREE_INODES_MIN = 64;
 const FREE_FRACTION_MIN = 1 / 4;
 
-/** Returns a message if the file system is nearly full or lacks `wantedBytes`, and '' otherwise. */
-export const findSpaceShortage = (path: string, wantedBytes = 0): string => {
+/** Returns a message if the file system is nearly full or lacks `wantedBytes`, and null otherwise. */
+export const findSpaceShortage = (path: string, wantedBytes = 0): string | null => {
   const found = unlessFailing(() => statfsSync(path));
-  if (found === null) return ''; // The next use of the directory reports the error.
+  if (found === null) return null; // The next use of the directory reports the error.
   const { bavail, blocks, bsize, ffree, files } = found;
   const leastBytes = Math.min(FREE_BYTES_MIN, blocks * bsize * FREE_FRACTION_MIN);
   if (bavail * bsize < Math.max(leastBytes, wantedBytes))
@@ -21,5 +21,5 @@ export const findSpaceShortage = (path: string, wantedBytes = 0): string => {
   // A file system that does not count inodes reports a total of zero.
   if (files > 0 && ffree < Math.min(FREE_INODES_MIN, files * FREE_FRACTION_MIN))
     return `${path} has ${ffree} inodes left`;
-  return '';
+  return null;
 };

@@ -12,11 +12,11 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 const isFuse = (type: string): boolean => type === 'fuse' || type.startsWith('fuse.');
 
 /**
- * Extracts the relevant options from the `.params` file of a MooseFS mount. Returns '' for other
+ * Extracts the relevant options from the `.params` file of a MooseFS mount. Returns null for other
  * text.
  */
-export const moosefsOptions = (params: string): string => {
-  if (!/^moosefs_mount_version:/m.test(params)) return '';
+export const moosefsOptions = (params: string): string | null => {
+  if (!/^moosefs_mount_version:/m.test(params)) return null;
   const valueOf = (name: string): string =>
     new RegExp(`^${name}: *(.*)$`, 'm').exec(params)?.[1]?.trim() ?? '';
   const isLocal = !['', '(not defined)', '0'].includes(valueOf('mfsnobsdlocks'));
@@ -29,6 +29,6 @@ export const mountWithFuseOptions = (directory: string): MountFacts => {
   if (!isFuse(mount.type)) return mount;
   // Only MooseFS has this file.
   const text = unlessFailing(() => readFileSync(`${mount.mountPoint}/.params`, 'utf8'));
-  const reported = text === null ? '' : moosefsOptions(text);
-  return reported === '' ? mount : { ...mount, options: `${mount.options},${reported}` };
+  const reported = text === null ? null : moosefsOptions(text);
+  return reported === null ? mount : { ...mount, options: `${mount.options},${reported}` };
 };

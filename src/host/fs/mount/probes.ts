@@ -265,14 +265,14 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
 };
 
 /**
- * Runs the probes for a master. Returns '' if all pass, and otherwise a one-line failure to send to
+ * Runs the probes for a master. Returns null if all pass, and otherwise a one-line failure to send to
  * the peers. A full file system throws instead, because it does not make the mount unsuitable and
  * has its own exit status.
  */
-export const runLocalProbes = async (options: ProbeOptions): Promise<string> => {
+export const runLocalProbes = async (options: ProbeOptions): Promise<string | null> => {
   try {
     await probeCapabilities(options);
-    return '';
+    return null;
   } catch (error) {
     const isOrdinary =
       isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';

@@ -24,9 +24,9 @@ const refuse = (why: string): never => {
 };
 
 /**
- * Runs the build on a trivial input. Returns '' if it yields coverage, and otherwise the reason.
+ * Runs the build on a trivial input. Returns null if it yields coverage, and otherwise the reason.
  */
-const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
+const probe = async (build: CoverageBuild, directory: string): Promise<string | null> => {
   const mark = randomBytes(16).toString('hex');
   const showmap = new Showmap(build, directory, mark);
   try {
@@ -34,7 +34,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
     writeFileSync(`${directory}/inputs/0`, '\n');
     const measured = await showmap.measure('inputs', 1);
     if ('failed' in measured) return causeOfFailure(measured);
-    return (measured.get(0)?.features?.length ?? 0) > 0 ? '' : 'no edge was reached';
+    return (measured.get(0)?.features?.length ?? 0) > 0 ? null : 'no edge was reached';
   } finally {
     await showmap.close();
     killMarked(mark);
@@ -110,7 +110,7 @@ export const openCoverageBuild = async (
   const limit = memoryBytes === undefined ? {} : { memoryBytes };
   const build = { argv, digest, hangMs, ...limit, ...named, ...place, variables };
   const why = await withScratch((directory) => probe(build, directory));
-  if (why !== '')
+  if (why !== null)
     refuse(`${SHOWMAP} gets no coverage from ${program} (${why}); build it with afl-cc`);
   return build;
 };

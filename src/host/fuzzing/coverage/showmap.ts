@@ -107,14 +107,17 @@ const takeMap = (path: string, finding: Finding | null): Measurement => {
   return finding === null ? { features } : { features, finding };
 };
 
-/** Returns the reason why `afl-showmap` failed, or '' if it succeeded. */
-const showmapErrorOf = ({ status, signal, startError }: ChildEnd, messages: string): string => {
+/** Returns the reason why `afl-showmap` failed, or null if it succeeded. */
+const showmapErrorOf = (
+  { status, signal, startError }: ChildEnd,
+  messages: string,
+): string | null => {
   if (startError !== null) return messageOf(startError);
   const [error] = ERROR.exec(messages) ?? [];
-  if (error !== undefined) return error.replace(/^.* : /, '').trim();
+  if (error !== undefined) return error.replace(/^.* : /, '').trim() || null;
   // Statuses up to 3 are not failures, since they may only mean that the last input crashed or
   // hung.
-  return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : '';
+  return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : null;
 };
 
 const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
@@ -391,7 +394,7 @@ export class Showmap {
     if (pipe.finish() === 'held') this.#closePipe();
     const messages = stripVTControlCharacters(Buffer.concat(chunks).toString());
     const fault = showmapErrorOf(end, messages);
-    if (fault !== '') throw new Error(fault);
+    if (fault !== null) throw new Error(fault);
     return messages;
   }
 

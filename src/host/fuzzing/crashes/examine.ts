@@ -132,7 +132,7 @@ export class CrashExaminer {
       );
       return { ending: OUT_OF_MEMORY.type, signal: 'SIGKILL', report: stack, messages };
     }
-    if (report === '' && (ending === null || fault !== '')) return 'inconclusive';
+    if (report === '' && (ending === null || fault !== null)) return 'inconclusive';
     const signal = ending?.startsWith('SIG') === true ? { signal: ending } : null;
     const crash = { ending: ending ?? '', report, messages, ...signal };
     if (report !== '') return crash;
@@ -206,7 +206,7 @@ export class CrashExaminer {
     this.#variables = this.#build.variables;
     const target = this.#target('sanitizer');
     const run = await target.run(path);
-    if (run.fault !== '') throw new Error(run.fault);
+    if (run.fault !== null) throw new Error(run.fault);
     // Only the coverage build can establish an out-of-memory finding, because a sanitizer needs
     // extra memory.
     if (run.exceededMemory || (run.ending === 'SIGKILL' && run.report === '')) return null;

@@ -23,10 +23,10 @@ const refuse = (why: string): never => {
 };
 
 /**
- * Runs the build on a trivial input. Returns '' if it works, and otherwise the reason. A crash on
+ * Runs the build on a trivial input. Returns null if it works, and otherwise the reason. A crash on
  * this input does not count as a failure.
  */
-const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
+const probe = async (build: CoverageBuild, directory: string): Promise<string | null> => {
   const processes = new Processes();
   let target: TargetRunner | undefined;
   try {
@@ -67,5 +67,5 @@ export const withSanitizerBuild = async (
     digest: hash('sha256', JSON.stringify(parts)),
   };
   const why = await withScratch((directory) => probe(build, directory));
-  return why === '' ? build : refuse(`${program} cannot run (${why})`);
+  return why === null ? build : refuse(`${program} cannot run (${why})`);
 };

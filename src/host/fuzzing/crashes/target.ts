@@ -72,8 +72,8 @@ export interface TargetRun {
   /** A sanitizer's report, without symbols. Empty if there is none. */
   readonly report: string;
   readonly messages: string;
-  /** The reason why the sanitizer cannot work on this host, or '' if it can. */
-  readonly fault: string;
+  /** The reason why the sanitizer cannot work on this host, or null if it can. */
+  readonly fault: string | null;
   /**
    * True if the program was killed for exceeding the memory limit. Any report then shows only its
    * stack at that moment.
@@ -226,7 +226,7 @@ export class TargetRunner {
       ending: timedOut ? null : (signal ?? `exit-${status}`),
       report: hasReport ? found.report.replaceAll(RELATIVE_MODULE, () => `${this.#source}/`) : '',
       messages: isTrusted ? found.messages : messages,
-      fault: (isTrusted && !hasReport && findSanitizerFailure(log + messages)) || '',
+      fault: (isTrusted && !hasReport && findSanitizerFailure(log + messages)) || null,
       exceededMemory,
     };
   }

@@ -14,9 +14,9 @@ export const abbreviateName = (text: string): string =>
     ? text
     : `${text.slice(0, SHOWN_CHARACTERS / 2)}…${text.slice(-SHOWN_CHARACTERS / 2)}`;
 
-export const validateInputName = (name: string): string => {
+export const validateInputName = (name: string): string | null => {
   if (name.includes('\0')) return 'has a NUL character in its name';
-  return name.length > NAME_CHARACTERS_MAX ? 'has too long a name' : '';
+  return name.length > NAME_CHARACTERS_MAX ? 'has too long a name' : null;
 };
 
 export interface IdentifiedContent

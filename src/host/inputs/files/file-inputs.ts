@@ -456,5 +456,5 @@ const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boo
   only === undefined ||
   kind === 'closed' ||
   kind === 'other' ||
-  validateInputName(name) !== '' ||
+  validateInputName(name) !== null ||
   only(name, origin);

@@ -105,7 +105,7 @@ export class InputReader {
     { numbering, isListed = false, isWatched = false }: InputReadOptions = {},
   ): Promise<ScanEntry | null> {
     const refusal = validateInputName(name);
-    if (refusal !== '') return refusedInput(name, unreadable(refusal));
+    if (refusal !== null) return refusedInput(name, unreadable(refusal));
     if (kind === 'closed')
       return refusedInput(name, unreadable(`is a directory that cannot be listed: ${errno}`));
     if (kind === 'other') return refusedInput(name, NOT_REGULAR);
@@ -140,14 +140,14 @@ export class InputReader {
     read: () => Promise<T>,
     partsOf: (outcome: T) => readonly object[] = (outcome) => [outcome],
   ): Promise<T> {
-    const errnoIn = (outcome: T): string =>
+    const errnoIn = (outcome: T): string | null =>
       partsOf(outcome)
-        .map((part) => ('errno' in part ? String(part.errno) : ''))
-        .find(isMomentary) ?? '';
+        .map((part) => ('errno' in part ? String(part.errno) : null))
+        .find(isMomentary) ?? null;
     const first = await read();
-    if (this.hasExhaustedRetries || errnoIn(first) === '') return first;
+    if (this.hasExhaustedRetries || errnoIn(first) === null) return first;
     const last = await retryOutcome((step) => this.persist(step), read, errnoIn);
-    if (errnoIn(last) !== '') this.hasExhaustedRetries = true;
+    if (errnoIn(last) !== null) this.hasExhaustedRetries = true;
     return last;
   }
 

@@ -36,13 +36,13 @@ const isBinary = (head: Buffer): boolean =>
     head.some((byte) => byte === DELETE || (byte < BLANK && !TEXT_CONTROLS.has(byte))));
 
 /**
- * Checks that `head` could be the start of a list. Returns '' if so, and otherwise the reason.
+ * Checks that `head` could be the start of a list. Returns null if so, and otherwise the reason.
  * `isNull` is the --null flag.
  */
-export const validateListHead = (head: Buffer, isNull = false): string => {
+export const validateListHead = (head: Buffer, isNull = false): string | null => {
   if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
   const hasEnd = ENDS.some((end) => head.includes(end));
-  return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : '';
+  return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : null;
 };
 
 const notAListError = (what: string, why: string): FlockstepError =>
@@ -62,8 +62,8 @@ export const readListText = async (
   let lineBytes = 0;
   for await (const piece of stream) {
     const chunk = Buffer.from(piece as Uint8Array | string);
-    const why = bytes === 0 ? validateListHead(chunk, isNull) : '';
-    if (why !== '') throw notAListError(what, why);
+    const why = bytes === 0 ? validateListHead(chunk, isNull) : null;
+    if (why !== null) throw notAListError(what, why);
     bytes += chunk.length;
     if (bytes > LIST_BYTES_MAX)
       throw new FlockstepError('E_BUDGET', `${what}: the list exceeds ${LIST_BYTES_MAX} bytes`);

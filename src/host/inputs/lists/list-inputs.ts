@@ -238,17 +238,17 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Guesses from its text why a line of a list names no file, as a hint for the user. Returns '' if
+ * Guesses from its text why a line of a list names no file, as a hint for the user. Returns null if
  * no pattern matches.
  */
-const causeOf = (line: string): string =>
-  CAUSES.find(([pattern]) => pattern.test(line.trim()))?.[1] ?? '';
+const causeOf = (line: string): string | null =>
+  CAUSES.find(([pattern]) => pattern.test(line.trim()))?.[1] ?? null;
 
 const missingText = ({ bytes, number }: PathListLine, { source, bases }: SourceScan): string => {
   const line = bytes.toString('utf8');
   const paths = new Set(bases.map(({ path }) => abbreviateName(posix.resolve(path, line))));
   const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';
   const where = `line ${number} of ${abbreviateName(listNameOf(source))}`;
-  const hint = cause === '' ? '' : `; ${cause}`;
+  const hint = cause === null ? '' : `; ${cause}`;
   return `does not exist (${where}; looked for ${[...paths].join(' and ')})${hint}`;
 };

@@ -77,7 +77,7 @@ export const namesAfter = (
 export function* productOf(
   table: LoadedValues,
   groups: LoadedValues,
-  whyNotItem: (values: readonly string[]) => string,
+  whyNotItem: (values: readonly string[]) => string | null,
 ): ReturnType<LoadedValues['entries']> {
   for (const row of table.entries()) {
     if ('why' in row) yield row;
@@ -86,7 +86,7 @@ export function* productOf(
         const { line = 0 } = row;
         const values = [...row.values, ...('values' in group ? group.values : [])];
         const why = whyNotItem(values);
-        yield why === '' ? { ...row, values, line } : { line, why };
+        yield why === null ? { ...row, values, line } : { line, why };
       }
   }
 }

@@ -112,14 +112,14 @@ const readLines = async (
   return { lines: () => linesOf(whole, endsWithNul), isGuessed };
 };
 
-const whyNotItem = (values: readonly string[]): string => {
+const whyNotItem = (values: readonly string[]): string | null => {
   const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
   return bytes > VALUES_BYTES_MAX
     ? `has ${bytes} bytes, and a command takes ${VALUES_BYTES_MAX}`
-    : '';
+    : null;
 };
 
-const whyNotRow = (columns: readonly string[], cells: readonly string[]): string => {
+const whyNotRow = (columns: readonly string[], cells: readonly string[]): string | null => {
   const at = cells.findIndex((cell) => cell.includes('\0'));
   return at < 0 ? whyNotItem(cells) : `its value of ${columns[at]} has a NUL character`;
 };
@@ -148,7 +148,7 @@ const loadLines = async (
     *entries() {
       for (const { line, text } of lines()) {
         const why = whyNotItem([text]);
-        yield why === '' ? { values: [text], line } : { line, why };
+        yield why === null ? { values: [text], line } : { line, why };
       }
     },
     isDistinct: areDistinct(lines()),
@@ -229,7 +229,7 @@ const entriesOf = (
                 [...columns, ...beside.map(({ name }) => name)],
                 [...cells, ...beside.map(({ value }) => value)],
               );
-        return why === '' ? { values: cells, line, ...(beside && { beside }) } : { line, why };
+        return why === null ? { values: cells, line, ...(beside && { beside }) } : { line, why };
       });
     texts.push(Buffer.from(JSON.stringify(entries)));
   }
@@ -342,7 +342,7 @@ const combine = (
     ),
   );
   const why = whyNotItem(longest);
-  if (why !== '') refuseUsage(`a combination ${why}`);
+  if (why !== null) refuseUsage(`a combination ${why}`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
   if (size * factor > ITEMS_MAX)

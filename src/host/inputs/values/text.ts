@@ -100,8 +100,8 @@ class LineLimits {
     this.counts = new Map((endsWithNul ? [NUL] : [NEWLINE, RETURN]).map((end) => [end, 0]));
   }
 
-  /** Adds a chunk. Returns a message if a limit is now exceeded, and otherwise ''. */
-  add(chunk: Buffer): string {
+  /** Adds a chunk. Returns a message if a limit is now exceeded, and otherwise null. */
+  add(chunk: Buffer): string | null {
     const line = Math.max(...this.counts.values()) + 1;
     let [first, last] = [chunk.length, -1];
     for (const [end, before] of this.counts) {
@@ -117,7 +117,7 @@ class LineLimits {
     if (this.lineBytes + first > LINE_BYTES_MAX)
       return `line ${line} is longer than ${LINE_BYTES_MAX} bytes`;
     this.lineBytes = last < 0 ? this.lineBytes + chunk.length : chunk.length - last - 1;
-    return '';
+    return null;
   }
 }
 
@@ -153,7 +153,7 @@ const readChunks = async (
     if (isBinaryFormat?.(head) === true) continue;
     const mayHaveNul = endsWithNul || markedEncoding(head)?.startsWith('utf-16') === true;
     const why = !mayHaveNul && chunk.includes(NUL) ? whyNoNul : limits.add(chunk);
-    if (why !== '') refuse(what, why);
+    if (why !== null) refuse(what, why);
   }
   return Buffer.concat(chunks);
 };

@@ -56,13 +56,13 @@ export const startLimits = (): StartLimits => {
 /** Reserved for what is added to the command: a master's options, or the `#!` line of a script. */
 const HEADROOM_BYTES = 4096;
 
-/** Returns why even the shortest expansion of the command is too long, or ''. */
-const whyAlwaysTooLong = (source: CommandSource): string => {
+/** Returns why even the shortest expansion of the command is too long, or null. */
+const whyAlwaysTooLong = (source: CommandSource): string | null => {
   const shortest = { path: '/', id: '0'.repeat(64), out: '/', scratch: '/' };
   const environment = { ...process.env, ...commandEnvironment(shortest, 1) };
   const { textBytesMax, totalBytesMax } = startLimits();
   const expansion = commandExpander(source)(shortest);
-  if ('refusal' in expansion) return '';
+  if ('refusal' in expansion) return null;
   return whyTooLong(expansion.argv, environment as Record<string, string>, {
     textBytesMax,
     totalBytesMax: totalBytesMax - HEADROOM_BYTES,
@@ -102,7 +102,7 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
   const ofFunction = isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;
   const why = refusal || ofFunction || (missing && missing + hint) || whyAlwaysTooLong(source);
-  if (why !== '') throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
+  if (why !== null) throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
 };
 
 /**
@@ -113,12 +113,12 @@ const bytesAtMost = (texts: readonly string[]): number =>
 
 /**
  * Returns a function that checks an expanded command against the execve limits, and returns the
- * problem or ''. `mark` is the ID that the worker host adds to each command's environment.
+ * problem or null. `mark` is the ID that the worker host adds to each command's environment.
  */
 export const startChecker = (
   mark: string,
   common = process.env,
-): ((assignment: Assignment) => string) => {
+): ((assignment: Assignment) => string | null) => {
   // Each command also gets its own numbered mark, so allow for the longest possible one.
   const inherited = markedEnvironment(common, `${mark}:${mark}-${Number.MAX_SAFE_INTEGER}`);
   const limits = startLimits();
@@ -128,8 +128,8 @@ export const startChecker = (
   return ({ argv, environment }) => {
     // The strings are measured exactly only if the cheap upper bound exceeds a limit.
     const added = bytesAtMost(argv.concat(Object.keys(environment), Object.values(environment)));
-    if (isSurelyFine(inheritedBytes + added)) return '';
+    if (isSurelyFine(inheritedBytes + added)) return null;
     const why = whyTooLong(argv, { ...inherited, ...environment }, limits);
-    return why === '' ? '' : `E2BIG (the expanded command is too long for this item: ${why})`;
+    return why === null ? null : `E2BIG (the expanded command is too long for this item: ${why})`;
   };
 };

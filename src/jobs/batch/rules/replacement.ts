@@ -69,7 +69,7 @@ export const historyOf = (names: readonly string[], slot: string): SlotHistory =
 const FRUITLESS_MIN = 3;
 
 /**
- * Returns why a slot with this history must not be started again, or ''. An item with checkpoints
+ * Returns why a slot with this history must not be started again, or null. An item with checkpoints
  * may need `maxInterruptions` allocations, or more if it started late in the first. If
  * `maxInterruptions` is 0, it may need any number.
  */
@@ -79,10 +79,10 @@ export const whyNoStart = (
     replacementsMax,
     maxInterruptions,
   }: { readonly replacementsMax: number; readonly maxInterruptions: number },
-): string => {
+): string | null => {
   if (maxInterruptions > 0 && fruitless > Math.max(FRUITLESS_MIN, maxInterruptions))
     return `no command finished in its last ${fruitless} allocations`;
-  if (interrupted <= replacementsMax) return '';
+  if (interrupted <= replacementsMax) return null;
   return `it has had ${plural(replacementsMax, 'replacement')} (--max-replacements)`;
 };
 

@@ -53,7 +53,7 @@ export const auditViews = (
       continue;
     }
     const problem = validateView(view, number);
-    if (problem !== '') report(problem);
+    if (problem !== null) report(problem);
     if (number === first && view.previous !== '')
       report('is the first view, yet names a previous one');
     if (prior !== null && view.previous !== prior.digest)
@@ -62,9 +62,9 @@ export const auditViews = (
       );
     else if (prior !== null && view.epoch !== prior.epoch)
       report(`is of epoch ${view.epoch}, view ${number - 1} of another`);
-    else if (prior !== null && problem === '') {
+    else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
-      if (wrong !== '') report(wrong);
+      if (wrong !== null) report(wrong);
     }
     for (const { incarnation } of view.members) {
       const earlier = lastViews.get(incarnation);
@@ -189,11 +189,11 @@ export class ShardAudit {
   }
 }
 
-/** How a published result contradicts the ledger's state of its item; '' if it does not. */
+/** How a published result contradicts the ledger's state of its item; null if it does not. */
 export const validateResult = (
   result: Result,
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
-): string => {
+): string | null => {
   const { item, state, sha256 } = known;
   if (result.item !== item) return `is about item ${result.item}`;
   if (state === undefined) return 'is published, yet the ledger does not know its item';
@@ -202,5 +202,5 @@ export const validateResult = (
   if (state.record !== sha256) return `is not the result that the ledger decided on`;
   if (result.token !== state.grants)
     return `is of token ${result.token}, the ledger decided on ${state.grants}`;
-  return '';
+  return null;
 };

@@ -35,13 +35,13 @@ export interface MasterFacts {
   /** The kernel function in which its process is blocked; '' if unknown. */
   readonly waitsIn: string;
   /**
-   * A lock file of this job that its processes hold, according to this host's kernel; '' if none.
+   * A lock file of this job that its processes hold, according to this host's kernel; null if none.
    */
-  readonly locks: string;
+  readonly locks: string | null;
   /** All its commands fail immediately. */
   readonly isFailing: boolean;
   /** How its last command failed. */
-  readonly lastFailure: string;
+  readonly lastFailure: string | null;
   readonly failure: { readonly code: string; readonly text: string } | null;
 }
 
@@ -319,7 +319,7 @@ const KINDS = {
 const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): WhyCause[] =>
   masters
     .filter((master) => !master.isAlive && !hasMasterExited(master))
-    .toSorted((a, b) => b.held - a.held || Number(b.locks !== '') - Number(a.locks !== ''))
+    .toSorted((a, b) => b.held - a.held || Number(b.locks !== null) - Number(a.locks !== null))
     .map((master) => ({
       kind: KINDS[master.process],
       master,

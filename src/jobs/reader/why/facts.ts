@@ -164,7 +164,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   const root = watched.registers[0]?.frame ?? null;
   const work = root?.work;
   const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
-  const lastFailure = (each: string): string => logs.commands.get(each)?.lastFailure ?? '';
+  const lastFailure = (each: string): string | null => logs.commands.get(each)?.lastFailure ?? null;
   const masters = masterFacts(directory, state, watched, lastFailure);
   // Use the liveness from `masters`, which detects a silent master sooner than `state` does.
   const group = groupIn({

@@ -32,8 +32,8 @@ export interface RunningCommand {
 export interface RecentCommands {
   readonly running: readonly RunningCommand[];
   readonly durations: readonly number[];
-  /** How the last command failed; '' if it did not. */
-  readonly lastFailure: string;
+  /** How the last command failed; null if it did not. */
+  readonly lastFailure: string | null;
 }
 
 /** Skips a line that is damaged, or whose master died while writing it. */
@@ -58,10 +58,10 @@ export const readOutages = (directory: SharedDirectory, epoch: string): JobOutag
       .map((name) => readNotes(directory.hostPath(`${layout.logs(epoch)}/${name}`))),
   );
 
-const failureOf = (end: End | undefined, lastError: string): string => {
-  if (end === undefined) return '';
+const failureOf = (end: End | undefined, lastError: string): string | null => {
+  if (end === undefined) return null;
   if (end.startError !== null) return printable(end.startError);
-  if (end.exitStatus === 0) return '';
+  if (end.exitStatus === 0) return null;
   const how = end.signal ?? `exit status ${end.exitStatus}`;
   return printable(lastError === '' ? how : `${how}: ${lastError}`);
 };

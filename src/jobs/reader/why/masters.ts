@@ -91,7 +91,7 @@ export const masterFacts = (
   directory: RealDirectory,
   { view, masters }: JobState,
   watched: Watched,
-  lastFailure: (incarnation: string) => string,
+  lastFailure: (incarnation: string) => string | null,
 ): MasterFacts[] => {
   const { registers, overview, processes } = watched;
   const frames = registers.map(({ frame }) => frame);
@@ -108,7 +108,7 @@ export const masterFacts = (
     const facts = isLive || hasLeft ? undefined : processes.get(rank);
     const { state, waitsIn } = facts ?? { state: 'unknown' as const, waitsIn: '' };
     const isHolding = facts !== undefined && state !== 'absent';
-    const locked = isHolding ? lockedBy(pid, lockFiles(directory, view.epoch)) : '';
+    const locked = isHolding ? lockedBy(pid, lockFiles(directory, view.epoch)) : null;
     const failure = frame?.failure ?? null;
     const fails = isFailing(frames, rank);
     return {
@@ -123,7 +123,7 @@ export const masterFacts = (
       waitsIn,
       locks: locked,
       isFailing: fails,
-      lastFailure: fails ? lastFailure(incarnation) : '',
+      lastFailure: fails ? lastFailure(incarnation) : null,
       failure: failure === null ? null : { code: failure.code, text: printable(failure.text) },
     };
   });

@@ -19,10 +19,10 @@ export const statusWithQueued = (status: Status, counts: LedgerCounts | null): S
 
 export interface QueuedFacts {
   readonly counts: LedgerCounts;
-  /** The path of an input directory that no longer exists, or ''. */
-  readonly missing: string;
-  /** The error of the last batch job, if it failed before listing the inputs; otherwise ''. */
-  readonly failure: string;
+  /** The path of an input directory that no longer exists, or null. */
+  readonly missing: string | null;
+  /** The error of the last batch job, if it failed before listing the inputs; otherwise null. */
+  readonly failure: string | null;
 }
 
 const isMissing = (path: string): boolean => {
@@ -39,15 +39,15 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   if (queued === null) return null;
   const { submission } = queued;
   const counts = await queued.counts();
-  if (submission.isClosed) return { counts, missing: '', failure: '' };
+  if (submission.isClosed) return { counts, missing: null, failure: null };
   const end = await submission.lastEndOfStart();
   // Ignore two kinds of exit: a rejected node is reported as a separate cause, and an interrupted
   // batch job is replaced.
   const isOwn = end !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(end.code);
   return {
     counts,
-    missing: submission.record.checked?.directories.find(isMissing) ?? '',
-    failure: isOwn ? `Batch job ${end.batchJob} could not start: ${end.text}` : '',
+    missing: submission.record.checked?.directories.find(isMissing) ?? null,
+    failure: isOwn ? `Batch job ${end.batchJob} could not start: ${end.text}` : null,
   };
 };
 
@@ -55,12 +55,12 @@ export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   if (facts === null) return given;
   const { counts, missing, failure } = facts;
   const why = { ...given, items: counts };
-  const text = missing === '' ? failure : `The input directory ${missing} no longer exists`;
-  if (text === '') return why;
+  const text = missing === null ? failure : `The input directory ${missing} no longer exists`;
+  if (text === null) return why;
   const others = why.causes.filter(({ cause }) => !NO_MASTER_CAUSES.has(cause));
   const isWaiting = others.some(({ cause }) => cause === 'queued');
   const remedy =
-    missing !== '' && isWaiting
+    missing !== null && isWaiting
       ? 'Restore it before a node starts, or run `flockstep stop`.'
       : 'Fix the cause and submit again.';
   const kind = isWaiting ? 'never-starts' : 'allocations-ended';

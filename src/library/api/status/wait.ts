@@ -75,7 +75,9 @@ const withResumeAdvice = (
   const root = job?.view.members[0];
   if (error?.code !== 'E_INTERRUPTED' || job === null || root === undefined) return error;
   const notes = notesOf({ root: job.directory.root, epoch: job.view.epoch }, root.incarnation);
-  const { restriction } = decodeFinalMessage(notes.findLast(({ kind }) => kind === 'ended')?.text ?? '');
+  const { restriction } = decodeFinalMessage(
+    notes.findLast(({ kind }) => kind === 'ended')?.text ?? '',
+  );
   if (restriction === null) return error;
   return new FlockstepError(error.code, error.message, {
     details: { remedy: resumeText(restriction) },
@@ -141,7 +143,7 @@ const outcomeOfSubmission = async (
     return outcomeOfExport(submission);
   if (!isDone && !submission.isClosed && (await submission.isPaused())) return null;
   const allocations = await allocationsOf(submission, 0);
-  if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations));
+  if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
     return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} never start`);

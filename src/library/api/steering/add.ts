@@ -180,7 +180,7 @@ export const addItems = async (
   const hasWork = counts.added + counts.open > 0;
   const nodes = hasWork ? await requestNodesForWork(steerable.directory, isLive) : null;
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
-  const isRunnerKnown = isLive || trouble !== '' || (nodes !== null && target.selector !== null);
+  const isRunnerKnown = isLive || trouble !== null || (nodes !== null && target.selector !== null);
   return buildSteeringAnswer(
     'add',
     { record, confirmation, isPartial: isPartial || refused > 0, ...counts, refused, ...fields },

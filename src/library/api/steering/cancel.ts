@@ -155,7 +155,7 @@ const cancelInQueue = async (
   const hasStarted = (await QueuedJob.open(steerable.directory)) === null;
   const confirmation = await confirm(steerable, record);
   const trouble = hasStarted ? MASTER_STARTED_MEANWHILE : confirmation.trouble;
-  const outcomes = trouble === '' ? found.map(outcomeOf) : [];
+  const outcomes = trouble === null ? found.map(outcomeOf) : [];
   return { record, confirmation: { ...confirmation, trouble, outcomes }, found };
 };
 
@@ -202,6 +202,6 @@ export const cancelItems = async (
   return buildSteeringAnswer(
     'cancel',
     { record, confirmation, items: rows.map(({ fields }) => fields) },
-    [...(isLive || trouble !== '' ? [] : [nobody]), ...rows.map(({ line }) => line)],
+    [...(isLive || trouble !== null ? [] : [nobody]), ...rows.map(({ line }) => line)],
   );
 };

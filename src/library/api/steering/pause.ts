@@ -64,6 +64,6 @@ export const setPaused = async (steerable: Steerable, paused: boolean): Promise<
   return buildSteeringAnswer(
     paused ? 'pause' : 'resume',
     { record, confirmation, isPartial, changed, unconfirmed, ...fields },
-    [...(trouble === '' ? [line] : []), ...lines],
+    [...(trouble === null ? [line] : []), ...lines],
   );
 };

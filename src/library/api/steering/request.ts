@@ -124,7 +124,7 @@ export const buildSteeringAnswer = (
   lines: readonly string[],
 ): SteeringAnswer => {
   const { isLive: live, trouble } = confirmation;
-  const confirmed = trouble === '';
+  const confirmed = trouble === null;
   const record = {
     schema: 'flockstep-steering-v1',
     command,
@@ -135,6 +135,6 @@ export const buildSteeringAnswer = (
     ...fields,
   };
   assertValid(record, STEERING);
-  const waits = `${UNCONFIRMED}: ${printable(trouble)}`;
-  return { record, lines: confirmed ? lines : [waits, ...lines] };
+  if (confirmed) return { record, lines };
+  return { record, lines: [`${UNCONFIRMED}: ${printable(trouble)}`, ...lines] };
 };

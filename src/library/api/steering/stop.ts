@@ -22,7 +22,7 @@ const SILENT =
 const RESUMES = 'repeat the original command to resume';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
-  if (trouble !== '') return [];
+  if (trouble !== null) return [];
   if (isSilent === true && (now || !isLive)) return [SILENT];
   if (!isLive) return [`${NO_MASTER}, so nothing runs`];
   if (!now) return ['the job stops once its running commands have finished; --now terminates them'];
@@ -47,7 +47,7 @@ const stopLegacyMasters = (
     const answer = await callRoot(job.ports, call).catch(onFailure(null));
     if (answer?.kind === 'replied' && answer.ok) {
       const hasEnded = args.kind === 'now' && (await awaitMembersGone(job.ports, job.view, signal));
-      return { isLive: true, trouble: '', unconfirmed: 0, hasEnded };
+      return { isLive: true, trouble: null, unconfirmed: 0, hasEnded };
     }
     const text = 'the masters run an earlier release, and did not confirm the stop';
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
@@ -91,7 +91,7 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Steer
     (await stopLegacyMasters(steerable, now)) ?? (await confirm(steerable, record));
   const allocations = waiting !== null && now ? await endRunning(submission, waiting) : waiting;
   const { unconfirmed } = confirmation;
-  const isPartial = allocations !== null && allocations.trouble !== '';
+  const isPartial = allocations !== null && allocations.trouble !== null;
   const batchJobs = allocations === null ? {} : { batchJobsCancelled: allocations.cancelled };
   return buildSteeringAnswer(
     'stop',

@@ -1,5 +1,9 @@
 /** Checks finished attempts against the current `--accept-exit`, `--timeout` and memory limit. */
-import { accepts, type AcceptedEnds, type LimitName } from '../../../base/records/items/accepted-ends.ts';
+import {
+  accepts,
+  type AcceptedEnds,
+  type LimitName,
+} from '../../../base/records/items/accepted-ends.ts';
 import type { AttemptResult } from '../../../base/records/items/item.ts';
 import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { sizeText } from '../../../base/strings/words.ts';

@@ -85,7 +85,6 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Item
   return refusal ?? { ...item, phase: 'withdrawn' };
 };
 
-
 /**
  * The holder cannot find the input, so the item returns to pending for other members. Once every
  * member has missed it, the item:
@@ -110,8 +109,7 @@ export const missItem = (
     const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
     return { ...unselected, phase: 'pending', owner: '', attempts };
   }
-  if (!isSeen)
-    return { ...item, phase: isReplaced ? 'withdrawn' : 'failed', reason: why };
+  if (!isSeen) return { ...item, phase: isReplaced ? 'withdrawn' : 'failed', reason: why };
   return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
 };
 

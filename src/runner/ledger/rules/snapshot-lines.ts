@@ -66,27 +66,27 @@ export function* encodeLines(captured: CapturedLines): Generator<SnapshotLine> {
   yield* doneLines(captured, true);
 }
 
-const parseItem = ({ items }: ParsedLines, text: string): string => {
+const parseItem = ({ items }: ParsedLines, text: string): string | null => {
   const line = parseJson(text);
   if (line === undefined) return 'a line is not whole JSON';
   if (!SNAPSHOT_ITEM.is(line)) return `a line is malformed: ${SNAPSHOT_ITEM.why()}`;
   const { item, ...state } = line;
   if (items.has(item)) return `it names ${item} twice`;
   items.set(item, state);
-  return '';
+  return null;
 };
 
-const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string => {
+const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string | null => {
   const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
   if (rows === null || count === 0 || !Number.isInteger(count))
     return 'a line of done items is not whole';
   parsed.done.push({ rows, hasRecords });
   parsed.doneRows += count;
-  return '';
+  return null;
 };
 
-/** Returns why the line is invalid, or ''. */
-export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): string => {
+/** Returns why the line is invalid, or null. */
+export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): string | null => {
   if (tag === UNTAGGED) {
     const older = upgradeDoneRows(bytes, STORED_ROW_BYTES);
     return older === null ? parseItem(parsed, bytes.toString('utf8')) : parseDone(parsed, older);
@@ -95,7 +95,7 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): st
   const pack = Pack.decode(bytes);
   if (pack === null) return 'a line of packed items is not whole';
   parsed.packs.push(pack);
-  return '';
+  return null;
 };
 
 /**

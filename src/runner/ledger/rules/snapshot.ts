@@ -164,16 +164,16 @@ export function* parseSnapshot(
     return `truncated: ${body.length} bytes follow the header, which says ${header.bytes}`;
   const sum = createHash('sha256');
   const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
-  let reason = '';
+  let reason: string | null = null;
   for (let start = 0; start < body.length;) {
     const line = form.read(body, start, sum);
     if (line === null) return form === TEXT ? 'its last line is not whole' : 'a line is damaged';
-    reason ||= parseLine(lines, line);
+    reason ??= parseLine(lines, line);
     start = line.end;
     yield;
   }
   if (sum.digest('hex') !== header.sha256) return 'its checksum does not match';
-  return reason === '' ? { ...lines, header } : reason;
+  return reason ?? { ...lines, header };
 }
 
 /** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a delta. */

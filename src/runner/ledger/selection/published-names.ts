@@ -101,15 +101,15 @@ export class PublishedNames {
 
   /**
    * Records a publication. `isStored` means that its time is already in the ledger. Resolves to the
-   * key of the item that it replaces, or ''.
+   * key of the item that it replaces, or null.
    */
-  async record(name: string, publication: Publication, isStored: boolean): Promise<string> {
+  async record(name: string, publication: Publication, isStored: boolean): Promise<string | null> {
     const directory = this.#directory;
     const { item, atNs } = publication;
     const key = keyOfName(name);
     const before = this.#latest.get(key);
     note(this.#latest, key, publication);
-    if (before === undefined || before.item === item) return '';
+    if (before === undefined || before.item === item) return null;
     if (!isStored) {
       const mark = `${layout.republished(this.#epoch)}/${key}.${atNs}.${item}`;
       await withRetry(directory, () => directory.makeDirectory(mark));
@@ -118,6 +118,6 @@ export class PublishedNames {
       if (outdated !== undefined)
         await withRetry(directory, () => directory.removeDirectory(outdated));
     }
-    return before.item;
+    return before.item === '' ? null : before.item;
   }
 }

@@ -243,12 +243,13 @@ export class ShardReader {
         this.#context.counters.transactionsRead++;
         if (opened.ok) return this.apply(opened.value, { path, bytes: bytes.length });
         reason = opened.reason;
-        if (decodeRecordFault(reason) !== 'empty') timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
+        if (decodeRecordFault(reason) !== 'empty')
+          timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
       }
       if (ports.clock.now() >= startedMs + timeoutMs) {
-const remedy = bytes === null ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
-throw this.damaged(path, reason, remedy);
-}
+        const remedy = bytes === null ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
+        throw this.damaged(path, reason, remedy);
+      }
       await ports.clock.sleep(nextPauseMs());
       if (bytes === null) await this.loadNewerSnapshot();
       // The writer loop may have applied this number meanwhile.
@@ -273,7 +274,7 @@ throw this.damaged(path, reason, remedy);
 
   #alsoDamaged(): string {
     const { damage } = this.snapshots;
-    return damage === '' ? '' : `; ${damage}`;
+    return damage === null ? '' : `; ${damage}`;
   }
 
   damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {

@@ -44,9 +44,11 @@ export class Snapshots {
     this.#shard = shard;
   }
 
-  /** Describes the damaged snapshots for a message; '' if there are none. */
-  get damage(): string {
-    return [...this.#damaged].map(([name, reason]) => `${name} is damaged: ${reason}`).join('; ');
+  /** Describes the damaged snapshots for a message; null if there are none. */
+  get damage(): string | null {
+    return (
+      [...this.#damaged].map(([name, reason]) => `${name} is damaged: ${reason}`).join('; ') || null
+    );
   }
 
   /** A fresh listing of the shard's directory; null if the directory is not visible. */
@@ -90,7 +92,8 @@ export class Snapshots {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
     }
-    if (decodeRecordFault(reason) === 'missing-capability') throw damagedRecord(ports.directory, path, reason);
+    if (decodeRecordFault(reason) === 'missing-capability')
+      throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
     ports.log.warn(fields, 'a snapshot of the job is damaged; an older one is used');

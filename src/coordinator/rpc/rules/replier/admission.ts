@@ -114,7 +114,7 @@ const refuseUnread = (state: ReplierState, arrival: Arrival, mailName: MailName)
  */
 const salvage = (text: string): { xid: number; workDigest: string } | null => {
   const nothing = { xid: 0, workDigest: '' };
-  if (whyUnparsable(text) !== '') return nothing;
+  if (whyUnparsable(text) !== null) return nothing;
   const value = parseJson(text);
   if (typeof value !== 'object' || value === null) return nothing;
   const { schema, xid, workDigest } = value as Record<string, unknown>;
@@ -300,7 +300,7 @@ const admitCall = (
 
 /** Parses a call, or returns null if the text is not one. */
 const parseIncomingCall = ({ text, source }: EnvelopeText): Call | null => {
-  const read = whyUnparsable(text) === '' ? parseSealedCall(text, source) : null;
+  const read = whyUnparsable(text) === null ? parseSealedCall(text, source) : null;
   return read?.ok === true ? read.value : null;
 };
 

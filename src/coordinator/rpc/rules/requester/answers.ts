@@ -172,7 +172,7 @@ const takeSlot = (work: Transition, out: Outstanding, reply: UnsealedReply): voi
   if (reply.life > work.state.life) work.set({ life: reply.life });
   const refusal = rpcRefusal(reply);
   const { header } = reply;
-  if (refusal !== '') return takeRpcRefusal(work, out, reply.life, refusal);
+  if (refusal !== null) return takeRpcRefusal(work, out, reply.life, refusal);
   if (header === null) return work.count('ignored');
   if (header.status !== STATUS.OK) return takeHeaderRefusal(work, out, header);
   adoptLimits(work, header);

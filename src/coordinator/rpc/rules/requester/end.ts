@@ -15,7 +15,7 @@ import { outstandingIn, type PendingCall } from './state.ts';
 
 export const drain = (work: Transition, reason: string): void => {
   const { session } = work;
-  if (session.draining !== '') return;
+  if (session.draining !== null) return;
   const drainUntil = work.now + work.config.timing.drainMs;
   work.set({ session: { ...session, draining: reason, drainUntil } });
 };
@@ -46,7 +46,7 @@ export const loseSession = (work: Transition, status: string, text: string): voi
 /** Ends a session once it has drained or its time is up, and sends destroy-session. */
 export const endDrained = (work: Transition): void => {
   const { session } = work.state;
-  if (session === null || session.draining === '') return;
+  if (session === null || session.draining === null) return;
   const isOut = session.slots.some(({ out }) => out !== null && !out.abandoned);
   if (isOut && work.now < session.drainUntil) return;
   dropSession(work, `the session was given up: ${session.draining}`);

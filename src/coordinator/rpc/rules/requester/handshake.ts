@@ -150,7 +150,7 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
     resizeGeneration: 0,
     reportedGeneration: 0,
     lastReplyAt: work.now,
-    draining: '',
+    draining: null,
     drainUntil: Infinity,
   };
   work.set({ session });
@@ -187,7 +187,7 @@ const takeRefused = (work: Transition, opening: Opening, name: string): void => 
 export const takeOpening = (work: Transition, opening: Opening, reply: UnsealedReply): void => {
   if (matchAnswer(reply, null, opening.sent) !== 'fits') return work.count('ignored');
   const refusal = rpcRefusal(reply);
-  if (refusal !== '') return takeRefused(work, opening, refusal);
+  if (refusal !== null) return takeRefused(work, opening, refusal);
   const body = bodyFor(reply, [{ step: opening.step, arguments: {} }]);
   const result = body?.results[0];
   if (body === null || result === undefined) return work.count('ignored');

@@ -103,8 +103,8 @@ interface Fold {
   out: Map<number, RecoveredCall>;
 }
 
-const foldPosted = (fold: Fold, line: CallOutboxPosted): string => {
-  if (line.session !== fold.record?.session) return '';
+const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
+  if (line.session !== fold.record?.session) return null;
   const text = JSON.stringify(line.call);
   const opened = parseSealedCall(text);
   if (!opened.ok) return `posted call: ${opened.reason}`;
@@ -117,7 +117,7 @@ const foldPosted = (fold: Fold, line: CallOutboxPosted): string => {
   else if (line.sequence !== successor(used)) return 'a number that is not the next of its slot';
   const { slot, sequence } = line;
   fold.out.set(slot, { slot, sequence, text, call: opened.value });
-  return '';
+  return null;
 };
 
 const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
@@ -128,13 +128,13 @@ const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
   if (line.used) fold.sequences[line.slot] = line.sequence;
 };
 
-const foldLine = (fold: Fold, text: string): string => {
+const foldLine = (fold: Fold, text: string): string | null => {
   const session = parseSealedRecord(text, CALL_OUTBOX_SESSION);
   if (session.ok) {
     fold.record = session.value;
     fold.sequences = [...session.value.sequences];
     fold.out = new Map();
-    return '';
+    return null;
   }
   const posted = parseSealedRecord(text, CALL_OUTBOX_POSTED);
   if (posted.ok) return foldPosted(fold, posted.value);
@@ -145,7 +145,7 @@ const foldLine = (fold: Fold, text: string): string => {
     return reasons.find((reason) => !isUnknownFormat(reason)) ?? settled.reason;
   }
   foldSettled(fold, settled.value);
-  return '';
+  return null;
 };
 
 /**
@@ -161,7 +161,7 @@ export const recoverOutbox = (
   for (const [index, line] of lines.entries()) {
     if (isCut && index === lines.length - 1) break;
     const reason = foldLine(fold, line);
-    if (reason !== '') return fresh(`line ${index + 1}: ${reason}`);
+    if (reason !== null) return fresh(`line ${index + 1}: ${reason}`);
   }
   const { record } = fold;
   if (record === null || record.ended) return fresh('');

@@ -141,7 +141,7 @@ const dispatch = (work: Transition): void => {
     }
     work.state.queue = queue.slice(1);
     const tooBig = sendNew(work, free, call);
-    if (tooBig !== '')
+    if (tooBig !== null)
       settleUnexecuted(work, call, tooBig, `the session does not allow it: ${tooBig}`);
   }
 };
@@ -150,7 +150,7 @@ const dispatch = (work: Transition): void => {
 const proceed = (work: Transition): void => {
   if (work.state.closed) return;
   const { session } = work.state;
-  if (session !== null && session.draining === '') {
+  if (session !== null && session.draining === null) {
     if (isAbandonedByHalf(session)) drain(work, 'abandoned calls hold half of its slots');
     else {
       dispatch(work);
@@ -170,7 +170,7 @@ const wakeAtOf = (state: RequesterState): number => {
   if (opening !== null) wakeAt = Math.min(wakeAt, opening.retryAt);
   else if (session === null && state.queue.length > 0) wakeAt = Math.min(wakeAt, state.openAt);
   if (session !== null) {
-    if (session.draining !== '') wakeAt = Math.min(wakeAt, session.drainUntil);
+    if (session.draining !== null) wakeAt = Math.min(wakeAt, session.drainUntil);
     for (const { out } of session.slots) {
       if (out === null) continue;
       if (out.retryAt < wakeAt) wakeAt = out.retryAt;

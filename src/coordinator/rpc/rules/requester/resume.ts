@@ -85,7 +85,7 @@ export const resumeRequester = (
     resizeGeneration: 0,
     reportedGeneration: 0,
     lastReplyAt: -Infinity,
-    draining: '',
+    draining: null,
     drainUntil: Infinity,
   };
   const resumed = [...outs.entries()].flatMap(([slot, { call, sequence }]) =>

@@ -95,10 +95,14 @@ const send = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Sends a call in a free slot, or a header-only request if `call` is null. Returns '', or the error
+ * Sends a call in a free slot, or a header-only request if `call` is null. Returns null, or the error
  * status if the call is too large.
  */
-export const sendNew = (work: Transition, index: number, call: PendingCall | null): string => {
+export const sendNew = (
+  work: Transition,
+  index: number,
+  call: PendingCall | null,
+): string | null => {
   const { session } = work;
   const slot = session.slots[index];
   check(slot?.out === null, 'a free slot');
@@ -122,7 +126,7 @@ export const sendNew = (work: Transition, index: number, call: PendingCall | nul
   });
   if (isReportDue(work.session))
     work.set({ session: { ...work.session, reportedGeneration: session.resizeGeneration } });
-  return '';
+  return null;
 };
 
 /** Withdraws a request, to post the same bytes again after a backoff. */

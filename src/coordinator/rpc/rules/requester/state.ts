@@ -161,8 +161,8 @@ export interface RequesterSession {
   readonly reportedGeneration: number;
   /** When the peer last accepted one of the session's headers. */
   readonly lastReplyAt: number;
-  /** Why the session accepts no new calls, or ''. */
-  readonly draining: string;
+  /** Why the session accepts no new calls, or null. */
+  readonly draining: string | null;
   readonly drainUntil: number;
 }
 

@@ -136,8 +136,8 @@ export const sealSteps = (
   return { text: sealCall(call), sent: { xid, workDigest } };
 };
 
-/** The name of the RPC layer's refusal, or '' if it accepted the call. */
-export const rpcRefusal = (reply: UnsealedReply): string => {
+/** The name of the RPC layer's refusal, or null if it accepted the call. */
+export const rpcRefusal = (reply: UnsealedReply): string | null => {
   const { denied, accepted } = reply;
   if (denied !== null) {
     return denied.status === REJECT.AUTH_ERROR
@@ -145,7 +145,7 @@ export const rpcRefusal = (reply: UnsealedReply): string => {
       : rejectName(denied.status);
   }
   if (accepted === null) return 'nothing';
-  return accepted.status === ACCEPT.SUCCESS ? '' : acceptName(accepted.status);
+  return accepted.status === ACCEPT.SUCCESS ? null : acceptName(accepted.status);
 };
 
 /** Settles a call whose latest request, if it had one, was certainly not executed. */
