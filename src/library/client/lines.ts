@@ -250,7 +250,7 @@ const serializeRequest = (request: AgentRequest): string => {
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     refuseUsage(`${request.type}: longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`);
   const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
-  if (why !== '') refuseUsage(`${request.type}: ${why}`);
+  if (why !== null) refuseUsage(`${request.type}: ${why}`);
   return text;
 };
 

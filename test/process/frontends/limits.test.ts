@@ -16,16 +16,16 @@ test('the required limits grow with the number of masters and workers', (t) => {
   const one = { masters: 1, workers: 1 };
   assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), null);
   assert.match(
-    validateProcessLimits(one, { ...plenty, files: 64 }),
+    validateProcessLimits(one, { ...plenty, files: 64 }) ?? '',
     /only 64 files .* need 96 \(ulimit -n 96\)/,
   );
   assert.match(
-    validateProcessLimits({ masters: 1, workers: 64 }, { ...plenty, files: 256 }),
+    validateProcessLimits({ masters: 1, workers: 64 }, { ...plenty, files: 256 }) ?? '',
     /ulimit -n 416/,
   );
   golden(t, validateProcessLimits(one, { ...plenty, processes: 20 }));
   assert.match(
-    validateProcessLimits({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }),
+    validateProcessLimits({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }) ?? '',
     /4 masters/,
   );
   const threads = 4 * (37 + addedThreads(4));

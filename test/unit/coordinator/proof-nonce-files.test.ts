@@ -102,7 +102,7 @@ test('a read accepts only complete, current content from the expected writer', a
   const old = await writer.write();
   await writer.withdraw();
   const nonce = await writer.write();
-  assert.deepEqual(reader.read(name, nonce), { reopen: '', 'fresh-name': '' });
+  assert.deepEqual(reader.read(name, nonce), { reopen: null, 'fresh-name': null });
   // The line before the current one still holds the old nonce: it must not count.
   assert.deepEqual(reader.read(name, old), {
     reopen: 'content is stale',
@@ -115,7 +115,7 @@ test('a read accepts only complete, current content from the expected writer', a
   fresh.content = fresh.content.subarray(0, 40);
   const damaged = reader.read(name, nonce);
   assert.equal(damaged.reopen, 'content is damaged');
-  assert.match(damaged['fresh-name'], /^content is damaged: truncated/);
+  assert.match(damaged['fresh-name'] ?? '', /^content is damaged: truncated/);
   disk.files.delete(`${LITMUS}/${name}.file`);
   assert.equal(reader.read(name, nonce).reopen, 'file is absent');
 });

@@ -213,7 +213,7 @@ test('P-92: requests that do not fit are counted once and change nothing', async
 test('P-93: a heartbeat that fails or hangs is told by its master to all', async (t) => {
   for (const heartbeat of [
     () => Promise.reject(new Error('disk gone')),
-    () => new Promise(() => undefined),
+    () => new Promise<void>(() => undefined),
   ] as const) {
     const world = await World.of(['a', 'b']);
     world.heartbeat = () => {
