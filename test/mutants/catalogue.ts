@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'result-of-another-version-is-replaced',
     file: 'runner/commit/result-files.ts',
-    text: 'opened?.reason.startsWith(UNKNOWN_VERSION_PREFIX) !== true',
+    text: 'opened === null || !isUnknownFormat(opened.reason)',
     replacement: 'true',
     tests: ['unit/host/corpus-publish'],
     tag: '@mutants',
@@ -784,7 +784,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'damaged-live-register-is-ignored',
     file: 'coordinator/members/peers.ts',
-    text: "if (this.damage === '') return;",
+    text: 'if (this.damage === null) return;',
     replacement: 'return;',
     tests: ['model/bad-input'],
     tag: '@mutants',

@@ -418,9 +418,9 @@ export const isProgrammingError = (error: unknown): boolean => {
   return isError(error) && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message);
 };
 
-/** The errno of an error created by `storeError`, or ''. */
-export const storeErrnoOf = (error: unknown): string =>
-  (isFlockstepError(error) ? error.details.errno : undefined) ?? '';
+/** The errno of an error created by `storeError`, or null. */
+export const storeErrnoOf = (error: unknown): string | null =>
+  (isFlockstepError(error) ? error.details.errno : undefined) ?? null;
 
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>
@@ -447,7 +447,8 @@ const systemText = (errno: string, error: unknown): string => {
 /**
  * Wraps a failed file operation in an error that names the operation, the path and the errno. A
  * programming error becomes E_INVARIANT, so that it is neither retried nor blamed on the file
- * system.
+ * system. Peers receive only the message, from which file-failure.ts decodes the errno, so the
+ * punctuation around the errno must not change.
  */
 export const storeError = (operation: string, path: string, error: unknown): FlockstepError => {
   if (isFlockstepError(error)) return error;

@@ -38,13 +38,8 @@ import { observeHost } from './observation.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
-import {
-  isObservedChange,
-  ROOT_CHANGE_CODES,
-  detectRootChange,
-  UNOBSERVED,
-} from './root-change.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
+import { ROOT_CHANGE_CODES, detectRootChange } from './root-change.ts';
+import { decodeProofFailure, renewalFailureText } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -61,8 +56,8 @@ export interface RenewalContext {
   readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
   readonly nonceFiles: NonceFiles;
   readonly proved: ProvedFiles;
-  /** Checks this master's leases and writes a heartbeat [P-93]. */
-  readonly heartbeat: () => Promise<unknown>;
+  /** Writes a heartbeat [P-93]. */
+  readonly heartbeat: () => Promise<void>;
   /** Reports and stores the result of each generation. */
   readonly record: (result: ProofResult) => Promise<void>;
   readonly fatal: (error: unknown) => void;
@@ -170,12 +165,12 @@ export class Renewal {
     if (request === null || text === this.lastChecked || text === this.lastAccepted) return false;
     this.lastChecked = text;
     const error = validateRenewalRequest(this.state, request);
-    if (error === '') this.lastAccepted = text;
+    if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
       ports.log.warn({ error }, 'a malformed request to prove the lock again is ignored');
     }
-    return error === '';
+    return error === null;
   }
 
   private start(task: () => Promise<void>): void {
@@ -217,14 +212,14 @@ export class Renewal {
       proved,
     });
     const refusal = validateRenewalResult(this.state, result);
-    if (refusal === '') {
+    if (refusal === null) {
       this.state = renewed(this.state, result.elapsedMs, this.nowSeconds);
       await record(result);
       return;
     }
     this.state = failed(this.state, result.elapsedMs);
     this.failure = refusal;
-    const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
+    const text = renewalFailureText(generation, refusal);
     const failure = decodeProofFailure(refusal);
     const error =
       failure.kind === 'full-disk'
@@ -241,13 +236,13 @@ export class Renewal {
 
   /**
    * Runs the heartbeat once, without retry, because a failed one may be partly done. Returns its
-   * error or '' [P-93].
+   * error or null [P-93].
    */
-  private async tryHeartbeat(untilMs: number): Promise<string> {
+  private async tryHeartbeat(untilMs: number): Promise<string | null> {
     const { heartbeat, membership } = this.context;
     try {
       await boundedBy(membership.ports.clock, untilMs)('the heartbeat', heartbeat);
-      return '';
+      return null;
     } catch (error) {
       if (mustPropagate(error)) throw error;
       return boundedText(`pre-renewal work lease heartbeat failed: ${describe(error)}`);
@@ -270,8 +265,8 @@ export class Renewal {
     const { onTimeout, membership, proved } = this.context;
     if (onTimeout === null) return failure;
     const change = await detectRootChange(membership, proved);
-    if (!isObservedChange(change)) return null;
-    return controlError(boundedText(`${change} (${failure.message})`));
+    if (change?.kind !== 'changed') return null;
+    return controlError(boundedText(`${change.text} (${failure.message})`));
   }
 
   private end(failure: FlockstepError, fault: FlockstepError | null): void {
@@ -290,10 +285,10 @@ export class Renewal {
     const change = await detectRootChange(this.context.membership, this.context.proved);
     // For a master that was stalled, the check may simply time out. Only an observed change
     // explains its eviction.
-    const isLate = error.code === 'E_EVICTED' && change.startsWith(UNOBSERVED);
-    if (change === '' || isLate) return error;
-    this.countAsFailed(this.state.generation + 1n, change);
-    return new FlockstepError('E_CONTROL', boundedText(`${change} (${error.message})`), {
+    const isLate = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
+    if (change === null || isLate) return error;
+    this.countAsFailed(this.state.generation + 1n, change.text);
+    return new FlockstepError('E_CONTROL', boundedText(`${change.text} (${error.message})`), {
       cause: error,
     });
   }
@@ -307,7 +302,7 @@ export class Renewal {
     const request = rank === 0 ? null : (peers.frame(0)?.renewal ?? null);
     const { failedGeneration } = cause.details;
     const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
-    const isAsked = validateRenewalRequest(this.state, request) === '';
+    const isAsked = validateRenewalRequest(this.state, request) === null;
     this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
   }
 
