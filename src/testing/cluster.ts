@@ -155,7 +155,7 @@ export const startCluster = async <P extends Procedures = Procedures>(
   options: ClusterOptions<P>,
 ): Promise<TestCluster<P>> => {
   if (!Number.isSafeInteger(options.masters) || options.masters < 1)
-    refuseUsage('a cluster has at least one master');
+    refuseUsage('a cluster requires at least one master');
   if (options.directory === undefined) return startInMemory(options);
   const { startInDirectory } = await import('./directory.ts');
   return startInDirectory(options, options.directory);

@@ -75,7 +75,7 @@ const describeMember = (index: number, { open, held }: WatchedMember): string =>
   if (held.size > 0) clauses.push(`holds ${listOf(held.values())}`);
   if (open.size > 0)
     clauses.push(`waits in ${listOf(Array.from(open.values(), ({ text }) => text))}`);
-  return `member ${index} ${clauses.length === 0 ? 'has begun no operation' : clauses.join(' and ')}`;
+  return `member ${index} ${clauses.length === 0 ? 'has not started an operation' : clauses.join(' and ')}`;
 };
 
 export class DeadlockWatch {

@@ -264,5 +264,5 @@ test('a record that was parsed with its frame is checked against its schema and 
   const sealed = (view: number): object => JSON.parse(sealText({ ...frame(null), view })) as object;
   assert.equal(reasonFor(sealed(1)), '');
   assert.match(reasonFor(sealed(-1)), /malformed/);
-  assert.match(reasonFor({ ...sealed(1), view: 2 }), /digest does not fit/);
+  assert.match(reasonFor({ ...sealed(1), view: 2 }), /digest does not match/);
 });

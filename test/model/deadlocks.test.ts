@@ -38,7 +38,7 @@ test('a deadlock fails the operations and the cluster, and names who waits for w
 
 test('a recovery that one member never begins is a deadlock', async () => {
   const cluster = await startCluster({ masters: 2, options });
-  const expected = /member 0 waits in recover; member 1 has begun no operation/;
+  const expected = /member 0 waits in recover; member 1 has not started an operation/;
   await assert.rejects(async () => cluster.members[0]?.recover(), expected);
   await assert.rejects(cluster.close(), expected);
 });

@@ -38,7 +38,7 @@ test('`compareCode: false` keeps the rounds, also after a run that has begun ane
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
     assert.match(
       trial.notices.join(),
-      /an earlier step function began \(round 3\).*may have replaced.*was edited/,
+      /started by an earlier step function \(round 3\).*may have replaced.*was edited/,
     );
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
     assert.deepEqual(warningsOf(trial), []);

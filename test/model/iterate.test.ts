@@ -51,10 +51,7 @@ test('a finished computation runs no round, and goes on if `until` wants more', 
     assert.equal(trial.begun.length, length);
     trial.assertWhole([await trial.run(await restart(trial), upTo(20))], 20);
     assert.equal(trial.notices.length, 2);
-    assert.match(
-      trial.notices.join(),
-      /round 4 is stored and is the last.*resumes from .* round 4$/,
-    );
+    assert.match(trial.notices.join(), /already finished at round 4.*resumes from .* round 4$/);
     assert.ok(trial.files('.json').length <= 8);
   }));
 
@@ -159,8 +156,8 @@ test('a round is not stored if a member throws after its last collective @mutant
 
 for (const [what, onStep, message] of [
   ['collectives that differ', (it: Cluster) => it.rank === 1 && it.barrier(), /began barrier/],
-  ['recover', (it: Cluster) => it.recover(), /iterate recovers by itself/],
-  ['a map', (it: Cluster) => it.map([1], String), /cannot run during iterate/],
+  ['recover', (it: Cluster) => it.recover(), /iterate recovers automatically/],
+  ['a map', (it: Cluster) => it.map([1], String), /cannot be called during iterate/],
   [
     'an inner iterate',
     (it: Cluster) => it.iterate(0, () => 1, { until: Boolean }),

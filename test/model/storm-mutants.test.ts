@@ -23,7 +23,7 @@ const CASES: readonly Case[] = [
     faults: ['publish-before-commit', 'older-result-kept'],
     command: ['storm-main.js', '--small', '--weather', 'honest'],
     seed: 1,
-    noticed: /not the result that the ledger decided on|without a valid proof/,
+    noticed: /not the result recorded in the ledger|without a valid proof/,
   },
   {
     faults: ['publish-without-proof'],

@@ -293,7 +293,7 @@ class Parts:
             try:
                 return json.dumps(key)
             except ValueError:
-                self._refuse("a dict with a key of too many digits", "use hex(key)")
+                self._refuse("a dict with an integer key that has too many digits", "use hex(key)")
         self._refuse(f"a dict with the key {key!r}", "use strings or finite Python numbers as keys")
 
     def _visit_at(self, key: str | int, value: object) -> Any:
@@ -358,7 +358,7 @@ def _json_bytes(value: object) -> bytes:
 def _check_size(size: int) -> None:
     if size > VALUE_BYTES_MAX:
         raise FlockstepError(
-            "E_BUDGET", f"the value has {size} bytes, and the limit is 2 GiB: send it in parts"
+            "E_BUDGET", f"the value has {size} bytes, but the limit is 2 GiB: send it in parts"
         )
 
 
@@ -480,7 +480,7 @@ def _tightest_limit() -> _TaskLimit | None:
 def require_room_for_agent() -> None:
     limit = _tightest_limit()
     if limit is not None and limit.free < _TASKS_OF_AGENT:
-        raise FlockstepError("E_LIMIT", f"{limit}, and a member needs {_TASKS_OF_AGENT}")
+        raise FlockstepError("E_LIMIT", f"{limit}, but a member needs {_TASKS_OF_AGENT}")
 
 
 def with_task_limit(reason: str) -> str:
@@ -1137,7 +1137,7 @@ class Messages:
         for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
             if number is not None and not (hasattr(number, "__index__") and number >= 0):
                 text = (
-                    f"there is no {name} {repr(number)[:80]}; a {name} must be a non-negative "
+                    f"invalid {name} {repr(number)[:80]}; a {name} must be a non-negative "
                     "integer"
                 )
                 raise FlockstepError("E_USAGE", text)
@@ -2135,7 +2135,7 @@ class PartFingerprint(Fingerprint):
     def _parts(self, value: Any) -> tuple[object, ...]:
         numpy = sys.modules.get("numpy")
         if isinstance(value, io.IOBase):
-            raise TypeError("an open file belongs to its process")
+            raise TypeError("an open file cannot be compared across processes")
         if value is os.environ:
             return "os", "environ"
         if numpy and isinstance(value, numpy.memmap) and value.filename:
@@ -3144,8 +3144,8 @@ class Locks:
         inside = [request for held, request in self._held.copy().items() if held in enclosing]
         if deadline_ms != 0 and self._would_block_holder(name, enclosing):
             text = (
-                f"lock {name!r} is held by another task of this event loop, which waiting would "
-                "block; run the whole `with` block in asyncio.to_thread"
+                f"lock {name!r} is held by another task of this event loop, and waiting would "
+                "block that task; run the whole `with` block in asyncio.to_thread"
             )
             raise FlockstepError("E_USAGE", text)
         request = self._lines.next_id()
@@ -3292,7 +3292,7 @@ def effect_class_of(procedure: Procedure, default: str) -> str:
     if isinstance(procedure, (Journal, Marked)):
         return "journal" if isinstance(procedure, Journal) else "marked"
     if default in ("journal", "marked"):
-        raise FlockstepError("E_USAGE", f"serve a {default.title()} for the effect {default}")
+        raise FlockstepError("E_USAGE", f"the effect {default} requires a {default.title()} object")
     return default
 
 

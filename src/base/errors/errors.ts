@@ -187,12 +187,12 @@ export const ERRORS = {
   E_FINDING: {
     exitCode: 77,
     cause: 'An input crashes or hangs the target, and --stop-on-finding stopped the job.',
-    remedy: 'See `flockstep findings`. The same command continues the search.',
+    remedy: 'See `flockstep findings`. Run the same command to continue the search.',
   },
   E_LEASE: {
     exitCode: 75,
     cause: 'The item was taken back from this program, for example because --timeout expired.',
-    remedy: 'Another program gets the item. Raise --timeout if it needs longer.',
+    remedy: 'The item is reassigned to another program. Raise --timeout if it needs longer.',
   },
   E_RANKS: {
     exitCode: 1,
@@ -203,7 +203,7 @@ export const ERRORS = {
   E_RELEASE: {
     exitCode: 1,
     cause:
-      '`leases release` could not take an item back: no master holds it, or its result is already recorded.',
+      '`leases release` could not release an item: no master holds it, or its result is already recorded.',
     remedy: 'Check `flockstep leases list` again; a committed result is published automatically.',
   },
   E_UNANSWERED: {

@@ -60,7 +60,7 @@ const MOUNT_DIAGNOSES = {
   ),
   'nfs-names-cached': entry(
     'note',
-    'This NFS client caches the absence of a name for up to a minute (acdirmax).',
+    'This NFS client caches failed file lookups for up to a minute (acdirmax).',
     "No effect on flockstep; commands that wait for each other's files need lookupcache=positive.",
   ),
   'nfs-noac': entry(
@@ -81,7 +81,7 @@ const MOUNT_DIAGNOSES = {
   'smb-linked-names': entry(
     'remark',
     'This SMB client cannot open a new hard link for about a second (EINVAL), because it still ' +
-      'holds the lease under the first name.',
+      'holds an SMB lease on the original name.',
     'Remount on every client with nolease (or closetimeo=0); otherwise publication is slow and ' +
       'may make a master exit with status 69 or 70.',
   ),
@@ -174,7 +174,7 @@ const MOUNT_DIAGNOSES = {
   ),
   'unknown-file-system': entry(
     'remark',
-    'Nothing is known about file systems of this type.',
+    'This file system type is not recognised.',
     'Prove its lock with `flockstep qualify` from two hosts.',
   ),
   'mount-unknown': entry(
@@ -203,7 +203,7 @@ const PROBE_DIAGNOSES = {
   ),
   'directory-closed': entry(
     'unusable',
-    'This user may not read, write and search the directory.',
+    'You lack read, write or execute permission on the directory.',
     'Change its mode or owner, or use a directory of your own.',
   ),
   'root-squashed': entry(
@@ -213,7 +213,7 @@ const PROBE_DIAGNOSES = {
   ),
   'directory-refused': entry(
     'remark',
-    'Masters refuse to use this directory itself.',
+    'Masters cannot use this directory directly.',
     'Create a directory of your own inside it (mode 700 or 755) and use that.',
   ),
   'owner-mapped': entry(
@@ -244,7 +244,7 @@ const PROBE_DIAGNOSES = {
   'space-low': entry(
     'remark',
     'Little space is left on this file system.',
-    'Free some before a long job; a full disk stops the job until you resume it.',
+    'Free space before a long job; a full disk stops the job until you resume it.',
   ),
   'inodes-low': entry(
     'remark',
@@ -253,7 +253,7 @@ const PROBE_DIAGNOSES = {
   ),
   'write-back': entry(
     'unusable',
-    'A write fails late, at sync or close.',
+    'A write was accepted, but then failed on sync or close.',
     'Check the quota and the server’s disk; the errno is in the detail.',
   ),
   'lock-hangs': entry(
@@ -279,12 +279,12 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-granted-twice': entry(
     'unfit',
-    'Two processes of this host held one lock at the same time.',
+    'Two processes on this host held the same lock at the same time.',
     'Do not use this mount: it grants every lock request.',
   ),
   'lock-refused-free': entry(
     'unfit',
-    'A lock that no process here holds was refused.',
+    'A lock request was refused, although no process on this host holds the lock.',
     'Remount, or restart the lock service: the mount refuses every lock, or a vanished client holds this one.',
   ),
   'lock-not-released': entry(
@@ -294,12 +294,12 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-not-kept': entry(
     'unfit',
-    'The holder of a lock is refused when it locks again, and has lost the lock or its writes.',
+    'A process could not lock a file that it had already locked, and lost the lock or its writes.',
     'Remount; if the problem persists, use another file system: locks vanish while they are held.',
   ),
   'lock-asked-once': entry(
     'note',
-    'The holder of a lock is refused when it locks again, but its writes succeed (SMB).',
+    'A process cannot lock a file that it has already locked, but its writes succeed (SMB).',
     'No effect on flockstep, which requests each lock once.',
   ),
   'lock-kept-here': entry(
@@ -315,7 +315,7 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-unproven': entry(
     'note',
-    'The lock works on this host; only two hosts can prove that it works between hosts.',
+    'The lock works on this host; proving that it works between hosts requires a second host.',
     'Run `flockstep qualify --create --dir DIR --size 2` on two hosts.',
   ),
   'inode-changes': entry(
@@ -335,7 +335,7 @@ const PROBE_DIAGNOSES = {
   ),
   'clock-skew': entry(
     'note',
-    'The clock of this host differs from the times of new files.',
+    'The clock of this host differs from the timestamps of new files.',
     'No effect on flockstep; other tools need NTP on client and server.',
   ),
   'watch-unavailable': entry(
@@ -365,8 +365,8 @@ const PROBE_DIAGNOSES = {
   ),
   'left-behind': entry(
     'remark',
-    'The directory of these probes could not be removed.',
-    'Remove the path in the detail once the file system works again.',
+    'The temporary test directory could not be removed.',
+    'Remove the reported path once the file system works again.',
   ),
 } as const satisfies Record<string, DiagnosisEntry>;
 
@@ -379,13 +379,13 @@ const PEER_DIAGNOSES = {
   ),
   'peer-same-client': entry(
     'remark',
-    'Both directories are one client: one mount, or two that share their caches and locks.',
+    'Both directories use the same client: one mount, or two mounts that share caches and locks.',
     'Mount it again as a separate client (NFS 3: nosharecache; NFS 4: from another network ' +
       'namespace; SMB: nosharesock; FUSE: a second daemon), or use two hosts.',
   ),
   'peer-lock-not-exclusive': entry(
     'unfit',
-    'Both mounts held one lock at the same time.',
+    'Both mounts held the same lock at the same time.',
     'Mount on every client so that flock goes to the server; the other findings point to the likely option.',
   ),
   'peer-lock-not-released': entry(
@@ -395,7 +395,7 @@ const PEER_DIAGNOSES = {
   ),
   'peer-data-stale': entry(
     'unfit',
-    'One mount read stale data under the lock after the other had written under it.',
+    'One mount read stale data after the other had written, although each held the lock at the time.',
     "Reduce the mount's caching of data and attributes, or use another file system.",
   ),
   'peer-blind': entry(
@@ -405,17 +405,17 @@ const PEER_DIAGNOSES = {
   ),
   'peer-in-place-late': entry(
     'remark',
-    'A file that is rewritten in place is seen late through the other mount; a new name is seen sooner.',
-    "Reduce the mount's caching of data and attributes; it slows the masters' exchanges.",
+    'A file that is rewritten in place takes longer to become visible on the other mount than a new file.',
+    "Reduce the mount's caching of data and attributes; it slows communication between masters.",
   ),
   'peer-listing-late': entry(
     'note',
-    'A new name is seen late or never through the other mount; a file rewritten in place is seen sooner.',
-    'No effect on flockstep; commands that wait for new files should allow for it.',
+    'New files appear late or never on the other mount; files rewritten in place are visible sooner.',
+    'No effect on flockstep; commands that wait for new files should allow for the delay.',
   ),
   'peer-names-cached': entry(
     'note',
-    'The other mount caches the absence of a name.',
+    'The other mount caches failed file lookups.',
     'No effect on flockstep; commands that wait for a file need a shorter entry timeout.',
   ),
 } as const satisfies Record<string, DiagnosisEntry>;

@@ -163,7 +163,7 @@ export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\
 
 export const mountDiagnoses = (mount: MountDescription): Diagnosis[] => {
   if (mount.type === 'unknown' || mount.type === '')
-    return [{ code: 'mount-unknown', detail: 'no line of /proc/self/mountinfo fits' }];
+    return [{ code: 'mount-unknown', detail: 'no matching entry in /proc/self/mountinfo' }];
   const reader =
     READERS.get(kindOf(mount)) ?? (isFuse(mount.type) ? null : always('unknown-file-system'));
   return [...(reader?.(mount) ?? []), ...general(mount)];

@@ -143,7 +143,7 @@ export const parseSealedRecord = <T extends { digest: string }>(
 ): Opened<T> => {
   const parsed = source ?? parseJson(text);
   if (parsed === undefined)
-    return { ok: false, reason: text.length === 0 ? EMPTY : 'not whole JSON' };
+    return { ok: false, reason: text.length === 0 ? EMPTY : 'invalid JSON' };
   if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
@@ -151,7 +151,7 @@ export const parseSealedRecord = <T extends { digest: string }>(
   const again = source === undefined ? tryStringifyJson(parsed) : text;
   if (again === null) return { ok: false, reason: 'nested too deep' };
   if (again !== text)
-    return { ok: false, reason: 'not canonical (duplicate key, white space or odd number)' };
+    return { ok: false, reason: 'not canonical (duplicate key, white space or number format)' };
   if (!kind.is(parsed)) {
     const required = requiredBy(parsed, text);
     const reason =
@@ -162,7 +162,7 @@ export const parseSealedRecord = <T extends { digest: string }>(
   if (marker < 0 || marker + 11 + 64 + 2 !== text.length)
     return { ok: false, reason: 'digest is not the last key' };
   if (digestOf(`${text.slice(0, marker)}}`) !== parsed.digest)
-    return { ok: false, reason: 'digest does not fit the content' };
+    return { ok: false, reason: 'digest does not match the content' };
   return { ok: true, value: parsed, digest: parsed.digest };
 };
 

@@ -135,7 +135,8 @@ const parameterOf = (values: CommandValues, wanted: string): string | undefined 
 /** Throws E_USAGE if a placeholder would have two meanings. */
 export const checkSharedNames = (shared: readonly string[], columns: readonly string[]): void => {
   const name = shared.find((each) => columns.includes(each));
-  if (name !== undefined) refuseUsage(`--with ${name}: a column has that name, so choose another`);
+  if (name !== undefined)
+    refuseUsage(`--with ${name}: a column already has that name; choose another`);
 };
 
 /** The replacement of `{rel}`, or undefined for an item that consists only of values. */

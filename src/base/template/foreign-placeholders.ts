@@ -9,13 +9,13 @@ const SHELL_EDIT = `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"'
 const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [
     /(?<!\$)\{0?%\}/,
-    'a script has the job slot as $FLOCKSTEP_WORKER, and --gpus-per-item assigns GPUs',
+    'use $FLOCKSTEP_WORKER in a script for the job slot, or --gpus-per-item to assign GPUs',
   ],
   [/(?<!\$)\{(?:-?\d+)?=.*?=\}/s, SHELL_EDIT],
-  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'count the values from the first, which is {1}'],
+  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'use a positive position, starting at {1}'],
   // The rest need `parallel --plus`. `{...}` is left out, because it is common in other texts.
   [/(?<!\$)\{\d*(?:\+\/|\+\.{1,3}|\.\.|\/\.{2,3}|%%?[._][\w.]+)\}/, SHELL_EDIT],
-  [/(?<!\$)\{[0#]#\}/, 'flockstep has only {#}, the position of the input'],
+  [/(?<!\$)\{[0#]#\}/, 'flockstep supports only {#}, the position of the input'],
 ];
 
 /** The first positional placeholder that is out of range for an item with `count` values. */

@@ -65,8 +65,10 @@ export const noticeOfUnnamed = (
   const other = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
   if (isPassed) {
     const before = others === 'files' ? 'the path' : 'the other values of the item';
-    return { text: `${lack}, so it gets them after ${before}${other}`, isPassed };
+    return { text: `${lack}, so they are passed after ${before}${other}`, isPassed };
   }
-  const how = isNumbered ? 'does not get them' : `gets them only as the variable ${column}`;
-  return { text: `${lack}, so it runs once for each of them, but ${how}${other}`, isPassed };
+  const how = isNumbered
+    ? 'does not receive the value'
+    : `receives the value only as the variable ${column}`;
+  return { text: `${lack}, so it runs once per value, but ${how}${other}`, isPassed };
 };

@@ -89,7 +89,8 @@ const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineVal
 /** Validates the root rank and the number of scatter values. Throws E_USAGE. */
 const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
   if (root === undefined) return;
-  if (!['broadcast', 'gather', 'scatter'].includes(kind)) refuseUsage(`${kind} has no root`);
+  if (!['broadcast', 'gather', 'scatter'].includes(kind))
+    refuseUsage(`${kind} does not take a root`);
   if (root >= size) refuseUsage(`${kind}: ${noSuchRank(root, size)}`);
   if (kind === 'scatter' && root === rank && shares?.length !== size)
     refuseUsage(
@@ -253,7 +254,9 @@ export class Collectives {
     const { rosters } = this.context;
     this.progress.attempt = (this.progress.attempt ?? 0) + 1;
     this.expectation.notifiedView = rosters.view;
-    answer.reject(rosters.viewFailure(kind, expected, 'call recover() to continue with the rest'));
+    answer.reject(
+      rosters.viewFailure(kind, expected, 'call recover() to continue with the remaining members'),
+    );
   }
 
   /**
@@ -332,7 +335,7 @@ export class Collectives {
         `member ${flags.indexOf(true)} missed the result of a collective that member ` +
         `${flags.indexOf(false)} completed`;
       this.apply({ type: 'diverged', fault: { reason: 'broken', text } });
-      const remedy = 'call recover() again, then continue everywhere from one member’s state';
+      const remedy = 'call recover() again, then have all members continue from one member’s state';
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);

@@ -154,7 +154,7 @@ export class MessageInbox {
       throw new FlockstepError(
         'E_RECORD',
         `receive: a message from member ${from} with tag ${tag} was sent before a recovery, and ` +
-          'was dropped to make room for newer ones; a new communicator gets only those',
+          'was dropped to make room for newer ones; use a new communicator to skip old messages',
       );
     const { json, ...fields } = await store.deliverOnce(value);
     const data = json as AgentMessageOf<'received'>['data'];

@@ -29,7 +29,7 @@ export interface MessageSelector {
  */
 export type LazyError = () => Error;
 
-const NEW_COMMUNICATOR = 'a new communicator has the current members';
+const NEW_COMMUNICATOR = 'create a new communicator to continue with the current members';
 
 export const recoveringFailure = (what: string, roster: Roster, id: string): Error =>
   groupFailure(
@@ -164,6 +164,6 @@ export class SenderLiveness {
 
   private nobodyLeft(why: string): Error {
     this.context.rosters.markNotified();
-    return groupFailure('view', `receive: nobody is left who could send, because ${why}`);
+    return groupFailure('view', `receive: no message can arrive, because ${why}`);
   }
 }

@@ -46,7 +46,8 @@ export class ServedProcedures {
     const { procedure: name } = declared;
     if (name.startsWith(BUILT_IN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
       refuseUsage(`serve ${name}: the name is taken`);
-    if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is already served`);
+    if (this.procedures.has(name))
+      refuseUsage(`serve ${name}: this procedure is already being served`);
     if (this.procedures.size >= PROCEDURES_MAX)
       refuseUsage(`serve ${name}: a member can serve at most ${PROCEDURES_MAX} procedures`);
     this.procedures.set(name, declared);

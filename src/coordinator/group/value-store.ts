@@ -308,7 +308,7 @@ export class ValueStore {
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)
         throw new FlockstepError(
           'E_RECORD',
-          `a value is ${end ? 'cut short' : 'missing'}: ${directory.hostPath(path)}`,
+          `a value is ${end ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // Listing the directory invalidates a cached "file not found" result.

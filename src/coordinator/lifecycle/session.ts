@@ -147,7 +147,12 @@ export class MasterSession {
 
   private endMemberCalls(how: { isOrderly: boolean }): Promise<void> {
     const close = async (): Promise<void> => this.lifecycle.memberCalls?.close(how);
-    return shutdownStep(this.membership.ports, 'ending the calls', close, MEMBER_CALLS_CLOSE_MS);
+    return shutdownStep(
+      this.membership.ports,
+      'closing remote calls',
+      close,
+      MEMBER_CALLS_CLOSE_MS,
+    );
   }
 
   private stopWork(): Promise<void> {
@@ -184,7 +189,7 @@ export class MasterSession {
     prover.concede(error);
     prover.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;
-    await shutdownStep(ports, 'ending the workers', () => lifecycle.work.stopWorkers(), graceMs);
+    await shutdownStep(ports, 'stopping the workers', () => lifecycle.work.stopWorkers(), graceMs);
     await prover.storeConceded(error);
     // An abort record terminates all masters, so none is written for a failure that affects only
     // this one [P-182].

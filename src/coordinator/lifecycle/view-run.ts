@@ -358,7 +358,9 @@ export class ViewRun {
 
   /** Settles the outstanding calls, within the time allowed for a shutdown step. */
   async endCalls(): Promise<void> {
-    await shutdownStep(this.membership.ports, 'ending the calls', async () => this.calls?.close());
+    await shutdownStep(this.membership.ports, 'closing remote calls', async () =>
+      this.calls?.close(),
+    );
   }
 
   /**
@@ -454,7 +456,7 @@ export class ViewRun {
         throw exchangeError(collected, 'E_SHUTDOWN');
       ports.log.warn(
         { error: collected.error },
-        'the report lacks the statistics of the other masters',
+        'statistics from the other masters are missing from the report',
       );
       return null;
     }

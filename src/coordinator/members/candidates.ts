@@ -71,7 +71,7 @@ export class PastMembers {
       const why = this.read(ports, this.next);
       if (why !== null && ++this.tries < TRIES_MAX) return false;
       if (why !== null)
-        ports.log.warn({ view: this.next, why }, 'a record of earlier masters cannot be read');
+        ports.log.warn({ view: this.next, why }, 'cannot read a record left by earlier masters');
       this.tries = 0;
       this.next += 1;
     }
@@ -183,7 +183,7 @@ export class Candidates {
       // If the directory is really failing, the next heartbeat reports it.
       return this.ports.log.warn(
         { error: messageOf(error) },
-        'masters that want to join cannot be listed yet',
+        'cannot list the joining masters yet',
       );
     }
     if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;
@@ -241,7 +241,7 @@ export class Candidates {
     if (before !== undefined && before.logged !== text)
       log.warn(
         { incarnation, error: text },
-        'a master that wants to join cannot be read; it will be retried',
+        'cannot read the record of a joining master; will retry',
       );
   }
 }

@@ -196,7 +196,7 @@ const exchangeAsRoot = async (
       if (message === null && frame?.contribution?.phase === key.phase)
         context.log?.debug(
           { rank, phase: key.phase, token: frame.contribution.token, expected: key.token },
-          'a message of another generation or view is refused',
+          'rejected a message from a different lock proof or view',
         );
       if (message === null) continue;
       records[rank] = message;

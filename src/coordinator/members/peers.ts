@@ -278,7 +278,9 @@ export class PeerRegister {
       return;
     }
     if (reading.kind !== 'blank')
-      this.noteDamage(reading.kind === 'frame' ? 'it names another incarnation' : reading.reason);
+      this.noteDamage(
+        reading.kind === 'frame' ? 'it belongs to a different master process' : reading.reason,
+      );
   }
 
   private noteDamage(reason: string): void {
@@ -293,7 +295,7 @@ export class PeerRegister {
     if (this.damage === null) return;
     throw new FlockstepError(
       'E_RECORD',
-      `${this.directory.hostPath(this.path)}: ${this.damage}; its master must be stopped and the file moved away`,
+      `${this.directory.hostPath(this.path)}: ${this.damage}; stop its master and move the file away`,
     );
   }
 }

@@ -72,7 +72,7 @@ const propose = async (
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
     throw new FlockstepError(
       'E_IN_USE',
-      `job ${epoch} is being retired; \`flockstep gc --yes\` finishes that`,
+      `job ${epoch} is being retired; run \`flockstep gc --yes\` to finish retiring it`,
     );
   await directory.makeContainers([
     layout.litmus(epoch),

@@ -145,7 +145,7 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
   if (listed === null)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.evidences(epoch))}: there is no evidence of this epoch`,
+      `${directory.hostPath(layout.evidences(epoch))}: no lock proof is recorded for this job`,
       { details: { epoch } },
     );
   for (const key of listed) {

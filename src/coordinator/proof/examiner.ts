@@ -161,7 +161,11 @@ export class ProbationExaminer implements ProbationReviewer {
     const { clock, log, wakeup } = this.membership.ports;
     if (result.kind === 'passed') this.pass(client, result.lock);
     else if (result.kind === 'refused') log.warn({}, result.text);
-    else log.info({ error: result.why }, `the probation of host ${roster.host} is undecided`);
+    else
+      log.info(
+        { error: result.why },
+        `the lock test for joining host ${roster.host} was inconclusive`,
+      );
     const pauseMs = result.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
     this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);
     wakeup.nudge();

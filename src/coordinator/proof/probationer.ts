@@ -76,6 +76,10 @@ export class Probationer implements CandidateProbation {
     const { running } = this;
     if (running === null) return;
     running.stop.abort();
-    await shutdownStep(this.context.ports, 'ending the probation', () => running.ended);
+    await shutdownStep(
+      this.context.ports,
+      'stopping the lock test for joining',
+      () => running.ended,
+    );
   }
 }

@@ -168,7 +168,7 @@ export class Renewal {
     if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
-      ports.log.warn({ error }, 'a malformed request to prove the lock again is ignored');
+      ports.log.warn({ error }, 'ignoring a malformed request to prove the lock again');
     }
     return error === null;
   }

@@ -273,7 +273,10 @@ export class CallInbox {
     gone(from, name);
     const moving = mail.setAside(entry.call).catch((error: unknown) => {
       ignoreFailure(error);
-      log.warn({ from, name, error: messageOf(error) }, 'mail could not be set aside');
+      log.warn(
+        { from, name, error: messageOf(error) },
+        'could not move an invalid call file aside',
+      );
     });
     this.moving.add(moving);
     void moving.then(() => this.moving.delete(moving));

@@ -143,7 +143,7 @@ export class Journal implements JournalPort {
       );
     const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > JOURNAL_GENERATION_MAX)
-      throw this.#recordError(`has a life number above ${JOURNAL_GENERATION_MAX}`);
+      throw this.#recordError(`has a journal generation above ${JOURNAL_GENERATION_MAX}`);
     this.#reach('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
     if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
@@ -163,7 +163,7 @@ export class Journal implements JournalPort {
     const newest = this.#files.lives().at(-1) ?? 0;
     if (newest > life) throw this.#evicted(newest);
     if (newest < life)
-      throw this.#recordError(`has lost the record of life ${life}: it was removed`);
+      throw this.#recordError(`has lost the record of journal generation ${life}: it was removed`);
   }
 
   /** Rereads until the set of segments is stable, because a stale writer may still compact. */
@@ -176,7 +176,7 @@ export class Journal implements JournalPort {
     }
     throw new FlockstepError(
       'E_IN_USE',
-      `${this.path}: its files change while they are read; another program writes here`,
+      `${this.path}: the journal changed while being read; another program is writing to it`,
     );
   }
 
@@ -334,7 +334,7 @@ export class Journal implements JournalPort {
   #evicted(life: number): FlockstepError {
     return new FlockstepError(
       'E_EVICTED',
-      `${this.path}: life ${life} of this journal was begun by another process; this one stops`,
+      `${this.path}: another process took over this journal (generation ${life}); stopping`,
       { details: { path: this.path, life } },
     );
   }

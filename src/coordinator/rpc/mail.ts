@@ -462,7 +462,7 @@ export class RegisterMail implements ReplierMail {
       mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
-        'a mail file could not be written',
+        'could not write a call or reply file',
       );
     });
     this.spills.add(running);
@@ -526,7 +526,7 @@ export class RegisterMail implements ReplierMail {
       this.hasWarned = true;
       this.context.log.warn(
         { peer: endpoint, malformed },
-        'malformed mail announcements are ignored',
+        'ignoring malformed call notifications from another master',
       );
     }
     const incoming = { frame, entries: new Map(entries.map((entry) => [entryKey(entry), entry])) };
@@ -572,7 +572,10 @@ export class RegisterMail implements ReplierMail {
       this.outside = mail;
     } catch (error) {
       ignoreFailure(error);
-      this.context.log.warn({ error: messageOf(error) }, 'the mailboxes cannot be listed');
+      this.context.log.warn(
+        { error: messageOf(error) },
+        'cannot list the directories for incoming calls',
+      );
     }
   }
 }

@@ -54,10 +54,10 @@ const isJson = (value: unknown): boolean => {
 /** Why `name` is not a valid procedure name, or null. */
 const validateProcedureName = (name: unknown): string | null => {
   if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
-    return 'a name is a lowercase letter and up to 63 lowercase letters, digits, dots and hyphens';
+    return 'the name must be a lowercase letter followed by up to 63 lowercase letters, digits, dots and hyphens';
   if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
   return name.startsWith(BUILT_IN_PREFIX)
-    ? `names that begin with ${BUILT_IN_PREFIX} are taken`
+    ? `names that begin with ${BUILT_IN_PREFIX} are reserved`
     : null;
 };
 
@@ -67,7 +67,7 @@ export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): P
   const why = validateProcedureName(name);
   if (why !== null) throw refused(name, why);
   if (!Object.hasOwn(FUNCTIONS, effect))
-    throw refused(name, `effect is one of ${Object.keys(FUNCTIONS).join(', ')}`);
+    throw refused(name, `effect must be one of ${Object.keys(FUNCTIONS).join(', ')}`);
   for (const key of FUNCTIONS[effect])
     if (!Object.hasOwn(spec, key) || typeof (spec as object)[key as never] !== 'function')
       throw refused(name, `an effect of class ${effect} needs the function ${key}`);
@@ -76,8 +76,8 @@ export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): P
   const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
   return {
     ...rest,
-    checkArguments: compile(argumentsSchema, `procedure ${name}: its schema of arguments`),
-    checkResult: compile(resultSchema, `procedure ${name}: its schema of results`),
+    checkArguments: compile(argumentsSchema, `procedure ${name}: argument schema`),
+    checkResult: compile(resultSchema, `procedure ${name}: result schema`),
   };
 };
 

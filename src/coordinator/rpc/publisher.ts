@@ -198,11 +198,11 @@ export class Publisher {
       if ((await mail.post(to, kind, name, text)) === 'posted') item.isPosted = true;
       else {
         this.conflicts += 1;
-        log.error({ to, kind, name }, 'the name of an answer is taken by other content');
+        log.error({ to, kind, name }, 'a reply file already exists with different content');
         this.scheduleRetry(item);
       }
     } catch (error) {
-      log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be published');
+      log.warn({ to, kind, name, error: messageOf(error) }, 'could not write the reply to a call');
       const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
       if (isEvicted || isProgrammingError(error)) failed(error);
       else this.scheduleRetry(item);
@@ -224,7 +224,7 @@ export class Publisher {
       if (isProgrammingError(error)) this.context.failed(error);
       // A leftover answer is harmless: it is still correct, and the caller has either received it
       // or will ignore it.
-      log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be withdrawn');
+      log.warn({ to, kind, name, error: messageOf(error) }, 'could not remove the reply to a call');
     }
     onPoint('withdraw.end');
   }

@@ -157,7 +157,7 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
         lostSessions,
         lostClients,
       },
-      'damaged lines of the journal; the sessions they touched are lost',
+      'the call journal has damaged lines; the affected sessions are lost',
     );
     await journal.setAside(damaged.map(({ text }) => text));
   }

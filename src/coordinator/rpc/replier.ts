@@ -162,7 +162,7 @@ export class Replier {
     } catch (error) {
       // Retrying later is safe, because calls stay announced.
       if (!isTransient(error)) throw error;
-      this.context.log.warn({ error: messageOf(error) }, 'the mail could not be read');
+      this.context.log.warn({ error: messageOf(error) }, 'could not read incoming calls');
       pollAtMs = nowMs + REOPEN_MS_MIN;
     }
     return Math.min(this.expiryAtMs, pollAtMs, this.publisher.retry(nowMs));
@@ -245,7 +245,7 @@ export class Replier {
       for (const { to, kind, name } of mail.answers()) await mail.withdraw(to, kind, name);
     } catch (error) {
       ignoreFailure(error);
-      log.warn({ error: messageOf(error) }, 'answers of an earlier life could not be removed');
+      log.warn({ error: messageOf(error) }, 'could not remove replies left by a previous process');
     }
   }
 
@@ -286,7 +286,7 @@ export class Replier {
    * no longer be trusted.
    */
   private fail(error: unknown): void {
-    this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'a failure without a reason');
+    this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'unknown error');
     this.generation?.end();
     this.generation = null;
     this.wake?.();

@@ -202,7 +202,10 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
       if (!life.hasEnded) void life.commit(recordApplied(life.state, mark));
       return;
     } catch (error) {
-      log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');
+      log.warn(
+        { mark, procedure: name, error: messageOf(error) },
+        'could not apply the effect of a procedure yet',
+      );
       await clock.sleep(nextPauseMs(), life.signal);
     }
   }

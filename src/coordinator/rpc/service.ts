@@ -150,7 +150,7 @@ export const callResultOf = (outcome: CallOutcome): CallResult => {
   if (outcome.kind !== 'replied') return outcome;
   const step = outcome.body.results[0];
   if (step === undefined)
-    return { kind: 'unknown', text: 'a reply without any result', known: null };
+    return { kind: 'unknown', text: 'the reply contains no result', known: null };
   const { status, result } = step;
   const text = status === STATUS.REP_TOO_BIG ? TOO_BIG : step.text;
   return status === STATUS.OK
@@ -324,7 +324,10 @@ export class CallService implements Calls {
       for (const peer of peers.filter(isEndpoint)) this.requester(peer);
     } catch (error) {
       ignoreFailure(error);
-      ports.log.error({ error: messageOf(error) }, 'calls of an earlier life could not be resumed');
+      ports.log.error(
+        { error: messageOf(error) },
+        'could not resume the calls of a previous process',
+      );
     }
   }
 

@@ -26,15 +26,16 @@ export const validateJsonNumbers = (json: string): string | null => {
   for (const [token] of json.matchAll(TOKEN)) {
     if (token === '"') isInString = !isInString;
     else if (!isInString && !isExact(token))
-      return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to arrive unchanged: send it as a string`;
+      return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to represent exactly: send it as a string`;
   }
   return null;
 };
 
 const refuseLost = (_key: string, value: unknown): unknown => {
-  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`JSON has no ${value}`);
+  if (typeof value === 'number' && !Number.isFinite(value))
+    throw new Error(`JSON cannot represent ${value}`);
   if (typeof value === 'object' && (types.isMap(value) || types.isSet(value)))
-    throw new Error(`JSON has no ${value.constructor.name}`);
+    throw new Error(`JSON cannot represent ${value.constructor.name}`);
   return value;
 };
 

@@ -74,9 +74,9 @@ const BASE64_LENGTH_MAX = 4 * Math.ceil(TEXT_BYTES_MAX / 3);
 const LONG_TEXTS = {
   content: { max: TEXT_BYTES_MAX, instead: 'pass a path' },
   contentBase64: { max: BASE64_LENGTH_MAX, instead: 'pass a path' },
-  stdout: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
-  stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'leave a file in `out`' },
-  stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
+  stdout: { max: TEXT_BYTES_MAX, instead: 'write a file to `out`' },
+  stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'write a file to `out`' },
+  stderr: { max: TEXT_BYTES_MAX, instead: 'write a file to `out`' },
 } as const;
 
 const validateTextLengths = (request: object): string | null => {
@@ -101,12 +101,14 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return refused('not a JSON object');
   const { type, v } = value as { type?: unknown; v?: unknown };
-  if (typeof type !== 'string') return refused('without a type');
+  if (typeof type !== 'string') return refused('missing type');
   if (!TYPES.has(type)) return refused(`unknown type ${JSON.stringify(type.slice(0, 64))}`);
   const repeated = repeatedKey(line);
-  if (repeated !== null) return refused(`key ${JSON.stringify(repeated.slice(0, 64))} twice`);
+  if (repeated !== null) return refused(`duplicate key ${JSON.stringify(repeated.slice(0, 64))}`);
   if (type === 'hello' && v !== AGENT_VERSION)
-    return refused(`version ${JSON.stringify(v) ?? 'none'}; this agent speaks ${AGENT_VERSION}`);
+    return refused(
+      `version ${JSON.stringify(v) ?? 'none'}; this agent supports version ${AGENT_VERSION}`,
+    );
   const tooLong = validateTextLengths(value);
   if (tooLong !== null) return refused(`${type}: ${tooLong}`);
   if (!AGENT_REQUEST.is(value)) return refused(`${type}: ${AGENT_REQUEST.why()}`);

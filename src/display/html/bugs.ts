@@ -49,7 +49,7 @@ const renderBugReport = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] 
   if (!isShown) return [note('Its report is omitted; ', command, ' prints it.')];
   const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
   if (head === null) return [note('Its report ', tag('code', path), ' cannot be read.')];
-  const cut = `These are its first ${REPORT_BYTES_SHOWN / 1024} KiB; the whole report is `;
+  const cut = `Showing the first ${REPORT_BYTES_SHOWN / 1024} KiB; the full report is `;
   return [
     tag(
       'details',

@@ -86,7 +86,7 @@ export class JoblogLock {
       const outcome = await lock.tryExclusive();
       if (outcome.kind === 'acquired') return true;
       if (outcome.kind === 'failed')
-        throw new FlockstepError('E_LOCK', `lock for the job log: ${outcome.text}`);
+        throw new FlockstepError('E_LOCK', `cannot lock the job log: ${outcome.text}`);
       if (this.latestNumber() > number) return false;
       const pauseMs = RETRY_MS_MIN + Math.random() * Math.min(waitedMs, RETRY_MS_MAX);
       await sleep(pauseMs);

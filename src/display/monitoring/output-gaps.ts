@@ -86,5 +86,5 @@ export const gapWarning = (flag: OutputFlag, line: string): string => {
   const cause = 'a master of this job was interrupted, or could not write';
   return flag === 'print'
     ? `--print may have skipped items that had finished: ${cause}. \`${line}\` prints the whole output`
-    : `--joblog may lack items that had finished: ${cause}. \`${line}\` lists every item`;
+    : `--joblog may be missing items that had finished: ${cause}. \`${line}\` lists every item`;
 };

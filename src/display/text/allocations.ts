@@ -159,7 +159,7 @@ const causeOf = (allocations: Allocations): WhyCause => {
     return jobCause(
       'allocations-ended',
       text,
-      'Repeat the submit command, or use `flockstep resume`, which keeps the stored lists.',
+      'Repeat the submit command, or use `flockstep resume`, which reuses the stored input lists.',
     );
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
   const conclusion = reasons.some(({ isStuck }) => isStuck)
@@ -185,14 +185,14 @@ const withRemedy = (
   const remedies: Partial<Record<WhyCause['cause'], string>> = {
     'refused-hosts': refusalAdvice(allocations, adviceOf),
     'lost-hosts':
-      'The batch job of a failed node is replaced; the same submit command adds those that are missing.',
+      'The batch job of a failed node is replaced; repeat the submit command to add missing nodes.',
   };
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
 
 const withRefusal = (causes: WhyCause[], { refusal }: Allocations): WhyCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
-  return [...causes, jobCause('refused-hosts', `It has refused a node: ${refusal}`)];
+  return [...causes, jobCause('refused-hosts', `A node was refused: ${refusal}`)];
 };
 
 /**
@@ -261,7 +261,7 @@ export const whyWithAllocations = (
     // may still exist.
     return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
   }
-  const main = { ...cause, text: `It is waiting for its nodes. ${cause.text}` };
+  const main = { ...cause, text: `The job is waiting for its nodes. ${cause.text}` };
   const exitCode = running === 0 && reasons.every(needsAction) ? 1 : 0;
   return { ...why, exitCode, causes: [main, ...others] };
 };

@@ -47,7 +47,7 @@ export const findingsText = (campaign: Campaign): string => {
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `${plural(discardedFindings, 'finding')} not kept: a known path, or a bug with enough inputs`,
+      `${plural(discardedFindings, 'finding')} not kept: duplicate path, or bug has enough inputs`,
     unexamined !== 0 && `${crashesText(unexamined)} not examined: the same edges as a frequent bug`,
   ]);
 
@@ -105,11 +105,11 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
     ];
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
-      'no child reached anything new. If all inputs look alike to the coverage build,',
+      'no child reached new coverage. If all inputs look alike to the coverage build,',
       "pass its arguments, as in --coverage './app-afl -x {}', or --stdin for standard input.",
       'Once that is corrected, --rerun all runs the seeds again',
     ];
   return edges === 0 && kept > 0
-    ? ['no child was measured, so every content was kept: pass --coverage']
+    ? ['no coverage data, so all distinct children were kept: pass --coverage']
     : [];
 };

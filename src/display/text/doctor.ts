@@ -90,7 +90,7 @@ const worstOf = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Severi
 const unproven = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
   const isUnsuitable = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;
   if (lock === null || isUnsuitable || isShownByPeer(sources, lock)) return [];
-  return [{ code: 'lock-unproven', detail: 'looked at from one client' }];
+  return [{ code: 'lock-unproven', detail: 'tested from one client only' }];
 };
 
 const VERDICTS = { unusable: 'unusable', unfit: 'unfit', remark: 'remarks', note: 'fit' } as const;
@@ -134,7 +134,7 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
   const where = printable(record.directory);
   const suffix = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
   const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
-  const how = isProved ? 'shown by two mounts' : 'as far as one host can tell';
+  const how = isProved ? 'tested with two mounts' : 'as far as one host can tell';
   const several = 'for masters on several hosts';
   if (
     record.exitCode > 1 &&
@@ -149,7 +149,7 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
     case 'remarks':
       return `${where} ${paint('is fit, with remarks', 'yellow', colour)}, ${several}, ${how} ${suffix}`;
     case 'unfit': {
-      const local = paint('is for masters on this host alone', 'yellow', colour);
+      const local = paint('is usable only by masters on this host', 'yellow', colour);
       return isForOneHost(record)
         ? `${where} ${local}: other hosts do not share it ${suffix}`
         : `${where} ${paint('is NOT fit', 'red', colour)} ${several} ${suffix}`;

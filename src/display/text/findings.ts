@@ -96,7 +96,7 @@ const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] =>
 const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `not kept:   ${plural(discardedFindings, 'input')} of these, with a known path or beyond a limit`,
+      `not kept:   ${plural(discardedFindings, 'input')} with a duplicate code path or over a limit`,
     unexamined !== 0 &&
       `unexamined: ${plural(unexamined, 'input')} that crashed with the same edges as a frequent bug`,
   ]);

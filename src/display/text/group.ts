@@ -195,7 +195,7 @@ const describeCycle = (cycle: readonly number[]): string => {
   const [first] = cycle;
   if (cycle.length === 1) return `only rank ${first} itself could end its wait`;
   const ranks = ranksText(cycle.toSorted((a, b) => a - b));
-  return `${ranks} wait for each other${cycle.length > 2 ? ' in a circle' : ''}`;
+  return `${ranks} wait for each other${cycle.length > 2 ? ' in a cycle' : ''}`;
 };
 
 /** Who waits for whom, in a few sentences. */

@@ -229,7 +229,7 @@ const HELP: readonly string[] = [
   'ctrl-z            suspend',
   '',
   'busy      commands that are running, out of all workers',
-  'seen      since the last heartbeat',
+  'seen      time since the last heartbeat',
   'slowest   the item that has been running for the longest time',
 ];
 

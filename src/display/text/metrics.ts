@@ -203,12 +203,12 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_children',
-      help: 'Children of the whole job by verdict.',
+      help: 'Children of the whole job, by whether they were kept or discarded.',
       samples: by('verdict', { kept, discarded }),
     },
     {
       name: 'flockstep_imports',
-      help: 'Files of fuzzers that the whole job has kept.',
+      help: 'Inputs that the whole job has imported from fuzzers.',
       samples: [{ value: imported }],
     },
     {
@@ -244,12 +244,12 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_unreproduced_crashes',
-      help: 'Crashes of the whole job that did not repeat.',
+      help: 'Crashes of the whole job that could not be reproduced.',
       samples: one(unreproduced),
     },
     {
       name: 'flockstep_discarded_findings',
-      help: 'Crashes and hangs of the whole job that a limit has discarded.',
+      help: 'Crashes and hangs of the whole job that were discarded because of a limit.',
       samples: one(discardedFindings),
     },
     {

@@ -153,7 +153,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         failures > 1
           ? `the last ${failures} commands on ${printable(host)} all failed immediately`
           : `a command on ${printable(host)} failed`;
-      return `${what} (${cause}): other hosts continue, and this one occasionally tries an item`;
+      return `${what} (${cause}): other hosts continue; this host will retry periodically`;
     }
     case 'outage':
       return outageText(event);

@@ -78,7 +78,7 @@ export const qualificationOf = (
 };
 
 const verdict = (record: Qualification, colour: boolean): string => {
-  const synthetic = record.syntheticTopology ? ' (injected topology: no evidence)' : '';
+  const synthetic = record.syntheticTopology ? ' (simulated hosts: not a proof)' : '';
   const time = duration(record.elapsedMs / 1000);
   const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
@@ -92,7 +92,7 @@ const verdict = (record: Qualification, colour: boolean): string => {
     return `${paint(text, 'yellow', colour)} ${suffix}`;
   }
   const refused = `lock NOT qualified${withKind(record.lock)}`;
-  return `${paint(record.exitCode === 65 ? refused : 'ended without a verdict', 'red', colour)} ${suffix}`;
+  return `${paint(record.exitCode === 65 ? refused : 'ended without a result', 'red', colour)} ${suffix}`;
 };
 
 const mountText = ({ type, source, options }: Qualification['members'][number]['mount']): string =>
@@ -114,7 +114,7 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
     return `    ${kind.padEnd(16)}  ${writer} -> ${reader}  ${why === '' ? seen : printable(why)}`;
   });
   const remark = error === '' ? '' : `: ${printable(error)}`;
-  return [`  visibility  ${how}${remark} (delay, no part of the lock's verdict)`, ...rows];
+  return [`  visibility  ${how}${remark} (delays do not affect the lock result)`, ...rows];
 };
 
 const generationRow = ({ generations }: Qualification): string[] => {

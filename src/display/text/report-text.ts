@@ -219,7 +219,7 @@ const proofText = (report: Report): string => {
   if (!report.verified && report.clients === 1)
     return `${masters} on one client: unverified (nothing to prove across hosts)`;
   const state = report.verified ? 'verified' : 'NOT verified';
-  const synthetic = report.syntheticTopology ? ' (injected topology: no evidence)' : '';
+  const synthetic = report.syntheticTopology ? ' (simulated hosts: not a proof)' : '';
   return `${masters}, lock ${state} across ${plural(report.clients, 'client')}${withKind(report.lock)}${synthetic}`;
 };
 

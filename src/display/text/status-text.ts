@@ -196,7 +196,7 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
     `  in     ${directory}`,
     `  line   ${truncateCommandLine(text)}`,
     ...(inputsFrom === undefined ? [] : [`  inputs of ${truncateCommandLine(inputsFrom)}`]),
-    ...(moved === true ? [`         check these paths: the job was then in ${job}`] : []),
+    ...(moved === true ? [`         check these paths: the job has moved from ${job}`] : []),
   ].map(printable);
 };
 

@@ -12,7 +12,7 @@ export type UpstreamStatus = NonNullable<Status['from']>;
 type Steps = UpstreamStatus['steps'];
 
 const WORDS: Partial<Record<Steps[number]['state'], string>> = {
-  stuck: 'its batch jobs never start',
+  stuck: 'its batch jobs cannot start',
   missing: 'removed or renamed',
 };
 
@@ -82,7 +82,7 @@ export const whyWithSteps = (
   if (first === undefined) return why;
   const cause = jobCause(
     'earlier-step',
-    `It is waiting for ${listText(awaited)}.`,
+    `The job is waiting for ${listText(awaited)}.`,
     `\`${shellWords(['flockstep', 'why', first.name])}\` shows details.`,
   );
   if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')

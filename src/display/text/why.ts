@@ -145,7 +145,7 @@ const failureOf = (
     return {
       text: `In iterate, ${exception}.`,
       remedy:
-        'Fix the cause and run the program again. To keep the rounds after editing the step, ' +
+        'Fix the cause and run the program again. To keep completed rounds after editing the step, ' +
         'pass compareCode: false (in Python, compare_code=False).',
     };
   if (failedProof === undefined && !isFatal(code)) return null;
@@ -153,7 +153,7 @@ const failureOf = (
   if (failedProof === undefined)
     return { text: `A master exited with status ${exitCode}: ${said} [${code}].`, remedy };
   const { generation } = failedProof;
-  const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
+  const when = generation === '0' ? 'at startup' : `in renewal ${generation}`;
   const cause = causeOfRenewalFailure(said);
   return {
     text:
@@ -190,7 +190,7 @@ const deadlockRemedy = ({ group: { members, deadlock = [] } }: Of<'deadlock'>): 
     ? 'Stop the program and fix it: all members must take nested locks in the same order, ' +
         'and a holder must not wait for a member that needs its lock.'
     : 'Stop the program and fix it: all members must call the collectives in the same order, ' +
-        'and each receive needs a send that can come before it.';
+        'and each receive needs a matching send that can run first.';
 };
 
 const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
@@ -205,7 +205,7 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const effect = waits.every(({ type }) => type === 'lock')
     ? 'its locks are released, and the others continue'
     : 'the operations that wait for it fail, and the others can recover';
-  return `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ${effect}.`;
+  return `Check ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ${effect}.`;
 };
 
 const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
@@ -215,7 +215,7 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
     return 'If the programs should have exited: a TypeScript program keeps running until it calls leave().';
   return member === undefined
     ? ''
-    : `If rank ${member.rank} should be done by now, look at its program: ` +
+    : `If rank ${member.rank} should be done by now, check its program: ` +
         `it is the parent of process ${member.pid} on ${member.host}.`;
 };
 
@@ -276,12 +276,12 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     };
   },
   'masters-missing': ({ arrived, size }) => ({
-    text: `It is waiting for masters: ${arrived} of ${size} have arrived.`,
+    text: `The job is waiting for masters: ${arrived} of ${size} have arrived.`,
     remedy: 'Check that the others were started with the same directory (--dir, --output).',
   }),
   'earlier-run': ({ arrived }) => ({
-    text: `New masters (${arrived}) wait until those of the previous run are known to be gone.`,
-    remedy: 'Wait for one --member-ttl.',
+    text: `New masters (${arrived}) are waiting to confirm that the previous run's masters have exited.`,
+    remedy: 'Wait until --member-ttl has elapsed.',
   }),
   'dead-master': (cause) => ({
     text: `${nameOf(cause.master)} is dead: there is no such process. ${describeSilence(cause)}`,
@@ -292,7 +292,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       ? {
           text:
             `${nameOf(cause.master)} is not sending heartbeats; ` +
-            `whether it is dead, stopped or cut off cannot be seen from here. ${describeSilence(cause)}`,
+            `this host cannot tell whether it is dead, stopped or disconnected. ${describeSilence(cause)}`,
           remedy: `Run ${command('why', dir)} on ${cause.master.host}.`,
         }
       : {
@@ -300,7 +300,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ` +
             describeSilence(cause),
           remedy:
-            'Check whether this host is overloaded. If this is a copy of a job, the master works in the original.',
+            'Check whether this host is overloaded. If this is a copy of a job, the master belongs to the original job.',
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
@@ -313,12 +313,12 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
-    text: `A file call hangs: ${describeNote(note)}.`,
+    text: `A file operation is hanging: ${describeNote(note)}.`,
     remedy: `Check whether the file system responds on ${note.host}.`,
   }),
   'lock-held': ({ note }, { dir }) => ({
-    text: `Masters wait for a lock that one of them does not release: ${describeNote(note)}.`,
-    remedy: `${command('why', dir)} on the host of a master that is stopped or hangs names it.`,
+    text: `Masters must wait for a lock that another master has not released: ${describeNote(note)}.`,
+    remedy: `To find the holder, run ${command('why', dir)} on the host of any stopped or hung master.`,
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
     proof === null
@@ -326,14 +326,14 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           text:
             `The masters are proving that the lock works` +
             `${forMs === null ? '' : `, for ${seconds(forMs)} now`}. ` +
-            `New masters start no commands until then.`,
+            `New masters start no commands until the proof succeeds.`,
           remedy: `If it takes long, ${command('doctor', dir)} diagnoses the file system.`,
         }
       : {
           text:
             `The proof of the lock is slow: the last one took ` +
             `${seconds(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
-          remedy: 'A larger --renew-interval proves it less often.',
+          remedy: 'Raise --renew-interval to repeat the proof less often.',
         },
   'slow-client': slowClientText,
   'failing-host': ({ master, isOnly }) => ({
@@ -345,21 +345,21 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: `Check that the program and its dependencies are installed on ${master.host}.`,
   }),
   'lost-hosts': ({ hosts }) => ({
-    text: `It has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
+    text: `The job has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
     remedy:
       'A master that is still alive rejoins automatically. To replace one, ' +
       "run `flockstep master --join` with the job's options and command.",
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
-      `It has refused ${plural(hosts.length, 'host')}: ${hostList(hosts)}.`,
+      `The job has refused ${plural(hosts.length, 'host')}: ${hostList(hosts)}.`,
       lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
     ].join(' '),
     remedy: 'Fix the cause and restart the master.',
   }),
   'long-item': ({ item, others, usualMs }, { typed }) => ({
     text: compact([
-      `It is waiting for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
+      `The job is waiting for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
       usualMs !== null && `Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`,
     ]).join(' '),
@@ -369,17 +369,17 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'retry-delay': ({ item: { name, word, reason, delayMs, leftMs }, count }, { typed }) => ({
     text:
-      `It is waiting to try ${plural(count, 'item')} again (--retry-delay): ` +
+      `The job is waiting to try ${plural(count, 'item')} again (--retry-delay): ` +
       `${name} failed (${reason}) and waits ${seconds(delayMs)}` +
       (leftMs === null
         ? '.'
         : leftMs === 0
-          ? '; that time is over, and it starts when a worker is free.'
+          ? '; the delay has elapsed, so it starts when a worker is free.'
           : `, of which ${seconds(leftMs)} are left.`),
     remedy: `${command('logs', ...typed, word)} shows what it printed.`,
   }),
   outage: ({ latest, count }) => ({
-    text: `It had a ${describeOutage(latest)}, starting ${seconds(latest.agoMs)} ago.`,
+    text: `There was a ${describeOutage(latest)}, starting ${seconds(latest.agoMs)} ago.`,
     remedy: count > 1 ? `\`flockstep report\` lists all ${count} outages.` : '',
   }),
   'slow-files': ({ readMs }, { dir }) => ({
@@ -388,7 +388,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'no-new-files': ({ done }) => ({
     text:
-      `It is waiting for new files (--watch): ` +
+      `The job is waiting for new files (--watch): ` +
       (done === 0
         ? 'none have arrived yet.'
         : `the ${plural(done, 'item')} so far ${done === 1 ? 'has' : 'have'} finished.`),
@@ -397,12 +397,12 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'waits-for-inputs': ({ items }) => ({
     text:
-      `It is waiting for inputs: the masters are still looking for them, and ` +
+      `The job is waiting for inputs: the masters are still looking for them, and ` +
       `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have finished`}.`,
     remedy: 'A list on standard input ends when its writer closes it.',
   }),
   paused: ({ running }, { typed }) => ({
-    text: `It is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
+    text: `The job is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
     remedy: `${command('resume', ...typed)} resumes it.`,
   }),
   ending: ({ stop }, { typed }) =>
@@ -412,12 +412,12 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           remedy: '',
         }
       : {
-          text: `It is stopping, so no command starts; ${stop.running} still running.`,
+          text: `The job is stopping, so no command starts; ${stop.running} still running.`,
           remedy: `${command('stop', '--now', ...typed)} terminates running commands.`,
         },
   'goes-well': ({ left, running, perMinute, leftMs, isYoung }) => ({
     text: [
-      `It is running normally: ${plural(left, 'item')} left, ${running} of them in progress.`,
+      `The job is running normally: ${plural(left, 'item')} left, ${running} of them in progress.`,
       perMinute === null || leftMs === null
         ? isYoung
           ? 'It is too early to estimate the time left.'

@@ -97,7 +97,7 @@ export class ExecutorConfiguration {
       if (UNSUPPORTED_FLAGS.some((each) => each === name))
         refuseUsage(`an executor does not take ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
-        refuseUsage(`${keyword} is for batch jobs: pass nodes= too`);
+        refuseUsage(`${keyword} applies only to batch jobs and requires nodes=`);
     }
     this.commandName = this.hasNodes ? 'submit' : 'master';
     const given = fromArguments(this.commandName, words);

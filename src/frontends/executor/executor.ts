@@ -222,7 +222,7 @@ const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => 
   const job = await findJob(directory);
   const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';
   if (command !== '' && !command.includes(RESIDENT_MARK))
-    refuseUsage(`${output} holds the job of a command: use another directory for the executor`);
+    refuseUsage(`${output} contains a command-line job: use another directory for the executor`);
   await endRemovals(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_DIRECTORY));
   await line.writeJoinScript();

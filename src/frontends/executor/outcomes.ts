@@ -250,7 +250,9 @@ export class Outcomes {
     if (record === 'unseen' || lines === null) return null;
     const answer = answerIn(ended, record, lines);
     if (fields === null)
-      return answer.failure ? answer : { ...answer, loss: 'max_output has cut its output' };
+      return answer.failure
+        ? answer
+        : { ...answer, loss: 'its output was truncated by max_output' };
     const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
     const stored = pythonCallOf(record ?? {});

@@ -115,7 +115,10 @@ export class SubmittedNodes implements Runner {
     if (error !== null) throw error;
     await sleep(LAST_RESULTS_MS, signal);
     signal.throwIfAborted();
-    throw new FlockstepError('E_INTERRUPTED', 'another run has set the calls aside');
+    throw new FlockstepError(
+      'E_INTERRUPTED',
+      'the pending calls were set aside by another run of this job',
+    );
   }
 
   async end(): Promise<void> {

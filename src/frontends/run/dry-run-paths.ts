@@ -81,7 +81,7 @@ export const pathLines = (
       'compared',
       (reason) => classOf(reason) === 'compared' && reason !== 'input' && reason !== 'absent',
     ),
-    ...line('compared, and absent now', (reason) => reason === 'absent'),
+    ...line('compared, but currently missing', (reason) => reason === 'absent'),
     ...line('output', (reason) => classOf(reason) === 'output'),
     ...notComparedTexts(
       all.filter(({ name }) => !unlisted.includes(name.slice(0, -1))),

@@ -42,7 +42,7 @@ const withStdinPath = (word: string): string => {
   if (DERIVED_NAME.test(word))
     refuseUsage(
       `with --stdin, a build gets ${STDIN_PATH} for {}, so it cannot use ` +
-        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; give the build arguments without that name`,
+        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; remove it from the arguments of the build`,
     );
   return word.replaceAll(AFL_INPUT, STDIN_PATH);
 };
@@ -123,7 +123,7 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
     refuseUsage('--extension and -e in --fuzzer-options are mutually exclusive');
   if ((fuzzers ?? 0) > 0) {
     if (values.coverage === undefined)
-      refuseUsage('--fuzzers needs --coverage, the build that they run');
+      refuseUsage('--fuzzers needs --coverage, the build for the fuzzers to run');
     const missing = locateHere(FUZZER).refusal;
     if (missing !== null) refuseUsage(`--fuzzers: ${missing}; it comes with AFL++`);
   }

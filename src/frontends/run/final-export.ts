@@ -97,7 +97,7 @@ export const exportAtEnd = async (
 ): Promise<ExportFailure | null> => {
   try {
     if (await exportCurrent(typed, settings)) return null;
-    return failure(`${typed} lacks results that could not be exported`);
+    return failure(`${typed} is incomplete: some results could not be exported`);
   } catch (thrown) {
     const error = wrapFileError(thrown);
     if (!isExpectedFailure(error)) throw error;

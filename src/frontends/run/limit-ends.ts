@@ -37,7 +37,9 @@ export const countLimitEnds = async (
     return counts;
   } catch (failure) {
     if (!isExpectedFailure(failure)) throw failure;
-    printWarning(`the items that ended at a limit could not be counted: ${failure.message}`);
+    printWarning(
+      `could not count the items that exceeded a time or memory limit: ${failure.message}`,
+    );
     return null;
   }
 };

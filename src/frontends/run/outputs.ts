@@ -57,7 +57,9 @@ export const requestedOutput = (
     refuseUsage('--print and --json are mutually exclusive: both write to standard output');
   if (tag && !print) refuseUsage('--tag requires --print');
   if (keepOrder && !isOnePlace)
-    refuseUsage('--keep-order needs `run` on one host: elsewhere each master prints its own');
+    refuseUsage(
+      '--keep-order needs `run` on one host, because independently started masters print separately',
+    );
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
 };
 
@@ -191,7 +193,7 @@ export class Outputs {
     for (const flag of outputFlagsOf(this.requested))
       if (!this.failed.has(flag))
         await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
-          this.fail(flag, storeError('look for gaps of output in', this.context.dir, error)),
+          this.fail(flag, storeError('check for missing output in', this.context.dir, error)),
         );
   }
 
@@ -243,7 +245,7 @@ export class Outputs {
         const path = saveForPrinting(this.context.output, (target) => writeFileSync(target, bytes));
         return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
       } catch (error) {
-        this.fail('print', storeError('keep output in', this.context.output, error));
+        this.fail('print', storeError('buffer output in', this.context.output, error));
         return { bytes: 0, base64: '', file: null };
       }
     };

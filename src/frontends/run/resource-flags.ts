@@ -51,18 +51,18 @@ export const workersThatFit = (
   if (memory !== undefined) {
     const cause =
       `each needs ${sizeText(memory)} of memory, ` +
-      `and ${sizeText(capacity.memory)} are available here${among(capacity.masters)}`;
+      `but only ${sizeText(capacity.memory)} are available here${among(capacity.masters)}`;
     const count = Math.floor(capacity.memory / memory / capacity.masters);
     if (count === 0) refuse(`no command can run: ${cause}`);
     lower(count, cause);
   }
   if (gpus !== undefined) {
     const { deviceMasters = capacity.masters } = capacity;
-    const cause = `each has ${Number(gpus.toFixed(3))} of ${capacity.devices} devices${among(deviceMasters)}`;
+    const cause = `each needs ${Number(gpus.toFixed(3))} of ${capacity.devices} GPUs${among(deviceMasters)}`;
     if (capacity.devices === 0)
-      refuse('--gpus-per-item: there is no device on this host, or in this job');
+      refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
     if (capacity.devices < gpus)
-      refuse(`--gpus-per-item ${gpus}: there are only ${capacity.devices} devices here`);
+      refuse(`--gpus-per-item ${gpus}: not enough GPUs (${capacity.devices} available here)`);
     // Rounded up, so that no device stays idle. A worker without a device takes no item.
     lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
@@ -120,7 +120,7 @@ const mastersOf = (localMasters: number, launched: Launched): number => {
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   const all = allowedCpus(cpus === 1);
   if (all.length < (cpus ?? 1))
-    refuse(`--pin: each command needs ${cpus ?? 1} CPUs, and this master has ${all.length}`);
+    refuse(`--pin: each command needs ${cpus ?? 1} CPUs, but this master has ${all.length}`);
   const program = locateTaskset(process.env['PATH']);
   return { program, all, ...(cpus === undefined ? { pooled } : {}) };
 };

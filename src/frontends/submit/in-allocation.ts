@@ -310,7 +310,7 @@ class Allocation {
       end.code,
     );
     if (trouble !== null)
-      return notify(`warning: waiting batch jobs may be left: ${trouble.message}`);
+      return notify(`warning: waiting batch jobs may remain in the queue: ${trouble.message}`);
     if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLost();
     await detachLaterSteps(submission);
   }

@@ -45,7 +45,8 @@ const awaitSettledQueue = async (
     const isMissing =
       jobs.length === 0 && validTicketsOf(await submission.tickets.read()).length > 0;
     if (waitedMs >= (isEnding ? TERMINATING_WAIT_MS : isMissing ? MISSING_MS : 0)) return staying;
-    if (waitedMs === 0 && isEnding) order.say('waiting for the batch jobs that are ending');
+    if (waitedMs === 0 && isEnding)
+      order.say('waiting for terminating batch jobs to leave the queue');
     await sleep(QUERY_INTERVAL_MS);
   }
 };
@@ -97,8 +98,10 @@ const requestNodes = async (
   if (trouble === null) return submitted;
   if (count === 0) throw trouble;
   const part =
-    count < nodes ? `the job continues with ${count} of ${nodes} nodes` : 'the queue is not known';
-  order.warn(`warning: ${part}: ${trouble.message}; the same command retries`);
+    count < nodes
+      ? `the job continues with ${count} of ${nodes} nodes`
+      : 'the state of the queue is unknown';
+  order.warn(`warning: ${part}: ${trouble.message}; run the same command again to retry`);
   return submitted;
 };
 
@@ -176,10 +179,10 @@ export const changeNodes = async (
   const ids = await requestNodes(submission, order, {});
   const { running } = await allocationsOf(submission, 0);
   if (running > nodes)
-    say(`${plural(running - nodes, 'node')} will leave after the running commands`);
+    say(`${plural(running - nodes, 'node')} will be released when the running commands finish`);
   if (hasOtherOptions && running > 0)
     say('running batch jobs get the new options when they are replaced');
   if (ids.length === 0 && !hasOtherOptions && before.nodes === nodes)
-    say(`nothing is added to ${settings.outputAsTyped}`);
+    say(`no batch jobs were added to ${settings.outputAsTyped}`);
   return ids;
 };

@@ -164,7 +164,9 @@ export const prepareOrder = async (
 ): Promise<SubmitOrder> => {
   const { values } = parsed;
   if (values['fail-fast'] === true)
-    refuseUsage('--fail-fast cannot be used with submit, whose nodes come and go');
+    refuseUsage(
+      '--fail-fast cannot be used with submit, because its nodes start and stop independently',
+    );
   requestedOutput({ ...values, json: false }, false);
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);

@@ -29,7 +29,7 @@ export const refreshUpstreamInputs = async (
     if (next === null) continue;
     const { trouble } = await reconcile(next, { atLeast: 1 });
     if (trouble !== null) throw trouble;
-    notify(`${name} gets one batch job to record its changed inputs`);
+    notify(`requested one batch job for ${name} to record its changed inputs`);
   }
 };
 

@@ -188,7 +188,7 @@ const submitNew = async (
       return { submission, ids: await requestFirstNodes(submission, order, { after }) };
     const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
     const task =
-      (needsSetup && 'compare the programs of --setup') ||
+      (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'end the interrupted rerun');
     if (task !== false) order.say(`one node is requested to ${task}`);
@@ -219,7 +219,7 @@ const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promi
     const stuck = stuckText(allocations);
     if (stuck !== null) order.warn(`warning: ${stuck}`);
     const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
-    say(`\`${shellWords(['flockstep', 'wait', ...place])}\` follows the job`);
+    say(`run \`${shellWords(['flockstep', 'wait', ...place])}\` to follow the job`);
   }
 };
 

@@ -21,7 +21,8 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
   { code: 71, meaning: 'a worker or master did not exit in time' },
   {
     code: 69,
-    meaning: 'a directory, file, batch system or fuzzer is unusable, or the masters did not meet',
+    meaning:
+      'a directory, file, batch system or fuzzer is unusable, or the masters did not find each other',
   },
   { code: 68, meaning: 'an input exceeds a limit, or `gc` reached its limit before it finished' },
   { code: 67, meaning: '`gc --retire` could not move the job away, because a file is in the way' },

@@ -60,7 +60,7 @@ const writeStream = async (
     last = NEWLINE;
   }
   if (written < bytes && !DATA[stream].isClosed) {
-    const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
+    const words = `${stream} had ${plural(bytes, 'byte')} and was truncated; raise --max-output to keep more`;
     const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
     await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
   }

@@ -129,12 +129,12 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Directo
   // A child that exits without a final message has not cleaned up.
   if (hasDied && createdPath !== null) await removeGradually(createdPath).catch(ignoreFailure);
   if (options.stop.aborted)
-    throw new FlockstepError('E_INTERRUPTED', 'asked to stop before all probes were done');
+    throw new FlockstepError('E_INTERRUPTED', 'interrupted before all probes finished');
   if (last?.kind === 'error') throw new FlockstepError(knownCode(last.code), last.message);
   if (hasDied)
     throw new FlockstepError(
       'E_INVARIANT',
-      `the examining process exited early (${startError?.message ?? signal ?? status})`,
+      `the process running the probes exited early (${startError?.message ?? signal ?? status})`,
     );
   return { mount, peerMount, readings, diagnoses };
 };

@@ -33,11 +33,11 @@ export const readClusterKey = (path: string): Uint8Array => {
     if ((status.mode & FOREIGN_BITS) !== 0)
       throw refused(
         path,
-        `may be used by others (mode ${(status.mode & 0o7777).toString(8).padStart(4, '0')}); run chmod 600 on it`,
+        `is accessible by other users (mode ${(status.mode & 0o7777).toString(8).padStart(4, '0')}); run chmod 600 on it`,
       );
     const { min, max } = CLUSTER_KEY_BYTES;
     if (status.size < min || status.size > max)
-      throw refused(path, `has ${status.size} bytes; a key has ${min} to ${max}`);
+      throw refused(path, `has ${status.size} bytes; expected ${min} to ${max}`);
     const key = readFileSync(descriptor);
     if (key.length !== status.size) throw refused(path, 'changed while being read');
     return key;

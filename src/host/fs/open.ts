@@ -72,13 +72,10 @@ const statusOf = (path: string): Stats | null => {
     if (errno === 'ENOTDIR')
       throw refuse(path, 'is below a path that is not a directory; choose another path');
     if (errno === 'EACCES')
-      throw refuse(
-        path,
-        'cannot be reached: a directory above it may not be searched by this user',
-      );
+      throw refuse(path, 'cannot be reached: permission denied on a parent directory');
     if (errno === 'ELOOP')
-      throw refuse(path, 'cannot be reached: symbolic links above it form a loop');
-    throw storeError('look at', path, error);
+      throw refuse(path, 'cannot be reached: symbolic links in its path form a loop');
+    throw storeError('stat', path, error);
   }
 };
 
@@ -106,7 +103,7 @@ const accessProblem = (path: string): string | null => {
     if (errno === 'EROFS') return 'is on a file system mounted read-only; mount it read-write';
     if (errno === 'EACCES')
       return 'is not readable, writable and searchable by this user; change its mode';
-    throw storeError('check access of', path, error);
+    throw storeError('check access to', path, error);
   }
 };
 
@@ -137,7 +134,7 @@ export const findDirectoryProblem = (path: string, status: Stats): string | null
   const user = process.geteuid?.() ?? 0;
   if (user !== 0 && status.uid !== user)
     return (
-      `belongs to another user (uid ${status.uid}, we are ${user}); ` +
+      `belongs to another user (uid ${status.uid}; yours is ${user}); ` +
       'create one of your own, or continue its job in a copy (cp -a)'
     );
   if ((status.mode & 0o002) !== 0)
@@ -197,12 +194,12 @@ const readMarker = (path: string): 'ours' | 'absent' => {
   if (parsed === undefined)
     throw new FlockstepError(
       'E_RECORD',
-      `${path} is damaged: not whole JSON; move it away for inspection`,
+      `${path} is damaged: invalid JSON; move it away for inspection`,
     );
   const { schema } = (parsed ?? {}) as { schema?: unknown };
   const why =
     typeof schema === 'string' && schema !== MARKER_SCHEMA
-      ? `is of another version: schema is ${JSON.stringify(schema)}, ` +
+      ? `was written by another version: schema is ${JSON.stringify(schema)}, ` +
         `this program reads ${MARKER_SCHEMA}; use that version or another directory`
       : `is ${isDirectory(parsed) ? 'not canonical' : 'malformed'}; move it away for inspection`;
   throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });

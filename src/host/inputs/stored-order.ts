@@ -140,7 +140,7 @@ export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, nu
     if (bytes === null || contentDigest(bytes) !== digest)
       throw new FlockstepError(
         'E_RECORD',
-        `${directory.hostPath(path)}, which has the order of the inputs, is missing or damaged: ` +
+        `${directory.hostPath(path)}, which records the order of the inputs, is missing or damaged: ` +
           'remove it, and repeat the command that ran the job',
       );
     lines.push(Buffer.from(bytes));

@@ -61,7 +61,8 @@ export const workingDirectory = (): string => {
 /** Throws E_USAGE if `text`, the value of `what`, has raw bytes. */
 export const requireUtf8 = (what: string, text: string): void => {
   if (!hasRawBytes(text)) return;
-  const why = 'is not UTF-8; only a command, its values and its environment may have other bytes';
+  const why =
+    'is not UTF-8; only a command, its values and its environment may contain non-UTF-8 bytes';
   refuseUsage(`${what} ${escapeRawBytes(text)} ${why}`);
 };
 
@@ -74,7 +75,10 @@ export const requireUtf8RealPath = (what: string, path: string): void => {
   requireUtf8Path(what, path);
   let existing = resolve(path);
   while (!existsSync(existing)) existing = dirname(existing);
-  requireUtf8(`${what} is below a link, and`, textOfBytes(realpathSync.native(existing, 'buffer')));
+  requireUtf8(
+    `${what} contains a symbolic link, and the resolved path`,
+    textOfBytes(realpathSync.native(existing, 'buffer')),
+  );
 };
 
 interface Invocation {

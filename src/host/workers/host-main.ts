@@ -236,7 +236,8 @@ class Host {
   }
 
   receive(line: string | null): void {
-    if (line === null) return this.notice('quarantined', 'a message above the size limit');
+    if (line === null)
+      return this.notice('quarantined', 'ignored a message that exceeds the size limit');
     const parsed = parseToHost(line);
     if (parsed.ok) return this.handle(parsed.message);
     this.notice('quarantined', `${parsed.schema ?? 'message'}: ${parsed.reason}`);
@@ -490,7 +491,7 @@ class Host {
     if (held.length > 0)
       this.notice(
         'escaped-process',
-        `item ${item}: a process left its group and holds ${held.join(' and ')}`,
+        `item ${item}: a process left the command's process group and still has ${held.join(' and ')} open`,
       );
   }
 

@@ -49,7 +49,7 @@ const SETUP_ITEM = createHash('sha256').update('--setup').digest('hex');
 /** How many output lines of a failed `--setup` its error quotes. */
 const QUOTED_LINES = 3;
 const ENVIRONMENT_LOST =
-  'the variables of --setup could not be read when it ended, so the commands do not get them';
+  'could not read the environment after --setup; commands will not inherit its variables';
 
 export interface ResourceOptions extends CommandSource {
   readonly job: string;

@@ -100,7 +100,7 @@ export class Pinning {
     const taken = new Set([...this.lent.values()].flat());
     const count = Math.min(cpus, pooled);
     const lent = (this.sets.get(1) ?? []).filter((number) => !taken.has(number)).slice(0, count);
-    invariant(lent.length === count, 'an item is assigned only when its processors are free');
+    invariant(lent.length === count, 'an item is assigned only when its CPUs are free');
     this.lent.set(lease, lent);
     return lent;
   }

@@ -401,7 +401,10 @@ export class HostedWorkerPool implements WorkerPool {
     if (parsed?.ok === true) return this.handle(parsed.message);
     this.quarantinedMessages++;
     const reason = parsed === null ? 'above the size limit' : parsed.reason;
-    this.options.onNotice('quarantined', `message of the worker host: ${reason}`);
+    this.options.onNotice(
+      'quarantined',
+      `invalid message from the process that runs the workers: ${reason}`,
+    );
     if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
       this.feed({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
     else this.fail(`worker host sent a malformed message (${reason})`);

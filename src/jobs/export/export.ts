@@ -41,8 +41,8 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const HAS_FAILED =
-  'it failed, so the files of its earlier success stay; move them away to export the failure';
-const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter directory';
+  'it failed, but files from its last successful attempt exist; move them away to export the failure';
+const TOO_LONG = 'the path of a file in {out} would be too long; use a shorter export path';
 
 /** The manifest stores this text, so its form must not change. */
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>

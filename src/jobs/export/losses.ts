@@ -160,7 +160,7 @@ export class ExportLosses {
       await new ContentIndex(job.directory, job.view.epoch).discard();
     const lines = found
       .map(({ name, loss }) =>
-        printable(`${name} is ${loss.state}, and not ${written}: ${loss.reason}`),
+        printable(`${name} is ${loss.state} and was not ${written}: ${loss.reason}`),
       )
       .toSorted();
     const more = lines.splice(NAMES_SHOWN).length;
@@ -168,7 +168,7 @@ export class ExportLosses {
       lines.push(`and ${plural(more, 'more result')}; \`flockstep results\` lists their states`);
     if (this.hasUnnamed)
       lines.push(
-        '--done --current leaves out the failed items, and those that the last run did not name',
+        'use --done --current to skip failed items and items that the last run did not select',
       );
     if (!this.hasCurrent) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';

@@ -111,7 +111,7 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
   }
   if (!names.includes(MANIFEST) && holdsFiles(root))
     refuseUsage(
-      `--export: ${root} holds something else, or has lost its ${MANIFEST}; ` +
+      `--export: ${root} is not empty and has no ${MANIFEST}; ` +
         `choose an empty directory or a new one`,
     );
   const written = new Map<string, ManifestEntry>();

@@ -82,7 +82,10 @@ const isPlain = (path: string): boolean =>
 
 export const validateExportPath = (path: string): string => {
   if (isPlain(path)) return path;
-  throw new FlockstepError('E_RECORD', `a result names the invalid path ${JSON.stringify(path)}`);
+  throw new FlockstepError(
+    'E_RECORD',
+    `a result contains the invalid path ${JSON.stringify(path)}`,
+  );
 };
 
 /** Node's recursive mkdir reports a full quota as ENOENT, and never returns below /proc. */

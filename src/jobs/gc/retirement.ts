@@ -57,7 +57,7 @@ export const checkNoneLive = (root: string, { live }: Survey): void => {
 const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
   new FlockstepError(
     'E_NO_CLOBBER',
-    `${directory.hostPath(path)} already exists and is not replaced: remove it, or collect it first`,
+    `${directory.hostPath(path)} already exists and will not be replaced`,
     { details: { path } },
   );
 

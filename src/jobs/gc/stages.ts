@@ -94,7 +94,7 @@ const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly Leased
       const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));
       budget.failures.push({
         path,
-        text: `the leases in it cannot be revoked, so their stages stay: ${error.message}`,
+        text: `cannot revoke leases, so the files of their attempts were not removed: ${error.message}`,
       });
     }
   });

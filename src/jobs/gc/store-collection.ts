@@ -70,11 +70,10 @@ export class StoreCollection {
         warn(`${consequence}: ${error.message}`);
       };
     if (replaced || files) await this.free(found, budget);
-    else if (measures) await this.measure(found).catch(warnOf('the results cannot be measured'));
+    else if (measures)
+      await this.measure(found).catch(warnOf('cannot measure the disk usage of the results'));
     if (retire && !isDry)
-      await this.noteCurrent(found).catch(
-        warnOf('it cannot be recorded which results are current'),
-      );
+      await this.noteCurrent(found).catch(warnOf('cannot record which results are current'));
   }
 
   private jobOf({ job, ledger }: Survey): JobReader | null {
@@ -121,7 +120,7 @@ export class StoreCollection {
         `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
           'which files are replaced: ' +
           `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
-          'and then the job with --rerun changed',
+          'then run the job with --rerun changed',
       );
     const parts = (['replaced', 'files'] as const)
       .filter((name) => options[name])
@@ -150,7 +149,7 @@ export class StoreCollection {
     if (isLongOver === true) return;
     log.info(
       FOR_PEOPLE,
-      `waiting ${VISIBILITY_TIMEOUT_MS / 1000} s, until this host sees all that the last run has stored`,
+      `waiting ${VISIBILITY_TIMEOUT_MS / 1000} s for the latest results to become visible on this host`,
     );
     await clock.sleep(VISIBILITY_TIMEOUT_MS);
   }
@@ -169,7 +168,7 @@ export class StoreCollection {
     });
     if (stage !== undefined)
       throw inUse(
-        `another job may be running in ${output.root}: if it is over, remove ${output.hostPath(STAGE_DIRECTORY)}`,
+        `another job may be running in ${output.root}: if it has finished, remove ${output.hostPath(STAGE_DIRECTORY)}`,
       );
     // The file that links the output directory to its coordination directory is absent if the last
     // run kept its records inside the output directory.
@@ -177,7 +176,7 @@ export class StoreCollection {
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
       throw inUse(
-        `${output.root} also holds results of a job with another --dir, so gc removes none`,
+        `${output.root} also holds results of a job with another --dir, so gc removes no results`,
       );
   }
 

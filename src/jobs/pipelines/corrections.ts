@@ -103,7 +103,7 @@ export class Corrections {
         printable(
           `this step keeps its results for ${namesText(names)}, because the only changes are in columns that ` +
             `its command does not use: ${namesText(columns)}; ` +
-            'if a program reads one as a variable, pass --rerun all',
+            'if a program reads them from environment variables, pass --rerun all',
         ),
       );
     }

@@ -279,7 +279,7 @@ export class EarlierResults {
       this.hasWarnedOfCut = true;
       this.warn(
         `${name} has only a part of the standard output of ${row.name}, ` +
-          `so this step does not get it; if it needs it, ${REMEDY_FOR_CUT}`,
+          `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output, targets);

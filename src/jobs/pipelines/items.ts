@@ -106,7 +106,9 @@ export const groupValueOf = ({ name, parameters }: Named, column: string): strin
   if (value !== undefined) return value;
   const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
   const has =
-    columns.length === 0 ? 'is a file, which has no columns' : `has only ${columns.join(', ')}`;
+    columns.length === 0
+      ? 'is a file, which has no columns'
+      : `has only these columns: ${columns.join(', ')}`;
   return refuseUsage(`--group-by ${column}: the earlier item ${name} ${has}`);
 };
 

@@ -42,7 +42,7 @@ const plain = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
 
 const UNREAD_INPUTS = plain(
   'not compared',
-  'large input files were touched; `flockstep why` shows whether results are outdated',
+  'large input files have new timestamps; `flockstep why` shows whether results are outdated',
 );
 
 export const messageLines = ({ text, remedies }: PlanMessage): string =>
@@ -118,7 +118,7 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
       plain('doubt', `${step} is ${text}`),
     ),
     ...doubtsTexts({ doubted: [], unlisted: [], gone }).map((text) =>
-      plain('doubt', `${step} has read what is now ${text}`),
+      plain('doubt', `${step} read a path that is now ${text}`),
     ),
   ];
 };

@@ -193,7 +193,7 @@ const openShared = async (
   requireUtf8RealPath('--with', given);
   const path = resolve(given);
   if (isWithin(own.output, path) || isWithin(own.directory, path))
-    refuseUsage(`${option}: this job writes there, and cannot read its own results`);
+    refuseUsage(`${option}: this job writes to that path, and cannot read its own results`);
   for (
     let waitedMs = 0;
     waitedMs < START_MS && (await mayBecomeJob(path));
@@ -201,21 +201,21 @@ const openShared = async (
   )
     await sleep(POLL_INTERVAL_MS);
   const status = statusOfShared(path);
-  if (status === null) return refuseUsage(`${option}: there is no such file, directory or job`);
+  if (status === null) return refuseUsage(`${option}: no such file, directory or job`);
   if (!status.isFile() && !status.isDirectory())
     refuseUsage(`${option}: all items read it, so it cannot be a pipe or a device`);
   try {
     accessSync(path, constants.R_OK);
   } catch (error) {
     ignoreFailure(error);
-    refuseUsage(`${option}: it cannot be read: ${errnoOf(error)}`);
+    refuseUsage(`${option}: cannot be read: ${errnoOf(error)}`);
   }
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
   if (job !== null && isUnnamed(name))
     refuseUsage(`${option}: the results of a job need a placeholder, as in --with ref=${given}`);
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
-    throw goneError(given, 'has results, but no longer the records of its job');
+    throw goneError(given, 'has results, but its job records are missing');
   return { name, given, path, job };
 };
 
@@ -271,7 +271,7 @@ export const continuedStep = async (dir: string): Promise<ResolvedStep | null> =
   if (record === null) return null;
   if ((record.with ?? record.multiplies) !== undefined)
     refuseUsage(
-      'which inputs? They cannot be omitted because the last run had --with, or values beside --from: ' +
+      'input options are required because the last run used --with, or combined --from with values: ' +
         'pass the input options of that run',
     );
   return record.from.length === 0 ? null : stepOfRecord(directory, record);

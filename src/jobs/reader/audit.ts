@@ -143,7 +143,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
       {
         details: {
           remedy:
-            'Its records are gone; if it left results, verify --contents of its output directory checks those.',
+            'Its records are gone; to check any remaining results, run verify --contents on its output directory.',
         },
       },
     );
@@ -225,7 +225,8 @@ const evidenceMemberFindings = (
   records.flatMap(({ epoch, view, generation, clean, members }) => {
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
     const stated = views.get(view);
-    if (stated === undefined) return [{ path, text: `is of view ${view}, which cannot be read` }];
+    if (stated === undefined)
+      return [{ path, text: `belongs to view ${view}, which cannot be read` }];
     const ranks = new Set(stated.members.map(({ rank }) => rank));
     // A failed proof may have heard from only some members.
     const isWhole = !clean || members.length === ranks.size;
@@ -269,7 +270,7 @@ function* ledgerOf(
       findings.push({ path, text: job ?? 'is missing, though there is a ledger' });
     return { states, findings };
   }
-  if (job.epoch !== epoch) findings.push({ path, text: `is of epoch ${job.epoch}` });
+  if (job.epoch !== epoch) findings.push({ path, text: `belongs to epoch ${job.epoch}` });
   for (const name of shardNames)
     if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
       findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
@@ -457,7 +458,7 @@ function* resultsOf(
       else if (!isReplaced({ epoch, item, token: decided.grants }))
         findings.push({
           path: outputLayout.result(item),
-          text: 'is missing, the ledger says done',
+          text: 'is missing, but the ledger records the item as done',
           items: [item],
           isRecordMissing: true,
         });
@@ -466,7 +467,7 @@ function* resultsOf(
     if (!exists(sha256))
       findings.push({
         path: outputLayout.file(sha256),
-        text: 'is missing, the coverage log has it',
+        text: 'is missing, but the coverage log refers to it',
       });
   return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
 }
@@ -500,7 +501,7 @@ const resultFindings = (
   if (result === null) return [];
   if (typeof result === 'string') {
     if (stateFor(states, item)?.phase !== 'committing') return [{ path, text: result }];
-    const text = `${result}; no master has finished writing it, and the next run does that`;
+    const text = `${result}; no master has finished writing it, so the next run will complete it`;
     return [{ path, text, isUnfinished: true }];
   }
   if (result.epoch !== known.epoch)

@@ -174,7 +174,7 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   if (typed === undefined)
     return new FlockstepError(
       'E_DIRECTORY',
-      `there is no job here, nor in ${OUTPUT_DEFAULT}: specify the output directory of a run${examplesText()}`,
+      `no job found in . or ${OUTPUT_DEFAULT}: specify the output directory of a run${examplesText()}`,
     );
   const absence = isLink(resolve(typed)) ? 'is a dangling symbolic link' : 'does not exist';
   const why = existsNow(typed) ? 'holds no job' : absence;
@@ -184,7 +184,7 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
 const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDirs => {
   const own = output === undefined ? {} : { output: resolveFinalLink(output), isDirNamed: false };
   if (dir !== undefined) {
-    if (!isCoordination(dir)) throw noJob(dir, '--dir names the coordination directory of a run');
+    if (!isCoordination(dir)) throw noJob(dir, '--dir must be the coordination directory of a run');
     return { ...locateFromDir(dir), ...own };
   }
   const given = typed ?? output;
@@ -221,7 +221,7 @@ export const locateJob = (typed: string | undefined, named: NamedDirs = {}): Job
   const dirs = fromFlags(typed, flags);
   if (flags.dir === undefined || isSame(typed, dirs.dir)) return dirs;
   if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
-  named.warn?.(`${typed} is not used: the job is the one in ${flags.dir} (--dir)`);
+  named.warn?.(`${typed} is ignored: using the job in ${flags.dir} (--dir)`);
   return dirs;
 };
 
@@ -239,7 +239,7 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
   if (original !== undefined)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${output} seems to be a copy: it leads to the job in ${dir}, whose output is ${original}; ` +
+      `${output} seems to be a copy: it refers to the job in ${dir}, whose output is ${original}; ` +
         'specify both directories of the job to change, with --dir and --output',
     );
   const owner = coordinationOf(output);
@@ -266,7 +266,7 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
       named.warn?.(`this user may not access ${denied}, so items without output are missing`);
     return { dir: null, output: resolveFinalLink(left) };
   }
-  refuseUsage('where are its results? Pass --output with the directory');
+  refuseUsage('cannot find the output directory of this job; specify it with --output');
 };
 
 /**

@@ -75,6 +75,6 @@ export const agentPoolVariables = (
 /** Throws E_LIMIT. */
 export const requireRoomForAgent = (limit: TaskLimit | null): void => {
   if (limit === null || limit.free >= TASKS_OF_AGENT) return;
-  const text = `${taskLimitText(limit)}, and a member needs ${TASKS_OF_AGENT}`;
+  const text = `${taskLimitText(limit)}, but a member needs ${TASKS_OF_AGENT}`;
   throw new FlockstepError('E_LIMIT', text);
 };

@@ -52,5 +52,5 @@ export const undoDefaultBinding = (environment: Environment, launched: Launched)
   return bound >= all.length
     ? null
     : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +
-        'CPUs; `mpirun --bind-to none` gives them all';
+        'CPUs; `mpirun --bind-to none` makes all CPUs available';
 };

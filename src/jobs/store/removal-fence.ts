@@ -47,7 +47,7 @@ export const endRemoval = async (
   }
   throw new FlockstepError(
     'E_IN_USE',
-    `${output.hostPath(bin)} cannot be removed: gc still uses it, or a program has a freed file open (see lsof +D)`,
+    `${output.hostPath(bin)} cannot be removed: gc still uses it, or a program has a deleted file open (see lsof +D)`,
   );
 };
 

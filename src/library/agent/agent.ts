@@ -501,7 +501,7 @@ export class Agent {
     const { id, name, content, contentBase64, path } = request;
     const given = [content, contentBase64, path].filter((each) => each !== undefined);
     if (given.length !== 1)
-      refuseUsage('publish needs exactly one of content, contentBase64 and path');
+      refuseUsage('publish requires exactly one of content, contentBase64 and path');
     const bytes = decodeTextOrBase64(content, contentBase64);
     await this.openCalls();
     const brought = await this.pool.bring({

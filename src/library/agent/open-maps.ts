@@ -41,7 +41,7 @@ export class OpenMaps {
   async wait({ id, map }: AgentRequestOf<'map-wait'>, signal: AbortSignal): Promise<AgentMessage> {
     const open = this.find(map);
     if (this.isClosed) throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
-    if (open.isAwaited) refuseUsage(`map ${map} has an open map-wait`);
+    if (open.isAwaited) refuseUsage(`map ${map} already has a pending map-wait request`);
     open.isAwaited = true;
     const over = new AbortController();
     for (const each of [signal, open.closed.signal])

@@ -105,7 +105,9 @@ export class ClientPool implements WorkerPool {
     const held = [...this.held].filter(({ assignment }) => PLAIN.has(assignment.item));
     const open = held.length + this.claimsOf(PLAIN);
     if (open + count > this.size)
-      refuseUsage(`claim of ${count}: ${open} of ${this.size} claims (--workers) are open`);
+      refuseUsage(
+        `cannot claim ${count} more: ${open} of ${this.size} claims (--workers) are open`,
+      );
     this.claimAmong(PLAIN, count);
   }
 

@@ -25,7 +25,11 @@ const protectedPathsOf = (
   return [
     { path: '.', what: 'the directory from which the command runs' },
     ...inputs.map((path) => ({ path, what: 'which is an input' })),
-    ...Object.values(shared).map((path) => ({ path, what: 'which --with names', isWhole: true })),
+    ...Object.values(shared).map((path) => ({
+      path,
+      what: 'which is passed to --with',
+      isWhole: true,
+    })),
     ...[output, ...(step?.from ?? [])].map((path) => ({ path, what: 'the directory of a job' })),
     ...stores.map((path) => ({ path, what: 'where the job keeps its own files', isWhole: true })),
   ];

@@ -150,7 +150,7 @@ export const warnOfUnknownOptions = (options: object): void => {
       known.toLowerCase().startsWith(name.toLowerCase().replaceAll('_', '')),
     );
     warnOfIgnored(
-      `join ignores the option ${name}${meant === undefined ? '' : `; it has ${meant}`}`,
+      `join ignores the option ${name}${meant === undefined ? '' : `; did you mean ${meant}?`}`,
     );
   }
 };

@@ -83,7 +83,7 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
   const own = { dir: resolve(options.dir) };
   if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
     process.emitWarning(
-      `this process already has a member in ${own.dir}, and collectives wait for that one too; ` +
+      `this process already has a member in ${own.dir}, and collectives wait for that member too; ` +
         'call its leave() first, or pass join: true if both are to take part',
       'SecondMemberWarning',
     );

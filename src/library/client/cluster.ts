@@ -327,7 +327,7 @@ export class Cluster<P = any> {
   ): Promise<Awaited<R>[]> {
     // A map's identity depends on the maps that ran before it. A member that joins or resumes
     // during `iterate` skips earlier rounds, so it would compute a different identity.
-    if (this.iterations.isRunning) refuseUsage('map: it cannot run during iterate');
+    if (this.iterations.isRunning) refuseUsage('map: cannot be called during iterate');
     return this.maps.run(values, fn, options);
   }
 
@@ -705,7 +705,7 @@ export class Cluster<P = any> {
     const { exitCode, error, failedRenewal } = ended;
     this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
     const cause = errorOfEnd(ended);
-    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'it has ended'));
+    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'the member has ended'));
     this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'the member has ended'));
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))

@@ -52,7 +52,7 @@ export const checkFilter = (what: string, filter: unknown): void => {
   const isOption = unknown === 'deadlineMs' || unknown === 'signal';
   const remedy = isOption
     ? 'pass it in the second argument of receive'
-    : 'a filter has `from` and `tag`';
+    : 'a filter accepts only `from` and `tag`';
   if (!isOption && !('from' in filter))
     refuseUsage(`${what}: \`${unknown}\` is unknown; ${remedy}`);
   warnOfIgnored(`${what} ignores \`${unknown}\` in its filter; ${remedy}`);

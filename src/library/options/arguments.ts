@@ -111,9 +111,9 @@ export const splitCommandLine = (words: readonly string[], warn?: (text: string)
         result = { kind: 'version' };
         return;
       }
-      if (before['all'] === true) warn?.('--all before the command belongs to --help');
+      if (before['all'] === true) warn?.('--all before the command has no effect without --help');
       if (isAll && !command.flags.includes('all'))
-        refuseUsage(`--all belongs to --help: ${command.name} has no such option`);
+        refuseUsage(`${command.name} accepts --all only with --help`);
       const typed = command.flags.filter((name) => options[camel(name)] !== undefined);
       const flags: JobFlags = Object.fromEntries(typed.map((name) => [name, options[camel(name)]]));
       result = { kind: 'command', name: command.name, spec: { flags, operands } };

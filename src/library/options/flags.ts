@@ -147,7 +147,7 @@ const PARAMETERS = {
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
   ),
   header: flag(
-    { ...choice(':', [':']), accepts: 'a colon: write --header :, or for a table --header-line' },
+    { ...choice(':', [':']), accepts: 'a colon: use "--header :", or --header-line for a table' },
     'the first value after each ::: is the name of its column, as in GNU parallel',
     { notFromEnvironment: true },
   ),
@@ -176,7 +176,7 @@ const PARAMETERS = {
     { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
-    "clear an item's --makes paths before each attempt; your files are kept as NAME.yours",
+    "clear an item's --makes paths before each attempt; files that you wrote are kept as NAME.yours",
     { notFromEnvironment: true },
   ),
   'dry-run': toggle(
@@ -197,7 +197,7 @@ const PIPELINES = {
   ),
   with: flag(
     path('[NAME=]PATH', PATH_NAME),
-    'every item reads this file, this directory or the results of this job, as {NAME} if it has one; ' +
+    'every item reads this file, this directory or the results of this job, available as {NAME} if NAME is given; ' +
       'when it changes, the items run again; may be repeated',
     { many: true, notFromEnvironment: true },
   ),
@@ -209,7 +209,7 @@ const PIPELINES = {
   ),
   'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column'),
   'allow-failed': toggle(
-    'run a group without the items that failed in an earlier step; the exit status is still 1',
+    'with --gather or --group-by: omit items that failed in an earlier step; the exit status is still 1',
   ),
 };
 
@@ -244,15 +244,15 @@ const EXPLORATION = {
     'while fewer than N items wait, also keep children that only combine known edges in a new way ' +
       '(default: 2 for each worker, at least 64)',
   ),
-  prune: toggle('SymCC skips branches that the same worker has tried'),
+  prune: toggle('make SymCC skip branches that the same worker has already tried'),
   'hang-timeout': flag(
     seconds(0.02, 3600),
-    'a child counts as a hang if the --coverage build runs longer on it',
+    'time limit for the --coverage build on one child; a child that exceeds it counts as a hang',
     { fallback: '1' },
   ),
   'memory-limit': flag(
     memoryLimitValue(),
-    'kill the executor or the --coverage build if it exceeds this resident memory, or none; outside an ' +
+    'kill the executor or the --coverage build if it exceeds this resident memory ("none" for no limit); outside an ' +
       'exploration, see --memory-per-item ' +
       '(default: 2G for the --coverage build, none for the executor)',
   ),
@@ -287,7 +287,7 @@ const RESULTS = {
   ),
   results: flag(
     choice('HOW', ['files', 'table']),
-    'files stores a JSON file for each result; table stores all in a few JSON Lines files',
+    'result format: "files" stores one JSON file per result; "table" stores all results in a few JSON Lines files',
     { fallback: 'files' },
   ),
   'max-output': flag(
@@ -348,7 +348,7 @@ const FAILURES = {
   rerun: flag(
     choice('WHICH', ['all', 'changed', 'failed']),
     'rerun finished items: all, those that are outdated or lost, or failed ones; ' +
-      'the newest result counts',
+      'the newest result is used',
   ),
   touch: toggle(
     'run nothing; accept outdated results and edited output as up to date, and adopt the existing ' +
@@ -487,7 +487,7 @@ const FILE_SYSTEM = {
   ),
   lock: flag(
     choice('KIND', LOCK_OPTIONS),
-    'kind of lock: auto tries flock, then fcntl; names needs no file locks, and is for mounts whose ' +
+    'kind of lock: "auto" tries flock, then fcntl; "names" needs no file locks, and is for mounts whose ' +
       'locks do not reach other hosts',
     { option: 'lock', fallback: MASTER_DEFAULTS.lock },
   ),
@@ -548,7 +548,7 @@ const FILE_SYSTEM = {
   ),
   'call-journal': flag(
     path('state|DIR'),
-    'where a master records the calls from programs that it has answered: state keeps them with the ' +
+    'where a master records the calls from programs that it has answered: "state" keeps them with the ' +
       'job, so that another host can take over; DIR is a directory on this host',
     { fallback: 'state' },
   ),
@@ -585,8 +585,8 @@ const OUTPUT = {
   ),
   progress: flag(
     choice('HOW', ['auto', 'live', 'lines', 'none']),
-    'how progress is shown: live rewrites one line, lines prints a line periodically, and auto is ' +
-      'live on a terminal',
+    'how progress is shown: "live" rewrites one line, "lines" prints a line periodically, and "auto" selects ' +
+      '"live" on a terminal',
     { fallback: 'auto', notForAgent, notForwarded },
   ),
   json: toggle('print one JSON object on standard output instead of text', { notForwarded }),
@@ -650,7 +650,7 @@ const ALLOCATIONS = {
   allocation: flag(text('ID'), 'the submission and the slot that this master belongs to', {
     hidden: true,
   }),
-  'stored-input': flag(text('COPY=NAME'), 'a copy that `submit` has stored of a list or table', {
+  'stored-input': flag(text('COPY=NAME'), 'a copy of an input list or table, stored by `submit`', {
     hidden: true,
     many: true,
   }),
@@ -659,10 +659,10 @@ const ALLOCATIONS = {
 /** Flags for the commands that do not run a job. */
 const OTHERS = {
   csv: toggle('print CSV, for spreadsheets and programs'),
-  raw: toggle('with --csv: no apostrophe before what looks like a formula'),
+  raw: toggle('with --csv: do not escape spreadsheet formulas'),
   jsonl: toggle('print JSON Lines, one object per item'),
   columns: flag(text('LIST'), 'print these columns, separated by commas'),
-  fields: toggle('add a column for each field of the JSON in the last line'),
+  fields: toggle('add a column for each JSON field in the last output line'),
   failed: toggle('only failed items'),
   done: toggle('only items that are done'),
   current: toggle('only items that the last run with input options selected'),
@@ -702,12 +702,14 @@ const OTHERS = {
   'max-seconds': flag(seconds(1, YEAR_SECONDS), 'stop removing after this time'),
   parent: flag(
     integer('PID', 1, 2 ** 31 - 1),
-    'the process that started this one: report to it alone, and drain when it is gone',
+    'the parent process: report only to it, and stop gracefully when it exits',
     { hidden: true },
   ),
   follow: toggle('print the output as it is written, until the item finishes', { short: 'f' }),
   version: toggle('print the version', { short: 'V' }),
-  help: toggle('print help; with a subject its options, with --all every option', { short: 'h' }),
+  help: toggle('print help; add a subject for its options, or --all for every option', {
+    short: 'h',
+  }),
 };
 
 export const FLAGS = {

@@ -28,7 +28,7 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
     '--gres --gpus --gpus-per-task --gpus-per-node -G',
     { 'gpus-per-item': 'the GPUs of one command', gpus: 'those of each batch job' },
   ],
-  ['--retries', { 'max-attempts': 'the attempts of an item' }],
+  ['--retries', { 'max-attempts': 'the number of attempts per item' }],
   ['-p', { partition: 'the partition' }],
   ['-A', { account: 'the account' }],
   ['-t', { time: 'the time limit of each batch job' }],

@@ -54,7 +54,7 @@ export const itemNeedsOf = (
   if (first === undefined) return null;
   if (values.input !== undefined)
     refuseUsage(
-      `--${first.flag} {${first.column}} names a column, and the files of --input have none: ` +
+      `--${first.flag} {${first.column}} refers to a column, but --input files have no columns: ` +
         'list them in a --table',
     );
   const amount = (flag: NeedFlag, share: number): number =>

@@ -18,13 +18,15 @@ export const limitOptionsOf = (
   const enforces = typed.has('enforce-memory') && values['enforce-memory'] === true;
   if (isExploring(parsed) && (enforces || memoryPerItemBytes.length > 1))
     refuseUsage(
-      'an exploration limits memory with --memory-limit, and takes one --memory-per-item',
+      'an exploration does not support --enforce-memory or a list for --memory-per-item; use --memory-limit',
     );
   if (enforces && values['memory-per-item'] === undefined)
     refuseUsage('--enforce-memory needs --memory-per-item, which sets the limit');
   const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
   if (laterTimeoutsMs.length > 0 && isSearch === true)
-    refuseUsage('--timeout takes one value here: a search that reaches its limit has not failed');
+    refuseUsage(
+      '--timeout takes one value with --feedback or in an exploration, where a timeout is not a failure',
+    );
   return {
     ...(laterTimeoutsMs.length > 0 && { laterTimeoutsMs }),
     ...(memoryPerItemBytes.length > 0 && { memoryPerItemBytes }),

@@ -7,7 +7,7 @@ import type { FlagName } from './flags.ts';
  */
 export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: string])[] = [
   // Inputs
-  ['-a --arg-file --argfile', '--each-line FILE makes an item of each line'],
+  ['-a --arg-file --argfile', '--each-line FILE treats each line as an item'],
   [
     '-C --colsep --col-sep --csv',
     '--table FILE splits lines at commas, semicolons, tabs or bars; ' +
@@ -38,24 +38,27 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-i --replace', '{} needs no option, and -I STRING chooses another placeholder'],
   [
     '--plus --rpl --parens --bnr --bner --dnr --er',
-    `flockstep has no further placeholders; edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
+    `flockstep does not support additional placeholders; edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
   ['-q --quote', 'omit it, because flockstep starts no shell'],
   ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],
-  ['--process-slot-var', 'a command has its slot, counted from 1, in $FLOCKSTEP_WORKER'],
+  ['--process-slot-var', 'use $FLOCKSTEP_WORKER for the slot number, which starts at 1'],
   ['--nice', 'put nice before the command, as in nice -n 10 CMD'],
   [
     '--tmpdir --tempdir',
     'output is stored below --output, and {scratch} is a temporary directory for the command',
   ],
-  ['-p --interactive', 'flockstep does not ask before a command; --dry-run shows the commands'],
+  [
+    '-p --interactive',
+    'flockstep does not prompt before running a command; --dry-run shows the commands',
+  ],
   ['--open-tty --tty --tmux --tmuxpane', 'flockstep does not give commands a terminal'],
 
   // Limits and failures
   ['-P --max-procs', '-j N sets the number of commands that run at once'],
   [
     '--load --noswap --limit',
-    'flockstep has no limit by load; -j and --memory-per-item limit the commands that run at once',
+    'flockstep does not throttle by system load; -j and --memory-per-item limit the commands that run at once',
   ],
   [
     '--halt --halt-on-error',
@@ -87,7 +90,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ],
   [
     '--bar --eta --total-jobs --total',
-    'progress is shown without an option, and --progress sets how',
+    'progress is shown by default, and --progress sets the format',
   ],
   [
     '--will-cite --no-notice --citation --gnu --plain --silent --no-keep-order',

@@ -43,8 +43,7 @@ const checkDeclaration = (
 };
 
 const checkCleaned = (makes: readonly string[], placeholder: string | undefined): void => {
-  if (makes.length === 0)
-    refuseUsage('--clean removes the paths of --makes, and the command line has none');
+  if (makes.length === 0) refuseUsage('--clean requires --makes');
   const common = makes.find(
     (text) => placeholdersIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );

@@ -114,13 +114,13 @@ export const membershipOfMaster = (values: FlagValues, launched: Launched): Memb
   const size = sizeGiven ?? task?.size;
   if (size === undefined)
     return refuseUsage(
-      'how many masters are there? Pass --size N, or start this with srun, mpirun or a similar launcher',
+      'the number of masters is unknown; pass --size N, or start flockstep with srun, mpirun or a similar launcher',
     );
   // If the launcher's size differs from --size, its rank and run ID do not apply to this run.
   const fits = task !== null && task.size === size ? task : null;
   const rank = rankGiven ?? fits?.rank ?? null;
   if (rank !== null && rank >= size)
-    return refuseUsage(`--rank ${rank} is not below the number of masters, ${size}`);
+    return refuseUsage(`--rank ${rank} must be less than the number of masters, ${size}`);
   const run = runGiven ?? fits?.run ?? jobOf(launched) ?? 'default';
   return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
 };
@@ -215,7 +215,7 @@ const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): Valu
     from: 'file' in from ? { file: fileOf(from.file) } : from,
   }));
   if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
-    return refuseUsage('a ::: is followed by no values');
+    return refuseUsage('::: must be followed by at least one value');
   const others = values.input === undefined ? lines && 'lines' : 'files';
   return {
     kind: 'combinations',
@@ -266,11 +266,11 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
   );
   if (!holdsJob || narrows)
     refuseUsage(
-      'which inputs? Pass --input with a directory or a list of paths, ' +
+      'no inputs given; pass --input with a directory or a list of paths, ' +
         '--each-line or --table with a file, or ::: and values after the command',
     );
   if (values.rerun === 'all' || values.rerun === 'changed')
-    refuseUsage(`--rerun ${values.rerun} needs the inputs: pass the input options too`);
+    refuseUsage(`--rerun ${values.rerun} requires input options, such as --input or --table`);
 };
 
 /**

@@ -51,7 +51,7 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
       refuseUsage(`--from and --${name} are mutually exclusive: the earlier job decides the items`);
   if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
   if (groupBy.length > COLUMN_CHARACTERS_MAX)
-    refuseUsage('--group-by: no column has such a long name');
+    refuseUsage('--group-by: the column name is too long');
   return { from, gathers: true, groupBy, allowsFailed };
 };
 
@@ -70,9 +70,7 @@ export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions |
     if (nameTemplate !== undefined)
       refuseUsage('--name needs --table, --each-line, ::: or --from: a file keeps its own name');
     if (input === undefined)
-      refuseUsage(
-        '--with adds to the inputs: pass --input, --table, --each-line, ::: or --from too',
-      );
+      refuseUsage('--with requires --input, --table, --each-line, ::: or --from');
   }
   if ((nameTemplate?.length ?? 0) > NAME_CHARACTERS_MAX)
     refuseUsage(`--name has more than ${NAME_CHARACTERS_MAX} characters`);

@@ -163,7 +163,7 @@ const READS_JOB = {
   operands: '[DIR]',
   minOperands: 0,
   maxOperands: 1,
-  wants: 'at most one directory of a job',
+  wants: 'at most one job directory',
   topics: [JOB_DIRECTORY],
   meanings: JOB_MEANINGS,
 };
@@ -197,7 +197,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     summary: 'stop a job once its running commands finish; it can be resumed',
     description: [
       'All masters exit with status 75 (resumable), and the batch jobs of `submit` end with them. ' +
-        'The job’s command line resumes it. If the job was paused, the next run is not.',
+        'To resume the job, repeat its command line. Stopping also clears a pause.',
     ],
     flags: ['now', ...STEERS_JOB.flags],
     examples: [{ line: 'flockstep stop --now --output /shared/out', what: 'from any host' }],
@@ -214,7 +214,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     name: 'resume',
     summary: 'resume a paused job',
     description: [
-      'It starts no master. To resume a job that has stopped, repeat its command line.',
+      'This command does not start a master. To resume a job that has stopped, repeat its command line.',
     ],
     examples: [{ line: 'flockstep resume', what: 'the default job' }],
   },
@@ -238,7 +238,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     maxOperands: Infinity,
     summary: 'add items to a job, which runs its command on them',
     description: [
-      'A later run includes the added items if it has the job’s previous input options, or none. ' +
+      'A later run includes the added items if its input options are unchanged or omitted. ' +
         'A run with other input options sets them aside.',
     ],
     flags: [
@@ -357,8 +357,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       and run its unfinished items.
 
       Without --create, the output and coordination directories must exist. This guards against a
-      missing mount: a master that created its own directories there would wait for the others in
-      vain.`),
+      missing mount: a master that created its own directories there would never find the
+      others.`),
     flags: [
       'size',
       'rank',
@@ -377,7 +377,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       create: 'create the directories if missing',
       input: 'as for run; the other options of run apply too',
       output: 'where results go, the same on every host',
-      dir: 'where the masters meet (default: .flockstep in the output)',
+      dir: 'coordination directory (default: .flockstep in the output)',
       'run-id': 'name of the run, if no launcher sets one',
       'stopped-ok': 'exit with 0 instead of 75 when asked to stop',
     },
@@ -432,12 +432,12 @@ export const COMMANDS: readonly CommandSpec[] = [
     basics: {
       nodes: 'number of single-node batch jobs (default: 1)',
       time: 'time limit of each batch job, such as 30m, 2h or 1-12:00:00',
-      partition: 'their partition or queue',
+      partition: 'partition or queue of the batch jobs',
       account: 'the account to charge',
       cpus: 'CPUs per batch job (default: the whole node)',
       gpus: 'GPUs per batch job',
       'batch-option': `extra options for ${ANY_SUBMIT_PROGRAM}, e.g. "--qos=long"`,
-      'max-replacements': 'times to replace one that ends early (default: 20)',
+      'max-replacements': 'maximum resubmissions per batch job (default: 20)',
       input: 'as for run; the other options of run apply too',
       'dry-run': 'print the batch script',
     },
@@ -486,7 +486,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       size: 'total number of masters, unless a launcher sets it',
       join: 'join the running masters, or start alone',
       create: 'create the directories if missing',
-      dir: 'where the masters meet (default: .flockstep in the output)',
+      dir: 'coordination directory (default: .flockstep in the output)',
       output: 'where results go, the same on every host',
       input: 'initial inputs (default: none)',
       workers: 'items that the program may hold at once (default: 64)',
@@ -510,8 +510,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       others’ writes. A job in the directory is not touched. Under a launcher, only the master of
       rank 0 prints the report.
 
-      Exit status: 0 the lock works between the hosts; 1 all masters use the same mount, so nothing
-      was shown about several hosts; 65 the lock could not be proved.`),
+      Exit status: 0 the lock works between the hosts; 1 all masters use the same mount, so locking
+      across hosts was not tested; 65 the lock could not be proved.`),
     flags: [
       'dir',
       'size',
@@ -567,7 +567,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       Checks the mount options and times each operation that masters need, in a temporary directory
       inside DIR. One host cannot prove the lock: use \`qualify\` for that.
 
-      Exit status: 0 fit; 1 fit, with remarks; 65 not fit for several hosts; 69 unusable.`),
+      Exit status: 0 fit for several hosts; 1 fit, with remarks; 65 not fit for several hosts; 69 unusable.`),
     flags: ['peer-dir', 'probe-timeout', 'json'],
     schema: 'flockstep-doctor-v1',
     examples: [
@@ -598,6 +598,10 @@ export const COMMANDS: readonly CommandSpec[] = [
       is written. The exit status is then 0 if the item is done, 1 if it failed, was cancelled or is
       unknown, and 75 if the job stopped before the item was done.`),
     flags: ['follow', 'failed', 'output', 'dir', 'epoch', 'json'],
+    meanings: {
+      ...JOB_MEANINGS,
+      epoch: 'the id of the job to read (default: the directory’s job)',
+    },
     schema: 'flockstep-logs-v1',
     examples: [
       { line: 'flockstep logs --failed', what: 'why items failed' },
@@ -669,10 +673,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'findings',
     operands: '[DIR] [ID]',
     maxOperands: 2,
-    wants: 'at most the directory of a job and the id of a bug',
+    wants: 'at most a job directory and a bug id',
     summary: 'list the bugs of an exploration, or show how to reproduce one',
     description: paragraphs(`
-      Lists the open bugs, then the hangs, the crashes that were not reproduced, and what is fixed.
+      Lists the open bugs, then the hangs, the crashes that were not reproduced, and the fixed bugs.
       With ID, or a unique prefix of it, it prints the stored report of that bug and a command
       that reproduces it. It works while the job runs.
 
@@ -690,7 +694,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     schema: 'flockstep-findings-v1',
     examples: [
       { line: 'flockstep findings out', what: 'all bugs' },
-      { line: 'flockstep findings out 3fa9', what: 'the report of one, and how to reproduce it' },
+      {
+        line: 'flockstep findings out 3fa9',
+        what: 'the report of one bug, and how to reproduce it',
+      },
       { line: 'flockstep findings out --minimize', what: 'a small input for each open bug' },
     ],
   },
@@ -828,7 +835,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'gc',
-    summary: 'show a job’s disk usage, and free space',
+    summary: 'show a job’s disk usage, and reclaim space',
     description: paragraphs(`
       Shows the bytes and inodes of current results, replaced results, logs and bookkeeping, unless
       you pass --max-files or --max-seconds. Without --yes it changes nothing.

@@ -167,5 +167,5 @@ export const findUnusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory):
     return [`${names.join(' and ')} ${names.length === 1 ? 'has' : 'have'} no effect ${why}`];
   });
   const dropped = SEEM_TO_ADD_UP.filter((name) => repeated.has(name) && isShown(name));
-  return [...unused, ...dropped.map((name) => `only the last --${name} counts`)];
+  return [...unused, ...dropped.map((name) => `only the last --${name} is used`)];
 };

@@ -19,7 +19,7 @@ const argumentWarnings = (command: readonly string[]): string[] => {
   if (word === undefined) return [];
   const shown = shellLine([word]);
   return [
-    `the command looks for ${shown} in its --workdir; for the file here, write "$PWD"/${shown}`,
+    `the command looks for ${shown} in its --workdir; for the file in the current directory, write "$PWD"/${shown}`,
   ];
 };
 
@@ -39,7 +39,7 @@ const scriptWarnings = (command: readonly string[], shared: readonly string[]): 
   const word = words.find((each) => isFileHere(each) && !isCopied(each));
   if (word === undefined) return [];
   return [
-    `the script looks for ${word} in its --workdir; for the file here, ` +
+    `the script looks for ${word} in its --workdir; for the file in the current directory, ` +
       `pass --with NAME=${word} and write {NAME}`,
   ];
 };
@@ -51,7 +51,9 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
     .find((each) => /^[^/]+$/.test(each) && namesFile(`${each}/`));
   if (value === undefined) return [];
   const shown = shellLine([value]);
-  return [`the command gets ${shown} as it is; for the directory here, write ${shown}/`];
+  return [
+    `the command gets ${shown} as plain text; to pass the path of that directory, write ${shown}/`,
+  ];
 };
 
 /**
@@ -70,7 +72,7 @@ const makesWarnings = (makes: readonly string[], workdir: string, mark: string):
   if (path === undefined || workdir.startsWith('{scratch}')) return [];
   const meant = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
   return [
-    `--makes ${path} is relative to the current directory; for the one in --workdir, write --makes ${meant}`,
+    `--makes ${path} is relative to the current directory; for a path in --workdir, write --makes ${meant}`,
   ];
 };
 

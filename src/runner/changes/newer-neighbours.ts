@@ -40,7 +40,7 @@ export const checkNewerNeighbours = async (
   const [first] = newer;
   if (first === undefined) return null;
   return (
-    `not compared, but newer than results that are kept: ${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
+    `not compared, but newer than the reused results: ${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
     `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with`
   );
 };

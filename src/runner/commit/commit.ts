@@ -286,7 +286,10 @@ export class CommitPath {
       corpus.publish(item, token, digest, inline, value),
     );
     if (visible === 'missing')
-      throw new FlockstepError('E_CONTROL', `item ${item}: its sealed result disappeared`);
+      throw new FlockstepError(
+        'E_CONTROL',
+        `item ${item}: its result disappeared before it could be stored`,
+      );
     await adopt?.();
     const key = `${item}-${token}`;
     invariant(!this.#unfinished.has(key), 'an attempt is published once');
@@ -428,7 +431,7 @@ export class CommitPath {
       if (clock.now() >= untilMs)
         throw new FlockstepError(
           'E_CONTROL',
-          `item ${item}: its result is gone from the output directory, after it was recorded as done`,
+          `item ${item}: its result was recorded as done but is missing from the output directory`,
         );
     }
   }

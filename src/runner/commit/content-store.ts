@@ -166,8 +166,12 @@ export class ContentStore {
 
   #badSource(source: FilePath, state: string): FlockstepError {
     const path = this.#files.hostPath(String(source));
-    return new FlockstepError('E_RECORD', `${path}: a sealed file is ${state}`, {
-      details: { isOfCommand: true } satisfies DeclaredDetails,
-    });
+    return new FlockstepError(
+      'E_RECORD',
+      `${path}: an output file waiting to be stored is ${state}`,
+      {
+        details: { isOfCommand: true } satisfies DeclaredDetails,
+      },
+    );
   }
 }

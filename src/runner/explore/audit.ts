@@ -30,12 +30,12 @@ type Open = (path: string) => CoverageEntry | string | null;
 /** Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid. */
 const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string | null => {
   const { number, before, program, features } = entry;
-  if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
+  if (entry.epoch !== epoch) return `belongs to epoch ${entry.epoch}`;
   if (number !== map.number + 1) return 'has a number that does not match its name';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
-    return 'lacks the state that the entries before it add up to';
+    return 'does not contain the combined coverage of the earlier entries';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));
-  return isRepeated ? 'claims a feature that an earlier entry has' : null;
+  return isRepeated ? 'claims coverage that an earlier entry already recorded' : null;
 };
 
 const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {

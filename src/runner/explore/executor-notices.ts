@@ -23,7 +23,7 @@ export class ExecutorNotices {
   noteMemoryLimit(): void {
     this.warnOnce(
       'memory',
-      'an executor above --memory-limit was killed, and its children count; `flockstep results` lists each such input',
+      'an executor exceeded --memory-limit and was killed, but its children are still used; `flockstep results` lists each such input',
     );
   }
 
@@ -34,7 +34,7 @@ export class ExecutorNotices {
       'crash',
       `the executor crashed on ${printable(name)} (${signal ?? `exit status ${exitStatus}`}), ` +
         'but the coverage build does not, so this is not a finding; ' +
-        'the children written before the crash count',
+        'the children written before the crash are still used',
     );
   }
 
@@ -50,7 +50,7 @@ export class ExecutorNotices {
   report(): void {
     if (this.crashes < 2) return;
     this.warn(
-      `only the executor crashed on ${this.crashes} inputs of this master; ` +
+      `the executor, but not the coverage build, crashed on ${this.crashes} inputs of this master; ` +
         '`flockstep results --columns input,exit,signal` shows them',
     );
   }

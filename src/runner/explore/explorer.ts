@@ -184,7 +184,8 @@ export class Explorer {
     const { epoch, explore, warn } = this.#context;
     const { isStale, number: last } = this.#corpusWriter.map;
     const isMeasured = isStale && explore.coverage !== null;
-    if (isMeasured) warn('the coverage build or its arguments are new: measuring the corpus again');
+    if (isMeasured)
+      warn('the coverage build or its arguments have changed: measuring the corpus again');
     if (explore.engine === 'symcc' && explore.coverage === null)
       warn('without --coverage, every new child is kept, and the exploration may never end');
     let isWhole = await this.#examineFindings(isMeasured, last);

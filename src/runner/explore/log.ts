@@ -55,7 +55,8 @@ const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
 };
 
 const damaged = ({ directory }: ReadPorts, path: string, reason: string): FlockstepError => {
-  const remedy = 'restore it from a backup, or explore corpus/ into a new output directory';
+  const remedy =
+    'restore it from a backup, or start an exploration in a new output directory with corpus/ as its input';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(reason, remedy)}`,

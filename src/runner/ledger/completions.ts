@@ -352,7 +352,7 @@ export const saveCompletions = async (
   // Compare counts, not bytes, because another release may encode the same records differently.
   const kept = openRecord(written.bytes, ENDINGS);
   if (kept.ok && kept.value.endings.length >= endings.length) return true;
-  const text = kept.ok ? 'lacks endings that its segment holds' : kept.reason;
+  const text = kept.ok ? 'is missing some completion records of its ledger segment' : kept.reason;
   throw damageError(directory, { path, text });
 };
 

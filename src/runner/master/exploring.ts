@@ -36,7 +36,7 @@ const newBugEvents =
 
 export const openMasterExploration: CommandCode['openExploration'] = (membership, job, parts) => {
   const { options, ports, incarnation, view, own } = membership;
-  if (ports.children === undefined) refuseUsage('these ports cannot explore: they lack `children`');
+  if (ports.children === undefined) refuseUsage('exploration requires the `children` port');
   const warn = (text: string): void => ports.log.warn({}, text);
   const common = { ...job.hooks, epoch: view.epoch, incarnation, clock: ports.clock, warn };
   const context = { ...common, ...parts, children: ports.children() };

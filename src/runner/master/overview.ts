@@ -113,7 +113,7 @@ export class OverviewWriter {
       // The next poll writes the whole overview again.
       if (isMomentary(storeErrnoOf(error))) return;
       this.hasFailed = true;
-      ports.log.warn({ error: messageOf(error) }, 'the overview of the job cannot be written');
+      ports.log.warn({ error: messageOf(error) }, 'cannot write the status summary of the job');
     }
   }
 

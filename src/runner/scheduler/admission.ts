@@ -211,7 +211,9 @@ export class ResourceAdmission implements ClaimLimits {
       if (!this.isTooLarge(item)) waiting += 1;
     }
     if (waiting < pending) return true;
-    warn?.(`stopping: the hosts that can hold the last ${plural(waiting, 'item')} have left`);
+    warn?.(
+      `stopping: the hosts with enough resources for the last ${plural(waiting, 'item')} have left`,
+    );
     stop();
     return false;
   }

@@ -276,7 +276,7 @@ export class AttemptOutcome {
     this.warnOnce(
       'overrun',
       `the execution of ${printable(lease.name ?? lease.item)} was too long for this run: ` +
-        `its children count, and ${next}`,
+        `its children are still used, and ${next}`,
     );
     if (!isLast) return this.releaseAttempt(lease, result, 'overrun');
     const { isStopped: _isStopped, interruptedBy: _interruptedBy, ...ended } = result;

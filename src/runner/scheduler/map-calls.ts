@@ -71,7 +71,10 @@ export class MapCalls {
   async follow(calls: readonly MapCall[]): Promise<FollowedMap> {
     const { corpus, ledger, isResumed } = this.context;
     const stored = corpus.stored?.() ?? null;
-    if (stored === null) refuseUsage('a map needs a file for each result, not --results table');
+    if (stored === null)
+      refuseUsage(
+        'map cannot be used with --results table, because it needs a file for each result',
+      );
     await ledger.recoverDeferred();
     const items = calls.map(itemOf);
     const isStored = ({ item }: NewItem): boolean => {

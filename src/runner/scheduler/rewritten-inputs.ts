@@ -126,7 +126,7 @@ export class RewrittenInputs {
     const more =
       this.named.size === FILES_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
     this.context.warn?.(
-      `${name ?? item} changes whenever its command runs, so its latest content does not run; ` +
+      `${name ?? item} changes whenever its command runs, so its latest content is not processed; ` +
         `under --watch, a command should not write to its input${more}`,
     );
   }

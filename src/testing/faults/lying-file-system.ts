@@ -90,7 +90,7 @@ export const lyingFileSystemMissing = (): string | false => {
     return 'FUSE mounts require root or fusermount3 (Debian package fuse3)';
   if (!hasCompiler()) return 'the lying file system needs a C compiler named cc (or CC)';
   if (flagsOfFuse() === null)
-    return 'libfuse is missing for the compiler (Debian packages libfuse3-dev, pkg-config)';
+    return 'the compiler cannot find libfuse (Debian packages libfuse3-dev, pkg-config)';
   return false;
 };
 

@@ -206,7 +206,7 @@ export class SimulatedWorld {
     const deadlineMs = this.now + timeoutMs;
     while (!condition()) {
       if (this.now >= deadlineMs)
-        throw new FlockstepError('E_INVARIANT', `not within ${timeoutMs} virtual ms: ${what}`);
+        throw new FlockstepError('E_INVARIANT', `timed out after ${timeoutMs} virtual ms: ${what}`);
       await this.sleep(Math.min(5, timeoutMs));
     }
   }

@@ -210,7 +210,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     if (stored.outcome === 'exists')
       throw new FlockstepError(
         'E_RECORD',
-        `${path} is damaged: its content is not what its name says`,
+        `${path} is damaged: its content does not match the digest in its name`,
       );
   }
 

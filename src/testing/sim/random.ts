@@ -87,7 +87,7 @@ export class SeededRandom implements Random {
   }
 
   pick<T>(values: readonly T[]): T {
-    if (values.length === 0) throw new RangeError('nothing to pick from');
+    if (values.length === 0) throw new RangeError('cannot pick from an empty list');
     return values[this.below(values.length)] as T;
   }
 

@@ -115,7 +115,7 @@ export class Scheduler {
   timeOf(owner: Owner): number {
     this.readsOfEvent += 1;
     if (this.readsOfEvent > STUCK_EVENTS_MAX)
-      throw this.stuck(`${owner.name} looked at the clock ${STUCK_EVENTS_MAX} times in one event`);
+      throw this.stuck(`${owner.name} read the clock ${STUCK_EVENTS_MAX} times in one event`);
     return Math.max(this.time, owner.stoppedUntilMs);
   }
 
@@ -174,7 +174,7 @@ export class Scheduler {
 
   /** Runs the world until `body` settles, and returns its outcome. */
   run<T>(body: () => Promise<T>): Promise<T> {
-    if (this.running) throw new FlockstepError('E_INVARIANT', 'this world is already running');
+    if (this.running) throw new FlockstepError('E_INVARIANT', 'this simulation is already running');
     this.running = true;
     return new Promise<T>((resolve, reject) => {
       let settled: (() => void) | null = null;
@@ -242,7 +242,7 @@ export class Scheduler {
 
   private mutable(owner: Owner): MutableOwner {
     if (!this.owners.has(owner as MutableOwner))
-      throw new FlockstepError('E_INVARIANT', `${owner.name} belongs to another world`);
+      throw new FlockstepError('E_INVARIANT', `${owner.name} belongs to another simulation`);
     return owner as MutableOwner;
   }
 

@@ -70,7 +70,7 @@ test('two clients: exit 0 on both, the same transcript, everything told and kept
       [true, 2, '12', 'cross-client-files-v1', rank],
     );
     assert.equal(record.syntheticTopology, true, 'an injected identity is no evidence');
-    assert.match(ends[rank]?.stderr ?? '', /injected topology: no evidence/);
+    assert.match(ends[rank]?.stderr ?? '', /simulated hosts: not a proof/);
     assert.equal(record.transcript, records[0]?.transcript);
     assert.equal(record.generations.length, 13);
     assert.ok(record.generations.every(({ verified }) => verified));

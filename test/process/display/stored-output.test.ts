@@ -31,7 +31,7 @@ test('results --print repeats both streams of the run', async (t) => {
     const { typed, run } = projectOf(t);
     const values = 'open binary error long cut 11 10 9 8 7 6';
     const live = await run(`${flags} --keep-order --quiet --max-output 200000`, values);
-    assert.match(live.stderr, /only an error\n.*both\n.*was cut/);
+    assert.match(live.stderr, /only an error\n.*both\n.*was truncated/);
     assert.deepEqual(await typed(`results out ${flags}`), live);
   }
 });
@@ -62,7 +62,7 @@ test('results --print says which output it lacks @gate', async (t) => {
   const rest = Array.from({ length: 60 }, (_, at) => `slow${at}`).join(' ');
   await run('--workers 1 --max-failures 1 --timeout 2', `a long bad ${rest}`);
   const stopped = await typed('results out --print');
-  assert.match(stopped.stderr, /failed items? may be incomplete\n.*lacks \d+ unfinished items/);
+  assert.match(stopped.stderr, /failed items? may be incomplete\n.*omits \d+ unfinished items/);
   assert.equal((await typed('results out --print --failed')).stdout, 'half\n');
   const files = join(path, 'out/files');
   for (const name of readdirSync(files, { recursive: true, encoding: 'utf8' })) {
@@ -73,7 +73,7 @@ test('results --print says which output it lacks @gate', async (t) => {
   }
   const damaged = await typed('results out --print');
   assert.deepEqual([damaged.status, damaged.stdout], [1, 'a\nhalf\n']);
-  assert.match(damaged.stderr, /long is lost, and not printed/);
+  assert.match(damaged.stderr, /long is lost and was not printed/);
 });
 
 test('results refuses --print with another form, and ignores FLOCKSTEP_PRINT', async (t) => {

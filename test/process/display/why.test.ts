@@ -180,7 +180,7 @@ describe('why', { concurrency: 3 }, () => {
     await sleep(8_000);
     const silent = first(await whyOnce(t, dirOf(fixture), 'silent-master'));
     assert.deepEqual([silent.cause, silent.master], ['silent-master', 1]);
-    assert.match(silent.text, /^Master 1 on beta .* cannot be seen from here/);
+    assert.match(silent.text, /^Master 1 on beta .* cannot tell whether it is dead/);
   });
 });
 

@@ -103,7 +103,7 @@ describe('journals of calls', () => {
     );
     const file = await lookedAt(context, path);
     golden(context, file.headline);
-    assert.deepEqual([file.exitCode, file.findings], [1, ['is named life 4']]);
+    assert.deepEqual([file.exitCode, file.findings], [1, ['its file name indicates generation 4']]);
   });
 });
 

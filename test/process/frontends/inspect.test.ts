@@ -306,8 +306,8 @@ describe('what cannot be told', () => {
     assert.deepEqual(
       files.map(({ exitCode, bytes, headline }) => [exitCode, bytes, headline]),
       [
-        [69, 200_000_000, 'is not a record: larger than any (200000000 bytes, at most 16777216)'],
-        [1, 200_000_000, 'job: larger than any (200000000 bytes, at most 1048576)'],
+        [69, 200_000_000, 'is not a record: too large (200000000 bytes, at most 16777216)'],
+        [1, 200_000_000, 'job: too large (200000000 bytes, at most 1048576)'],
       ],
     );
     const beginning = Buffer.from('{"schema":"flockstep-log-v1",');

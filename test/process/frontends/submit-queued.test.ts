@@ -139,7 +139,7 @@ test('every reader takes a queued job for a job', async (context) => {
     await call('flockstep logs 2', 1),
     /no master has started yet, and no command ran for "2"/,
   );
-  assert.match(await call('flockstep why'), /^It is waiting for its nodes.*2 left of 2/s);
+  assert.match(await call('flockstep why'), /^The job is waiting for its nodes.*2 left of 2/s);
   await call('flockstep gc');
   await call('flockstep inspect flockstep-out/.flockstep/submissions/1/submission.json');
   run('begin 1');

@@ -98,7 +98,7 @@ test('wait does not end with 0 while added work is left, and resume asks for its
   await call(lineOf(''));
   run('begin 1');
   run(`${withRequestFault('dies-after-link')} flockstep add ::: b; [ $? = 137 ]`);
-  assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` asks for nodes/);
+  assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` requests new nodes/);
   wrap(fixture, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
   run('touch full');
   assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be requested/);

@@ -273,7 +273,7 @@ test(
 
     const { pid = 0 } = job.fuzzers().find(({ role }) => role === '-S 1-1') ?? {};
     process.kill(pid, 'SIGKILL');
-    await until('the warning', () => /1-1 exited \(SIGKILL\), and resumes in/.test(second.words()));
+    await until('the warning', () => /1-1 exited \(SIGKILL\); restarting in/.test(second.words()));
     await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
 
     await job.call(0, 'pause out');

@@ -59,7 +59,11 @@ test('the run says what becomes of values and placeholders that do not meet', as
   const expected: [line: string, first: string, said: RegExp][] = [
     ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
     ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
-    ['--quiet --table grid.csv -- echo {n} ::: x', 'echo 10', /no \{1\}.* does not get them/],
+    [
+      '--quiet --table grid.csv -- echo {n} ::: x',
+      'echo 10',
+      /no \{1\}.* does not receive the value/,
+    ],
     ['--input in --header : -- echo {/} ::: s x', "echo 'a b.txt'", /only as the variable s/],
     ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} is not replaced; with --header :/],
     ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} is not replaced/],
@@ -83,10 +87,10 @@ test("the placeholders that a Python executor's calls fill in cause no notice", 
 test('groups that cannot be named or combined are refused', async (t) => {
   const dryRun = fixture(t);
   const expected = {
-    '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 cannot be/,
-    '--header : -- echo ::: rate': /has no values/,
+    '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 is not a valid/,
+    '--header : -- echo ::: rate': /no values follow it/,
     '--header : -- echo :::: grid.csv': /--table/,
-    '--header : -- echo {1} :::: pairs.tsv': /uses \{1\}, and the columns are called x, y/,
+    '--header : -- echo {1} :::: pairs.tsv': /uses \{1\}, but the columns are called x, y/,
     '--header : --table grid.csv -- echo ::: n 1': /two columns are called "n"/,
     '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
     '--header 2 --table grid.csv -- echo': /--header-line/,

@@ -101,7 +101,10 @@ describe('doctor', { concurrency: 2 }, () => {
     assert.equal(status, 65);
     assert.equal(stderr, '');
     const [first, ...rest] = stdout.split('\n');
-    assert.ok(first?.startsWith(`flockstep: ${root} is for masters on this host alone`), first);
+    assert.ok(
+      first?.startsWith(`flockstep: ${root} is usable only by masters on this host`),
+      first,
+    );
     assert.match(rest.join('\n'), / {2}mount .*\n[\s\S]*→ Use a directory on a shared file system/);
   });
 

@@ -206,7 +206,7 @@ test('an executor above the limit ends with its descendants', { skip }, async (t
   const job = prepare(t, ['T', 'L'], script);
   const line = `${EXPLORE} --memory-limit 100M --max-attempts 3 ${EXECUTOR}`;
   const { stderr } = await job.call(0, line);
-  assert.equal(stderr.match(/an executor above --memory-limit was killed/g)?.length, 1, stderr);
+  assert.equal(stderr.match(/an executor exceeded --memory-limit/g)?.length, 1, stderr);
   assert.deepEqual(job.executions().toSorted(), ['L', 'T', 'child']);
   const pids = readFileSync(job.path('pids'), 'utf8').trim().split('\n').map(Number);
   assert.deepEqual(

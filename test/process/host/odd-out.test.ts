@@ -64,7 +64,7 @@ test('a result whose paths are too long for an export is left out alone', async 
   assert.equal(ended.status, 0, ended.stderr);
   const far = await exported(fixture, Array(3).fill('e'.repeat(200)).join('/'));
   assert.equal(far.status, 1, far.stderr);
-  assert.match(far.stderr, /1 result written.*\n.*deep is not exported: .* too long a path/);
+  assert.match(far.stderr, /1 result written.*\n.*deep is not exported: .* would be too long/);
   assert.equal(far.namesOf('flat'), 'f stderr stdout');
   assert.equal((await exported(fixture)).status, 0);
 });

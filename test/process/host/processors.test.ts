@@ -98,7 +98,7 @@ test('--pin stays within the affinity of the master @gate', { skip }, async (t) 
   assert.deepEqual([ended.status, ended.stdout], [0, `${last}\n${last}\n`], ended.stderr);
   const refused = await flockstep(t, ['run', '--cpus-per-item', '2', ...words], options).ended;
   assert.equal(refused.status, 69);
-  assert.match(refused.stderr, /--pin: each command needs 2 CPUs, and this master has 1/);
+  assert.match(refused.stderr, /--pin: each command needs 2 CPUs, but this master has 1/);
 });
 
 test('a column gives each command its threads and its pinned processors', { skip }, async (t) => {

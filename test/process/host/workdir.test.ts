@@ -51,7 +51,7 @@ test('the line that --dry-run prints does what the run would do', async (t) => {
   execFileSync('sh', ['-c', stdout], { cwd: '/' });
   assert.equal(read('ran'), 'a\nb\n');
   const wrong = await command('run --workdir {} -- ./run.sh ::: cases/a/'.split(' '), { cwd });
-  assert.match(wrong.stderr, /does not exist; for one in --workdir, write \{\}\/run\.sh/);
+  assert.match(wrong.stderr, /does not exist; for a program in --workdir, use \{\}\/run\.sh/);
   const { stderr } = await run('--dry-run --workdir {} -- sh legacy ::: cases/a/');
   assert.match(stderr, /looks for legacy in its --workdir.*"\$PWD"\/legacy/);
 });
@@ -65,7 +65,7 @@ test('a path that leads elsewhere than it seems to gets its right spelling', asy
     'cases',
   );
   assert.match(stderr, /looks for \.\/legacy in its --workdir.*--with NAME=\.\/legacy/);
-  assert.match(stderr, /for the directory here, write cases\//);
+  assert.match(stderr, /to pass the path of that directory, write cases\//);
   assert.match(stderr, /write --makes '\{out\}\/OUTPUT'/);
   const right = await run(
     '--workdir {out} --makes {out}/OUTPUT --with NAME=./legacy -- sh -c',

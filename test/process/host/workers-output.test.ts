@@ -201,7 +201,7 @@ test('logs hold 2 MB whole, and say what --max-output has cut', async (t) => {
     assert.equal(stream?.truncated, true, 'the record has the beginning');
   }
   const cut = await logsAfter(join(fixture.path, 'cut'), ['--max-output', '1500k']);
-  assert.match(cut, /--- stdout had 1988895 bytes, not all were kept; --max-output .* keeps more/);
+  assert.match(cut, /--- stdout had 1988895 bytes, not all were kept; .*--max-output to keep more/);
   assert.doesNotMatch(cut, /stderr had/);
   const [result] = recordsIn(join(fixture.path, 'cut'), 'results');
   const { stdout, stderr } = result ?? {};

@@ -216,7 +216,7 @@ describe('under the fault shim', { skip: shimMissing }, () => {
     dateLock(3_600_000);
     const beside = await gc(fixture, '--yes');
     assert.equal(beside.status, 69, 'its lock stands until it expires');
-    assert.match(beside.words, /gc\.lock is held by another collection/);
+    assert.match(beside.words, /gc\.lock is held by another gc process/);
     dateLock(-40_000);
     const last = await gc(fixture, '--yes');
     assert.equal(last.status, 0, last.words);

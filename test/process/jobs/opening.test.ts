@@ -185,7 +185,7 @@ test('an operand wins over the environment, and is not dropped without a word', 
   assert.notEqual(epochOf(await say(['status', '--json'], other)), own);
   const both = await say(['status', 'out', '--dir', 'deep/records', '--json']);
   assert.notEqual(epochOf(both), own);
-  assert.match(both.stderr, /^flockstep: warning: out is not used: [^\n]*\n$/);
+  assert.match(both.stderr, /^flockstep: warning: out is ignored: [^\n]*\n$/);
   const same = await say(['verify', 'deep/er/far', '--dir', 'deep/records']);
   assert.match(same.stdout, /2 results\n/);
   assert.equal(same.stderr, '');

@@ -25,12 +25,12 @@ test('wrong sources and names are refused before anything is stored', async (con
     '--with ref=/dev/null --table sheet': /device/,
     '--with ref= --table sheet': /NAME=PATH/,
     '--with out=sheet --table sheet': /already has a meaning/,
-    '--with kind=sheet --table sheet': /a column has that name/,
-    '--with kind=sheet --from a': /a column has that name/,
+    '--with kind=sheet --table sheet': /a column already has that name/,
+    '--with kind=sheet --from a': /a column already has that name/,
     '--from a --table sheet': /both have a column sample/,
     '--name {kind} --table sheet': /line 2 and line 3 both get the name x/,
     '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x) both get the name x/,
-    '--name {size} --table sheet': /no column is called size/,
+    '--name {size} --table sheet': /unknown column size/,
     '--name {} --input sheet': /keeps its own name/,
   };
   for (const [options, cause] of Object.entries(refusals)) {

@@ -203,7 +203,7 @@ test('every name gets one directory of its own in a group, and wrong pipelines a
   await assertRefused(shell, 'none', 'c', 69, /none does not exist/);
   // The last line would exit with 75 if the wrong column had begun a selection.
   for (const [status, line, cause] of [
-    [2, 'run --from a --group-by size --output b -- true', /has only 1/],
+    [2, 'run --from a --group-by size --output b -- true', /has only these columns: 1/],
     [2, 'add b ::: more', /earlier step/],
     [1, 'run --from a --from b --output c -- true', /do not each have one item/],
   ] as const)

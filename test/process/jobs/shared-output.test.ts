@@ -57,7 +57,7 @@ test('a colleague reads results and state, and cannot work there', { skip }, (co
   const run = ['run', '--input', fixture.input, '--output', output, '--', 'cat', '{}'];
   const refused = say(fixture, asUser, String(COLLEAGUE), ...run);
   assert.equal(refused.status, 69, refused.stderr);
-  assert.match(refused.stderr, /belongs to another user \(uid 0, we are 54321\)/);
+  assert.match(refused.stderr, /belongs to another user \(uid 0; yours is 54321\)/);
 });
 
 test('a colleague who may write is refused by gc and leases as by cancel', { skip }, (context) => {

@@ -75,7 +75,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const path = state('evidence/1.0.json');
       writeFileSync(path, readFileSync(path, 'utf8').replace('"clients":1', '"clients":2'));
     },
-    /evidence\/1\.0\.json digest does not fit/,
+    /evidence\/1\.0\.json digest does not match/,
   ],
   [
     'evidence that calls itself verified',
@@ -88,7 +88,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       renameSync(state('evidence/2.0.json'), state('evidence/9.0.json'));
       rewrite(state('evidence/9.0.json'), (record) => ({ ...record, view: 9 }));
     },
-    /evidence\/9\.0\.json is of view 9, which cannot be read/,
+    /evidence\/9\.0\.json belongs to view 9, which cannot be read/,
   ],
   [
     'a truncated view',
@@ -107,7 +107,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     'a view that follows another one',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
-    /views\/2\.json follows a view of digest e{64}/,
+    /views\/2\.json follows a view with digest e{64}/,
   ],
   [
     'an incarnation that lives twice',
@@ -115,7 +115,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const first = JSON.parse(readFileSync(join(dir, 'views/1.json'), 'utf8')) as Fields;
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, members: first['members'] }));
     },
-    /views\/2\.json it is founded by members of another/,
+    /views\/2\.json it starts a run, but includes members of the previous view/,
   ],
   [
     'a gap in the ledger',
@@ -158,11 +158,15 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /ledger\/3 is not a shard of the job/,
   ],
   ['a job that is gone', ({ state }) => rmSync(state('job.json')), /job\.json is missing/],
-  ['a result that is gone', (job) => rmSync(firstResult(job)), /is missing, the ledger says done/],
+  [
+    'a result that is gone',
+    (job) => rmSync(firstResult(job)),
+    /is missing, but the ledger records the item as done/,
+  ],
   [
     'a result with another content',
     (job) => rewrite(firstResult(job), (record) => ({ ...record, durationMs: 424_242 })),
-    /is not the result that the ledger decided on/,
+    /is not the result recorded in the ledger/,
   ],
   [
     'a damaged result',
@@ -183,7 +187,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       copyFileSync(firstResult(job), path);
       rewrite(path, (record) => ({ ...record, item }));
     },
-    /is published, yet the ledger does not know its item/,
+    /is published, but its item is not in the ledger/,
   ],
   [
     'a result under the name of another item',
@@ -191,7 +195,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const [first = '', second = ''] = resultsIn(job);
       copyFileSync(join(job.output, first), join(job.output, second));
     },
-    /is about item [0-9a-f]{64}/,
+    /belongs to item [0-9a-f]{64}/,
   ],
   [
     'a second result in the wrong folder',
@@ -288,7 +292,10 @@ describe('verify', () => {
     const ended = await command(['verify', job.dir, '--output', job.output]);
     assert.equal(ended.status, 1);
     assert.match(ended.stdout, /1 problem found: job/);
-    assert.match(ended.stdout, /out\/results\/.*: is missing, the ledger says done/);
+    assert.match(
+      ended.stdout,
+      /out\/results\/.*: is missing, but the ledger records the item as done/,
+    );
     // Without the output directory nothing is said about it.
     assert.equal((await command(['verify', job.dir])).status, 0);
   });

@@ -246,8 +246,8 @@ class Calls(unittest.TestCase):
         run("flockstep", "run", "--output=other", "--", "echo", '{"n": {}}', ":::", "7")
         self.assertEqual(flockstep.open("other").results()[0]["n"], 7)
         for options, text in [
-            ({"output": "other"}, "job of a command"),
-            ({"time": "2h"}, "pass nodes="),
+            ({"output": "other"}, "command-line job"),
+            ({"time": "2h"}, "requires nodes="),
             ({"wokers": 2}, "wokers"),
         ]:
             self.assertRaisesRegex(flockstep.FlockstepError, text, flockstep.Executor, **options)

@@ -231,7 +231,7 @@ for _ in range(600):
       for gain in 1 2; do (mpi --masters 2 --dir meet sum.py $gain; echo $?) & done; wait`;
     const { directory, stdout, stderr } = await shell(context, script);
     assert.equal(stdout, '2\n2\n', stderr);
-    assert.match(stderr, /runs 'sum\.py 1', and this one 'sum\.py 2'/);
+    assert.match(stderr, /runs 'sum\.py 1', but this one runs 'sum\.py 2'/);
     assert.equal(statSync(join(directory, 'meet')).mode & 0o777, 0o700);
   });
 

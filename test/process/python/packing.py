@@ -86,7 +86,7 @@ class Plain(Case):
         ]:
             self.assert_raises("E_USAGE", "value['a'][1] is ", Parts, {"a": [0, value]})
         if hasattr(sys, "get_int_max_str_digits"):
-            self.assert_raises("E_USAGE", "a key of too many digits", Parts, {10**5000: 0})
+            self.assert_raises("E_USAGE", "key that has too many digits", Parts, {10**5000: 0})
         self.assert_raises("E_USAGE", "value[0] is a set", Parts, [set()], "json")
         loop = []
         loop.append(loop)

@@ -121,7 +121,7 @@ def first_collective():
             assert first.rank == 0
             assert failure_of(first.allreduce, 1, operator.add).reason == "view"
             assert failure_of(first.communicator().receive, 2).code == "E_USAGE"
-            assert "no rank -1" in failure_of(first.communicator().receive, -1).text
+            assert "invalid rank -1" in failure_of(first.communicator().receive, -1).text
 
 
 def options():

@@ -116,7 +116,7 @@ class Stored(unittest.TestCase):
         self.assertRaisesRegex(flockstep.FlockstepError, "damaged", job.results, unpickle=True)
         os.rename(f"{file}.damaged", file)
         said = refused("results", "--export=y")
-        self.assertRegex(said, "large.* is lost, and not exported")
+        self.assertRegex(said, "large.* is lost and was not exported")
         self.assertIn('run the Python script of the job with rerun="changed"', said)
         for each in inputs:
             content = pathlib.Path(each).read_bytes()

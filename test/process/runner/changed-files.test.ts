@@ -302,6 +302,6 @@ test('--watch tells of the names that it skips, and of placeholders that lack th
     'echo',
     '{.}',
   );
-  assert.equal(stderr.match(/--watch skips names .* such as wing\.part/g)?.length, 1, stderr);
+  assert.equal(stderr.match(/--watch skips files .* such as wing\.part/g)?.length, 1, stderr);
   assert.match(stderr, /\{\.\} are relative to the input directory/);
 });

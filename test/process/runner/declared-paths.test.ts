@@ -203,7 +203,7 @@ test('a retry that appends to its half file is named, and --clean removes that f
   const shell = new Shell(context);
   const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
   const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
-  assert.match(stderr, /out\/a \(--makes\) has grown from the file that was there before/);
+  assert.match(stderr, /out\/a \(--makes\) is a longer version of the file that existed/);
   await shell.expect(0, 'run --makes out/{} --clean', script, ':::', 'b');
   assert.deepEqual(treeOf(shell, 'out'), { a: 'part\npart\n', b: 'part\n' });
   assert.match(
@@ -316,7 +316,7 @@ test('--clean keeps what the job has not made, says so in advance, and spares an
   const line = 'run --output first --each-line items --makes runs/{}';
   const script = 'mkdir -p runs/{}; echo $$ >runs/{}/OUTPUT';
   const { stderr: advice } = await shell.expect(0, line, script);
-  assert.match(advice, /such as INPUT; if that is your own/);
+  assert.match(advice, /such as INPUT; if you created that file/);
   assert.doesNotMatch(advice, /--clean/);
   const again = `${line} --clean --rerun all --quiet`;
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);

@@ -121,7 +121,7 @@ for (const limit of ['1', '40k', '100k'])
     const job = makeJob(t);
     const printed = await job.run(['--max-output', limit, '--print'], LONG_OUTPUT);
     assert.equal(printed.status, 0, printed.stderr);
-    assert.match(printed.stderr, /stdout had 588.?903 bytes and was cut/);
+    assert.match(printed.stderr, /stdout had 588.?903 bytes and was truncated/);
     assert.match(printed.stderr, /\n100000\nCAUSE\n/);
     assert.equal((await job.results())[0]?.lastLine, 'VERDICT');
     const exported = join(job.path, 'exported');

@@ -36,7 +36,7 @@ test('a directory counts as an earlier one moved only when that one is gone', as
   rmSync(project.at('job1'), { recursive: true });
   const copied = await project.run('--input job2/in');
   assert.deepEqual(outcomeOf(copied), [0]);
-  assert.match(copied.stderr, /job1\/in is gone, so .*job2\/in counts as that directory moved/);
+  assert.match(copied.stderr, /job1\/in no longer exists; assuming that it moved to .*job2\/in:/);
   renameSync(project.at('job2/in'), project.at('batch'));
   project.write({ 'batch/b': 'another batch' });
   assert.deepEqual(outcomeOf(await project.run('--input batch')), [0, 'batch/b']);

@@ -98,7 +98,7 @@ test('P-168: when the only large host leaves, its items stay open and the job st
   allow();
   const report = reportIn(ended);
   assert.deepEqual([report.exitCode, report.failed, report.remaining], [75, 0, 2]);
-  assert.match(ended.stderr, /the hosts that can hold the last 2 items have left/);
+  assert.match(ended.stderr, /hosts with enough resources for the last 2 items have left/);
 });
 
 test('each command has as many devices to itself as its row says', async (t) => {

@@ -11,7 +11,7 @@ import type { Fixture, Running } from '../cli-helpers.ts';
 import { linesIn } from '../../support/fs.ts';
 
 const PRINT_GAP = /^flockstep: warning: --print may have skipped .*`flockstep (results .*)`/m;
-const JOBLOG_GAP = /^flockstep: warning: --joblog may lack items/m;
+const JOBLOG_GAP = /^flockstep: warning: --joblog may be missing items/m;
 const ITEMS = ['1', '2', '3', '4'];
 
 /** Item 1 waits for `fixture.allow`, so that --keep-order holds the others back. */

@@ -122,7 +122,7 @@ test('status and why explain a wait, which a stop does not sit out', async (t) =
   const why = await call('why');
   assert.match(
     why.stdout.replace(/\s+/g, ' '),
-    /It is waiting to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
+    /The job is waiting to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
   );
   run.child.kill('SIGTERM');
   assert.equal((await run.ended).status, 75);

@@ -190,7 +190,7 @@ test(
     terminal.keys('c');
     await terminal.until(/choose a host first/);
     terminal.keys('Down', 'c');
-    await terminal.until(new RegExp(`y cancels ${name}`));
+    await terminal.until(new RegExp(`cancel ${name}\\? Press y`));
     terminal.keys('n');
     await terminal.until(/^q quit/m);
     assert.ok(isRunning(pid));

@@ -65,7 +65,7 @@ test('every command without a master changes the stored job, for the next run', 
     'the run',
   );
   assert.match(run.words(), /the job is paused/);
-  assert.match(await job.ask('why'), /^It is paused/);
+  assert.match(await job.ask('why'), /^The job is paused/);
   assert.equal(job.began().length, 1);
   await job.ask('resume');
   assert.equal((await run.ended).status, 1);

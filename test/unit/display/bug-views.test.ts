@@ -38,7 +38,7 @@ const MARKUP = '</pre><script>a&b</script><!-- data -->"\\\u001b[2J\u202e';
 test('the lines of a campaign give bugs, then crashes, and what the limits have discarded', () => {
   assert.deepEqual(campaignLines(GROUPED).slice(2), [
     'found  2 bugs, 51 crashes (3 not reproduced), 1 hang; 1 bug fixed',
-    '       120 findings not kept: a known path, or a bug with enough inputs',
+    '       120 findings not kept: duplicate path, or bug has enough inputs',
     '       4000 crashes not examined: the same edges as a frequent bug',
     'newest SEGV in parse (app.c:12)',
   ]);
@@ -183,7 +183,7 @@ test('the report bounds its bugs and their reports, and says what it leaves out'
   const countOf = (text: string): number => html.split(text).length - 1;
   assert.equal(countOf('<article'), BUGS_SHOWN);
   assert.equal(countOf(`<pre>${'x'.repeat(REPORT_BYTES_SHOWN)}</pre>`), REPORTS_SHOWN);
-  assert.equal(countOf('the whole report is <code>bugs/r.txt'), REPORTS_SHOWN);
+  assert.equal(countOf('the full report is <code>bugs/r.txt'), REPORTS_SHOWN);
   assert.equal(countOf('Its report is omitted'), BUGS_SHOWN - REPORTS_SHOWN);
   assert.match(html, /7 more are omitted; <code>flockstep findings out</);
   assert.match(

@@ -133,7 +133,7 @@ test('verbose text says what was proved and what was not; the ordinary one is si
   assert.match(say({}), /lock verified across 2 clients\n/);
   assert.doesNotMatch(say({ clients: 2, verified: false }), /lock verified/);
   assert.doesNotMatch(say({ clients: 0, verified: false }), /lock verified/);
-  assert.match(say({ syntheticTopology: true }), /injected/);
+  assert.match(say({ syntheticTopology: true }), /simulated hosts/);
   golden(t, say({}));
   assert.doesNotMatch(say({ clients: 1, verified: false }), /lock verified/);
   for (const summary of [

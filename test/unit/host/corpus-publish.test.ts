@@ -471,7 +471,7 @@ test('no master publishes a staged file that has changed after the seal', async 
   const { digest } = await onlyStaged(corpus, 1, { x: 'one' });
   writeFileSync(join(at.attempt(1), 'out/x'), 'on');
   for (const each of [corpus, master()])
-    await assert.rejects(each.publish(ITEM, 1, digest), /a sealed file is changed/);
+    await assert.rejects(each.publish(ITEM, 1, digest), /waiting to be stored is changed/);
   assert.ok(!existsSync(at.file('one')));
 });
 

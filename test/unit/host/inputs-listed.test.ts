@@ -175,7 +175,7 @@ test('a listed directory in which a job works is no input', async (t) => {
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in']);
   assert.deepEqual(
     remarks.toSorted(),
-    ['older', 'out'].map((name) => `directory of a job left out: ${name}`),
+    ['older', 'out'].map((name) => `skipped a job directory: ${name}`),
   );
 });
 

@@ -153,7 +153,7 @@ test('a line into which a heading is merged is no row', async (t) => {
   const rows = [row(['sample', 'dose']), row(['', 'mg']), row(['a', '1']), row(['', '2'])];
   const found = await table(book(sheet(rows, ['A1:A2', 'A3:A4'])), ['echo', '{sample}']);
   assert.deepEqual(found.rows, ['a|1', 'a|2']);
-  assert.match(found.remarks.join(), /heading is merged down to line 2/);
+  assert.match(found.remarks.join(), /merged header cell extends to line 2/);
 });
 
 test('hidden rows run with a notice, unless they are skipped', async (t) => {

@@ -108,7 +108,7 @@ describe('the request', () => {
 
   it('counts GPUs as the site does', async (t) => {
     const recorded = site(t, cluster(instanceOf(8)));
-    await refuses({ gpus: 1 }, /no host with a resource that is known to count GPUs/);
+    await refuses({ gpus: 1 }, /no host with a recognized GPU resource/);
     const withGpus = (definition: string): void =>
       recorded.answer(cluster(instanceOf(8, { gpu: '4' }), `${definition} 0 0\n`));
     withGpus('gpu gpu INT <= YES JOB');
@@ -127,7 +127,7 @@ describe('the request', () => {
     const recorded = site(t, cluster(instanceOf(8)));
     const least = { memoryBytes: 6 * GIB };
     assert.equal(await optionsFor({ cpus: 1, least }), '-l mem_total=6144M');
-    await refuses({ least: { memoryBytes: 24 * GIB } }, /no such host/);
+    await refuses({ least: { memoryBytes: 24 * GIB } }, /no host with that much/);
     recorded.answer(
       cluster(instanceOf(8, { h_vmem: '20G' }), 'h_vmem h_vmem MEMORY <= YES YES 1G 0\n'),
     );

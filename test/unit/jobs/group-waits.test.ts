@@ -76,7 +76,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   ],
   'a circle of three behind a fourth member': [
     [receives(1), receives(2), receives(3), receives(1)],
-    'Probable deadlock: ranks 1, 2 and 3 wait for each other in a circle. Ranks 0 and 3 have waited 4 min ' +
+    'Probable deadlock: ranks 1, 2 and 3 wait for each other in a cycle. Ranks 0 and 3 have waited 4 min ' +
       'for a message from rank 1 (node1), which waits for a message from rank 2 (node2), which waits for ' +
       'a message from rank 3.',
   ],

@@ -22,7 +22,7 @@ test('processors, memory and devices each set a bound, and --workers is one', ()
 test('one line says why fewer run than processors allow', () => {
   assert.equal(
     workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
-    'at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, and 60.0 GiB are available here',
+    'at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, but only 60.0 GiB are available here',
   );
   assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, null);
 });
@@ -43,7 +43,7 @@ test('a host that cannot run even one command reports that in one line', (t) => 
     /for 2 masters/,
   );
   golden(t, refusalOf({ 'gpus-per-item': 1 }, { ...room, devices: 0 }));
-  assert.match(refusalOf({ 'gpus-per-item': 8 }), /only 4 devices/);
+  assert.match(refusalOf({ 'gpus-per-item': 8 }), /not enough GPUs \(4 available/);
 });
 
 test('Slurm says what memory the job has on this host', () => {

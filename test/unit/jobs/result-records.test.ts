@@ -108,5 +108,5 @@ test('a long file of endings is read in parts, whatever its texts, and a changed
   assert.deepEqual(read(), endings);
   assert.deepEqual(read(['": <899>']), [endings[500], endings[899]]);
   bytes.write('8', bytes.indexOf('<7>') + 1);
-  assert.deepEqual(read([]), ['digest does not fit the content']);
+  assert.deepEqual(read([]), ['digest does not match the content']);
 });

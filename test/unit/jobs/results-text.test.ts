@@ -94,7 +94,7 @@ test('parameters are columns, and keep apart from those of the same name', () =>
   assert.ok(!('#' in row));
   const [chosen] = linesText(results, columns(results, '#,{rate},{host},signal,duration'));
   assert.equal(chosen, '3\t0.1\tweb\t-\t1.5\n');
-  assert.throws(() => columns(results, 'speed'), /no "speed" among input, .*rate/);
+  assert.throws(() => columns(results, 'speed'), /column "speed"; .*: input, .*rate/);
 });
 
 test('superseded results are left out, and files of one name are shown by their origins', () => {

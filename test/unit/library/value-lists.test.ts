@@ -97,6 +97,6 @@ test('ten items above their memory are named, and then no command is watched', (
   );
   for (const { reserved } of watches) reserved?.onAbove(2 * G);
   assert.equal(said.length, 10);
-  assert.match(said.at(-1) ?? '', /^9 used .* reports no further items$/);
+  assert.match(said.at(-1) ?? '', /^9 used .* warnings from this master are suppressed$/);
   assert.deepEqual(warnings.watchOf({ item: 'next', reservedBytes: G }), {});
 });

@@ -201,6 +201,6 @@ test('the audit of the log finds a gap, a repeated feature and a wrong head of a
   assert.equal(faultWith(1, {}), undefined);
   assert.match(faultWith(7, null) ?? '', /^7.json is missing/);
   assert.match(faultWith(7, { number: 8 }) ?? '', /^7.json has a number that does not match/);
-  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims a feature/);
-  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json lacks the state/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims coverage/);
+  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json does not contain the combined/);
 });

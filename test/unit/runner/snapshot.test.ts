@@ -280,7 +280,7 @@ test('a snapshot with a repeated or a cut pack is refused', () => {
   const cut = captured.packs.map((encode) => () => encode().subarray(0, 70));
   for (const [packs, reason] of [
     [[...captured.packs, ...captured.packs], 'it names a packed item twice'],
-    [cut, 'a line of packed items is not whole'],
+    [cut, 'a line of packed items is incomplete'],
   ] as const) {
     const bytes = atOnce(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
     assert.deepEqual(restored(bytes), { ok: false, reason });

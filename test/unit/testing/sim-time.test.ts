@@ -194,7 +194,7 @@ test('a world in which time stands still is a livelock', async () => {
       await world.sleep(3);
       while (clock.now() < 4);
     }),
-    /livelock at 3 ms.*looked at the clock/,
+    /livelock at 3 ms.*read the clock/,
   );
 });
 

@@ -429,7 +429,7 @@ export class Computation {
     const remedy = 'run the same program, or use another directory';
     throw new FlockstepError(
       'E_IN_USE',
-      `iterate: other members run another program here, because this one has ${difference}; ${remedy}`,
+      `iterate: other members are running a different program (this one has ${difference}); ${remedy}`,
     );
   }
 }

@@ -84,7 +84,8 @@ export class Iterations {
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
     // Locks are independent of rounds, so repeating a round must not cancel a pending lock request.
     if (running === null || type === 'iterate' || type === 'lock') return perform();
-    if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
+    if (type === 'recover')
+      refuseUsage('recover: iterate recovers automatically; let the error propagate from the step');
     if (running.action !== 'step')
       return type === 'exchange'
         ? refuseUsage('during iterate, only its step may start a collective')

@@ -7,7 +7,7 @@ const OPTION = 'compareCode: false (in Python, compare_code=False)';
 const CHANGES_SHOWN_MAX = 3;
 
 export const finishedNotice = (round: number): string =>
-  `the state of round ${round} is stored and is the last, so no round runs; ` +
+  `the computation already finished at round ${round}, so no round runs; ` +
   'if other code or data changed, pass a new version';
 
 export const resumedNotice = (round: number): string =>
@@ -56,7 +56,7 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `pass the former first state, and let the step make the change, with ${OPTION}`
+    ? `pass the former first state, apply the change inside the step, and set ${OPTION}`
     : `stop this run before that round, and run the same step with ${OPTION}`;
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
@@ -80,8 +80,8 @@ export const otherComputationNotices = (
   if (isOptionNew && longest > 0) {
     const step = chosen.program.step === own.program.step ? 'this' : 'an earlier';
     notices.push(
-      `this run takes the computation that ${step} step function began (round ${chosen.state.round}), ` +
-        `and not the one at round ${longest}; to take that one, run its step function without ${OPTION}`,
+      `resuming the computation started by ${step} step function (round ${chosen.state.round}), ` +
+        `not the one at round ${longest}; to resume that one, run its step function without ${OPTION}`,
     );
   }
   if (chosen !== records[0])

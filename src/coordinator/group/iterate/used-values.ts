@@ -78,7 +78,7 @@ export class UsedValueCheck {
       withTexts: (other) => `was ${other} when this state was stored`,
       withoutTexts: 'has changed since this state was stored',
       purpose: 'to restart from scratch',
-      ofOtherStep: 'the step function was edited, and the rounds before the edit are kept',
+      ofOtherStep: 'the step function was edited; the rounds before the edit are kept',
     });
   }
 
@@ -87,7 +87,7 @@ export class UsedValueCheck {
       withTexts: (other) => `${other} on ${member}`,
       withoutTexts: `differs on ${member}`,
       purpose: 'if these members must not compute together',
-      ofOtherStep: `${member} takes part with other code in its step function`,
+      ofOtherStep: `${member} is running a different step function`,
     });
   }
 
@@ -109,7 +109,7 @@ export class UsedValueCheck {
       clauses.push(
         text === undefined || other.text === undefined || text === other.text
           ? `${name} ${wording.withoutTexts}`
-          : `${name} is ${text} here, and ${wording.withTexts(other.text)}`,
+          : `${name} is ${text} here, but ${wording.withTexts(other.text)}`,
       );
     }
     if (clauses.length === 0) return;

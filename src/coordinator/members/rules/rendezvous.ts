@@ -101,7 +101,7 @@ const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDe
   const text =
     previous.view.run === self.run
       ? `run ${self.run} already has its ${previous.view.members.length} masters; ${isAlive}`
-      : `the directory is in use by run ${previous.view.run}; ${isAlive} (\`flockstep master --join\` works with it)`;
+      : `the directory is in use by run ${previous.view.run}; ${isAlive} (use \`flockstep master --join\` to join it)`;
   return refuse('E_IN_USE', text);
 };
 

@@ -93,12 +93,14 @@ export const validateViewTransition = (previous: View, view: View): string | nul
   const problem = validateView(view, previous.view + 1);
   if (problem !== null) return problem;
   if (view.previous !== previous.digest) return 'it does not follow its predecessor';
-  if (view.epoch !== previous.epoch) return 'it is of another epoch';
+  if (view.epoch !== previous.epoch) return 'it belongs to a different epoch';
   const { kind, joined, left, evicted } = view.cause;
   const before = previous.members.map(({ incarnation }) => incarnation);
   const after = view.members.map(({ incarnation }) => incarnation);
   if (kind === 'founded')
-    return after.some((one) => before.includes(one)) ? 'it is founded by members of another' : null;
+    return after.some((one) => before.includes(one))
+      ? 'it starts a run, but includes members of the previous view'
+      : null;
   if (view.run !== previous.run) return 'it changes the run';
   if (view.configuration !== previous.configuration) return 'it changes the options';
   const dropped = new Set([...left, ...evicted]);

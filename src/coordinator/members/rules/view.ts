@@ -59,16 +59,16 @@ export const latestViewNumber = (names: readonly string[]): number =>
 
 /** Why a view is invalid although it matches its schema, or null. */
 export const validateView = (view: View, number: number): string | null => {
-  if (view.view !== number) return `says it is view ${view.view}, but is named ${number}`;
+  if (view.view !== number) return `contains view ${view.view}, but is named ${number}`;
   if (view.members.some((member, index) => member.rank !== index))
     return 'its ranks are not 0..n-1 in order';
   if (new Set(view.members.map((member) => member.incarnation)).size !== view.members.length)
-    return 'it names an incarnation twice';
+    return 'it lists the same master twice';
   if (isRetirement(view) !== (view.members.length === 0))
-    return 'it must be without members exactly if it retires its job';
+    return 'a view must be empty if and only if it retires its job';
   const { kind, left, evicted } = view.cause;
   if (kind === 'founded' && left.length + evicted.length > 0)
-    return 'it is founded, yet drops members';
+    return 'the first view of a run cannot drop members';
   return null;
 };
 

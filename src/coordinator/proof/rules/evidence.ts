@@ -197,10 +197,10 @@ const timeFindings = (record: Evidence): string[] => {
   for (const { phase, localMs, elapsedMs } of record.phases) {
     sumMs += elapsedMs;
     if (localMs > elapsedMs + ROUNDING_MS)
-      found.push(`${phase}: its own part took ${localMs} ms, the whole ${elapsedMs} ms`);
+      found.push(`${phase}: the local part took ${localMs} ms, but the total is ${elapsedMs} ms`);
   }
   if (sumMs > record.elapsedMs + ROUNDING_MS * (record.phases.length + 1))
-    found.push(`the phases took ${sumMs.toFixed(3)} ms, the whole ${record.elapsedMs} ms`);
+    found.push(`the phases took ${sumMs.toFixed(3)} ms, but the total is ${record.elapsedMs} ms`);
   return found;
 };
 
@@ -237,9 +237,7 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   if (record.scope !== 'cross-client-files-v1') found.push(`verified with scope ${record.scope}`);
   if (topology.representatives.length < 2) found.push('verified with fewer than two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
-    found.push(
-      `holders are ${listed(holders)}, neither all clients nor the part whose turn it was`,
-    );
+    found.push(`holders are ${listed(holders)}, but expected all clients or the scheduled subset`);
   if (!record.members.every(({ client }) => isClient(client)))
     found.push('verified with a member that has no client');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
@@ -298,8 +296,7 @@ export const verifyEvidence = (record: Evidence): string[] => {
     found.push(`generation ${record.generation} exceeds 63 bits`);
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
     found.push(`the writer ${record.writer} is not a member`);
-  if (record.ways.some((way) => !READ_METHODS.includes(way)))
-    found.push('a way of reading is unknown');
+  if (record.ways.some((way) => !READ_METHODS.includes(way))) found.push('unknown read method');
   const kind = record.verified
     ? verifiedFindings
     : record.clean
@@ -353,7 +350,7 @@ export const verifySeries = (
     const name = evidenceName(key);
     if (record.epoch !== epoch) found.push(`${name}: belongs to epoch ${record.epoch}`);
     if (record.view !== key.view || BigInt(record.generation) !== key.generation)
-      found.push(`${name}: is of view ${record.view}, generation ${record.generation}`);
+      found.push(`${name}: belongs to view ${record.view}, generation ${record.generation}`);
     const prior = series[index - 1];
     if (prior === undefined) continue;
     if (compareKeys(prior.key, key) >= 0) found.push(`${name}: is out of order`);

@@ -29,9 +29,12 @@ import { parseJson } from '../../../base/strings/json.ts';
 export const describeJournalGeneration = (life: CallLife, context: InspectContext): Description => {
   const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
-    headline: `number ${life.life} of the writer of this journal`,
+    headline: `generation ${life.life} of this journal`,
     facts: [fact('begun by', life.incarnation)],
-    findings: named === undefined || Number(named) === life.life ? [] : [`is named life ${named}`],
+    findings:
+      named === undefined || Number(named) === life.life
+        ? []
+        : [`its file name indicates generation ${named}`],
   };
 };
 
@@ -71,7 +74,8 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
 };
 
 const recoveryFindings = (recovery: JournalRecovery): string[] => {
-  if (recovery.kind === 'refused') return [`a replier would not start from it: ${recovery.reason}`];
+  if (recovery.kind === 'refused')
+    return [`a replier cannot recover from this journal: ${recovery.reason}`];
   const { damaged, lostSessions, lostClients } = recovery.report;
   return [
     ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),

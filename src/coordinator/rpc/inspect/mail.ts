@@ -73,7 +73,7 @@ const nameFindings = (context: InspectContext, address: SlotAddress | null): str
   if (name?.kind !== 'slot' || address === null) return [];
   return isSameAddress(name, address)
     ? []
-    : ['session, slot and sequence number are not those of its name'];
+    : ['session, slot and sequence number do not match the file name'];
 };
 
 const workFindings = (call: Call): string[] => {

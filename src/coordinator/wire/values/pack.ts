@@ -136,7 +136,7 @@ class Walk {
 
   private refuse(value: unknown): never {
     refuseUsage(
-      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive unchanged: ` +
+      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which cannot be sent without loss: ` +
         'send plain objects, arrays, typed arrays, strings and numbers',
     );
   }
@@ -175,7 +175,10 @@ const headerOf = (parts: Parts): Buffer => {
     );
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new FlockstepError('E_BUDGET', 'the value has too much JSON: use typed arrays');
+    throw new FlockstepError(
+      'E_BUDGET',
+      'the value is too large to encode as JSON: use typed arrays',
+    );
   }
 };
 
@@ -186,7 +189,7 @@ export const packParts = (parts: Parts): Chunks => {
   if (bytes > VALUE_BYTES_MAX)
     throw new FlockstepError(
       'E_BUDGET',
-      `the value has ${bytes} bytes, and the limit is 2 GiB: send it in parts`,
+      `the value has ${bytes} bytes, but the limit is 2 GiB: send it in parts`,
     );
   return chunks;
 };
@@ -243,7 +246,8 @@ const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unkno
   let holder = root;
   for (const step of path.slice(0, -1))
     holder = Object.getOwnPropertyDescriptor(holder ?? 0, step)?.value;
-  if (typeof holder !== 'object' || holder === null) throw damagedValue('a mark has no place');
+  if (typeof holder !== 'object' || holder === null)
+    throw damagedValue('its header refers to a missing field');
   const property = { value, writable: true, enumerable: true, configurable: true };
   Object.defineProperty(holder, key, property);
   return root;
@@ -300,7 +304,7 @@ export class Unpacker {
   /** Throws E_RECORD if bytes are missing. */
   finish(): unknown {
     if (this.header === null || sizeOf(this.arrays.slice(this.index)) > 0)
-      throw damagedValue('it is cut short');
+      throw damagedValue('it is truncated');
     return assemble(this.header, this.arrays);
   }
 
@@ -313,7 +317,7 @@ export class Unpacker {
       this.header = parseHeader(line);
       const sizes = this.header.marks.flatMap(({ bytes }) => bytes ?? []);
       if (sizes.reduce((sum, each) => sum + each, line.length) !== this.bytes)
-        throw damagedValue('its size is not that of its arrays');
+        throw damagedValue('its size does not match its arrays');
       this.arrays = sizes.map((bytes) => new Uint8Array(bytes));
     }
     return chunk.subarray(end);

@@ -68,7 +68,7 @@ export const reduceInIsolation = <T>(
   // Also set a flag, because the reducer may catch the error.
   const refuse = (): never => {
     usesOuterVariable = true;
-    throw new ReferenceError('the reducer uses a variable of its program');
+    throw new ReferenceError('the reducer uses a variable from an outer scope');
   };
   const program = new Proxy({}, { has: refuse, get: refuse, set: refuse });
   const names = Object.keys(STANDARD_NAMES).join();

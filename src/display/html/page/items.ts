@@ -160,7 +160,7 @@ export class ItemTableView {
     class: 'items',
     role: 'grid',
     tabindex: 0,
-    'aria-label': 'Items: up and down choose one',
+    'aria-label': 'Items: select with the arrow keys',
   });
   private readonly pane = el('div', { class: 'pane', tabindex: -1 });
   private readonly details = el('div', { class: 'details', 'aria-live': 'polite' });
@@ -235,7 +235,9 @@ export class ItemTableView {
     this.filter = { ...this.filter, ...part };
     const { cause, host } = this.filter;
     const chip = (text: string, without: Partial<Filter>): HTMLElement =>
-      button(`${text} ×`, () => this.updateFilter(without), { 'aria-label': `Without ${text}` });
+      button(`${text} ×`, () => this.updateFilter(without), {
+        'aria-label': `Remove filter ${text}`,
+      });
     this.chips.replaceChildren(
       ...(cause === null ? [] : [chip(this.data.causes[cause]?.text ?? '', { cause: null })]),
       ...(host === null ? [] : [chip(this.data.hosts[host] ?? '', { host: null })]),

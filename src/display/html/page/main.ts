@@ -39,8 +39,9 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     finished: '',
     queued: 'The job is waiting for its nodes. ',
     running: 'The job is still running: the charts omit commands that have not finished. ',
-    stopped: 'No master was running when this report was written; the same command resumes it. ',
-    unknown: 'Only its results are left, so the masters are not shown. ',
+    stopped:
+      'No master was running when this report was written; repeat the command to resume the job. ',
+    unknown: 'Only the results of this job remain, so its masters are not shown. ',
   };
   return [
     el('h1', {}, headlineOf(data, totals)),
@@ -65,7 +66,7 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
               pausedMs > 0 ? `wall time, ${formatCompactDuration(pausedMs)} idle` : 'wall time',
             ),
             figure(formatCompactDuration(commandMs), 'command time'),
-            figure(atOnce.toFixed(1), 'at once, mean'),
+            figure(atOnce.toFixed(1), 'mean concurrency'),
           ]),
     ),
   ];
@@ -148,8 +149,8 @@ const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
       'p',
       {},
       `Half of them took at most ${formatCompactDuration(times.medianMs)}, ` +
-        `nine of ten ${formatCompactDuration(times.p90Ms)}, ` +
-        `99 of 100 ${formatCompactDuration(times.p99Ms)}; the mean is ${formatCompactDuration(times.meanMs)}.`,
+        `90% at most ${formatCompactDuration(times.p90Ms)}, ` +
+        `99% at most ${formatCompactDuration(times.p99Ms)}; the mean is ${formatCompactDuration(times.meanMs)}.`,
     ),
     el(
       'div',

@@ -69,15 +69,11 @@ export const progressSection = (
     'Progress',
     ended,
     busy,
-    asTable(
-      'Items that had finished, and commands that ran at a time since the line before',
-      columns,
-      rows,
-    ),
+    asTable('Finished items, and mean concurrent commands since the previous row', columns, rows),
   );
   const draw = (charts: TimeCharts): void => {
     charts.add(ended, {
-      label: `Items that had finished: ${plural(totals.done, 'item')} done and ${totals.failed} failed in the end.`,
+      label: `Finished items: ${plural(totals.done, 'item')} done and ${totals.failed} failed in the end.`,
       height: 220,
       data: [at, [...progress.done], [...progress.failed]],
       options: countOptions(
@@ -86,7 +82,7 @@ export const progressSection = (
       ),
     });
     charts.add(busy, {
-      label: `Commands that ran at a time: ${fixed(totals.atOnce)} on average.`,
+      label: `Concurrent commands: ${fixed(totals.atOnce)} on average.`,
       height: 130,
       data: [at, [...progress.running]],
       options: countOptions(series('commands at a time', 'busy', fixed, totals.atOnce)),

@@ -47,7 +47,7 @@ export interface TimeChart {
   };
 }
 
-const KEYS = 'Drag, or + and −, to zoom; ← and → to move; double click, or 0, for all.';
+const KEYS = 'Zoom: drag, + or −. Pan: ← or →. Reset: double-click or 0.';
 
 export class TimeCharts {
   private readonly plots: { readonly plot: uPlot; readonly place: HTMLElement }[] = [];

@@ -236,7 +236,7 @@ const chartOf = (
   };
   const ends = [data.from / 1000, (data.from + Math.max(1, wallMs)) / 1000];
   return {
-    label: `What ${plural(workers, 'worker')} on ${plural(bands.length, 'host')} did when.`,
+    label: `Timeline of ${plural(workers, 'worker')} on ${plural(bands.length, 'host')}.`,
     height: height + TIME_AXIS_PX,
     data: [ends, [0, 0]],
     options: {
@@ -262,7 +262,14 @@ export const timelineSection = (
   const bands = bandsOf(hosts);
   const box = chartBox();
   const readout = el('p', { class: 'readout' });
-  const columns = ['host', 'workers', 'commands', 'first began after', 'last ended after', 'busy'];
+  const columns = [
+    'host',
+    'workers',
+    'commands',
+    'first started after',
+    'last ended after',
+    'busy',
+  ];
   const element = section(
     'timeline',
     'Workers',

@@ -214,7 +214,7 @@ const inspectRecord = (
   const { kind } = row;
   const about = { exitCode: 1, record, kind } as const;
   if (bytes.length > row.bytesMax)
-    return rejected(bytes, about, `${kind}: larger than any (${row.bytesMax} bytes)`);
+    return rejected(bytes, about, `${kind}: exceeds the size limit (${row.bytesMax} bytes)`);
   const description = row.describe(bytes, context);
   if (typeof description === 'string')
     return rejected(bytes, about, `${kind}, damaged: ${description}`);
@@ -233,7 +233,7 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   const row = ROWS.get(record);
   const { kind = '', bytesMax = EVIDENCE_BYTES_MAX } = row ?? {};
   if (size <= bytesMax) return null;
-  const text = `larger than any (${size} bytes, at most ${bytesMax})`;
+  const text = `too large (${size} bytes, at most ${bytesMax})`;
   return row === undefined
     ? rejected(file, { exitCode: 69 }, `is not a record: ${text}`)
     : rejected(file, { exitCode: 1, record, kind }, `${kind}: ${text}`);

@@ -32,8 +32,8 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
   const text = decodeFileText(bytes);
   const mark = parseJson(text);
   return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
-    ? { headline: 'marks its directory as one of flockstep' }
-    : 'its text is not the expected one';
+    ? { headline: 'identifies a flockstep directory' }
+    : 'unexpected content';
 };
 
 export const describeMemberState = (bytes: Uint8Array): Description | string => {
@@ -156,7 +156,7 @@ export const describeSchemaless = (
     return { kind: 'cluster lock', description: { headline } };
   }
   if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {
-    const headline = 'empty, as it must be: only its lock counts';
+    const headline = 'empty, as expected: used only for locking';
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
   }

@@ -126,7 +126,7 @@ const describeFrame = (frame: Frame, context: InspectContext): Description => {
   return {
     headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
     facts: frameFacts(frame, context),
-    findings: matchesName ? [] : ['is named by another sequence'],
+    findings: matchesName ? [] : ['its file name has a different sequence number'],
   };
 };
 
@@ -141,7 +141,7 @@ export const describeRegister = (
   const alone = decodeLine(bytes);
   if (alone.kind === 'frame') return describeFrame(alone.frame, context);
   const capacity = capacityOf(bytes.length);
-  if (capacity === 0) return `truncated to ${bytes.length} bytes: a register has two whole lines`;
+  if (capacity === 0) return `truncated to ${bytes.length} bytes: expected two complete lines`;
   const lines = [0, 1].map((index) =>
     decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
   ) as [LineReading, LineReading];
@@ -162,7 +162,7 @@ export const describeRegister = (
     headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
     facts: [...lineFacts, ...frameFacts(frame, context)],
     findings: [
-      ...(matchesName ? [] : ['is named as the register of another master']),
+      ...(matchesName ? [] : ['its file name belongs to another master']),
       ...(lines[frame.sequence % 2] === current ? [] : ['its current frame is in the wrong line']),
     ],
   };
@@ -205,7 +205,7 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
     ],
     findings:
       /^[0-9a-f]{32}\.proof$/.test(context.name) && context.name !== `${name}.proof`
-        ? ['is named as the register of another process']
+        ? ['its file name belongs to another process']
         : [],
   };
 };
@@ -354,7 +354,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
-    headline: `number ${nonce.sequence} of a litmus`,
+    headline: `number ${nonce.sequence} of a lock test`,
     facts: [fact('nonce', nonce.nonce)],
   })),
   sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
@@ -374,7 +374,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
           .map((operation) => fact(operation.kind, operationText(operation))),
         moreFact(operations.length, ITEMS_SHOWN, 'operations'),
       ],
-      findings: named === number ? [] : [`is named transaction ${named}`],
+      findings: named === number ? [] : [`its file name indicates transaction ${named}`],
     };
   }),
   sealedRecordRow('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
@@ -387,7 +387,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   }),
   sealedRecordRow('evidence', EVIDENCE, EVIDENCE_BYTES_MAX, (evidence) => {
     const verdict = evidence.verified
-      ? `the lock excluded across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
+      ? `the lock was verified across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
       : evidence.clean
         ? 'one client, nothing to prove'
         : 'the proof failed';
@@ -465,7 +465,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     ],
     findings:
       /^[0-9a-f]{64}\.json$/.test(context.name) && context.name !== `${result.item}.json`
-        ? ['is named as the result of another item']
+        ? ['its file name belongs to another item']
         : [],
   })),
 ];

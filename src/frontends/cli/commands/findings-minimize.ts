@@ -44,8 +44,8 @@ interface Options {
 }
 
 const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
-  hang: 'a hang has no stack by which to recognise it',
-  unreproduced: 'the crash does not repeat',
+  hang: 'a hang has no stack trace to identify it',
+  unreproduced: 'the crash cannot be reproduced',
   moved: 'its inputs now show another bug',
   fixed: 'it is fixed',
 };

@@ -48,7 +48,7 @@ const collectWithoutRoom = async (
     throw new FlockstepError(
       'E_NO_SPACE',
       'the disk or quota is full, and gc must store up to five small files before it removes more: ' +
-        `remove some other files, such as ${logs}, and repeat this`,
+        `remove some other files, such as ${logs}, and run gc again`,
       { cause: error },
     );
   });

@@ -37,7 +37,7 @@ const EXIT_UNREADABLE = 69;
 /** The message for a path that is not a regular file; null if it is one. */
 const irregularity = (status: Stats): string | null => {
   if (status.isFile()) return null;
-  if (status.isDirectory()) return 'is a directory; `flockstep verify DIR` checks a whole one';
+  if (status.isDirectory()) return 'is a directory; `flockstep verify DIR` checks a whole job';
   if (status.isFIFO()) return 'is a pipe; use - to read standard input';
   return 'is not a regular file';
 };
@@ -62,8 +62,8 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     ignoreFailure(error);
     const errno = errnoOf(error);
     if (errno === 'ENOENT') return 'does not exist';
-    if (errno === 'ENOTDIR') return 'is below a path that is not a directory';
-    if (errno === 'ELOOP') return 'is reached by symbolic links that form a loop';
+    if (errno === 'ENOTDIR') return 'has a path component that is not a directory';
+    if (errno === 'ELOOP') return 'has a symbolic link loop in its path';
     const failure = isFlockstepError(error) ? error : storeError('read', path, error);
     return `cannot be read: ${failure.message}`;
   }
@@ -133,7 +133,7 @@ const lineOf = ({ path, headline }: FileRecord): string =>
 export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
   if (operands.filter((path) => path === '-').length > 1)
     refuseUsage('standard input (-) can be read only once');
-  if (operands.includes('')) refuseUsage('the name of a file is empty');
+  if (operands.includes('')) refuseUsage('a file name is empty');
   const keyPath = values['cluster-key'];
   const clusterKey = keyPath === undefined ? null : readClusterKey(resolve(keyPath));
   const files: FileRecord[] = [];

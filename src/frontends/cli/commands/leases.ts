@@ -72,7 +72,7 @@ const selectLeases = (
     const member = view.members.find(({ rank }) => rank === master);
     if (member === undefined)
       refuseUsage(
-        `there is no master ${master}: the run has ${plural(view.members.length, 'master')}, from 0`,
+        `there is no master ${master}: the run has ${plural(view.members.length, 'master')}, numbered from 0`,
       );
     held = held.filter(({ state }) => state.owner === member.incarnation);
   }
@@ -155,7 +155,7 @@ const leasesOf = async (
  * cannot update it.
  */
 const livenessText = ({ lifecycle, alive }: Lease): string => {
-  if (lifecycle === null) return 'no register';
+  if (lifecycle === null) return 'no heartbeat file';
   return alive === true || hasMasterExited({ lifecycle }) ? lifecycle : 'no heartbeat';
 };
 
@@ -166,7 +166,9 @@ const lineOf = (lease: Lease): string => {
       ? `${incarnation.slice(0, 8)} (expired: not in the view)`
       : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
   const granted =
-    since === null ? 'an older grant' : `view ${since.view}, transaction ${since.transaction}`;
+    since === null
+      ? 'an earlier transaction'
+      : `view ${since.view}, transaction ${since.transaction}`;
   return [
     `  ${item.slice(0, 12)} ${name ?? '(adopted)'}: ${phase} by ${holder}`,
     `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOMES[outcome]}`}`,

@@ -26,7 +26,7 @@ const SEARCH_PAUSE_FACTOR = 4;
 const SILENCE_MS = 10_000;
 
 export const BUFFERING_HINT =
-  'many programs hold it in a buffer until they exit; `python3 -u` or `stdbuf -oL PROGRAM` writes each line';
+  'many programs buffer output until they exit; use `python3 -u` or `stdbuf -oL PROGRAM` to flush each line';
 
 export interface FollowedItem {
   readonly epoch: string;

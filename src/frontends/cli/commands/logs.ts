@@ -115,7 +115,7 @@ const missingOutputNotes = (end: End, printed: Printed, referred: Printed): stri
         `--- ${stream} had ${bytes} bytes, ${left} are missing: its file was removed, or is damaged\n`,
       ];
     const why = truncated
-      ? `not all were kept; --max-output of run and master keeps more`
+      ? `not all were kept; run with a higher --max-output to keep more`
       : `${left} are missing: the log could not be written, or is damaged`;
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });
@@ -407,7 +407,7 @@ const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> 
       isWanted: (key, name) => matchesQuery(query, key, { name }),
     });
     const item = started && (await findStarted(store, started, query));
-    const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
+    const nothing = `the logs no longer contain the output of ${JSON.stringify(printable(query))}`;
     if (item !== null) return { entries: logs.entriesOf(item), item, nothing, remark: '' };
   }
   job.states = await statesIfReadable(job);
@@ -466,8 +466,8 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   if (isFailures === (query !== undefined))
     refuseUsage(
       isFailures
-        ? `${JSON.stringify(query)} holds no job: with --failed name its directory, and no item`
-        : `which item of ${dirs.output ?? dirs.dir}? Specify one, or use --failed`,
+        ? `${JSON.stringify(query)} holds no job: --failed takes a job directory, not an item`
+        : `no item given for ${dirs.output ?? dirs.dir}; specify one, or use --failed`,
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
     refuseUsage('--follow cannot be used with --failed, --json or --epoch');

@@ -26,7 +26,8 @@ import { optionsOfFlags } from '../../../library/options/flags.ts';
 
 const hostOf = ({ values, given }: Parsed, current: string): QualificationHostOptions => {
   const { dir, output, create = false } = values;
-  if (dir === undefined) refuseUsage('which directory? Pass --dir, on the shared file system');
+  if (dir === undefined)
+    refuseUsage('qualify requires --dir, a directory on the shared file system');
   // Ignore the defaults of --output and --lock, which are intended for commands that run a job.
   const hasOutput = given.has('output') && output !== undefined;
   return {

@@ -130,7 +130,7 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
   try {
     const status = statSync(path, { throwIfNoEntry: false });
     if (status === undefined) return path;
-    if (!status.isFile()) refuseUsage(`${path} is not a file; - means standard output`);
+    if (!status.isFile()) refuseUsage(`${path} is not a file; use - for standard output`);
     if (mayReplace || isReportPage(readHead(path, BEGINNING_BYTES).toString('latin1')))
       return realpathSync(path);
   } catch (error) {

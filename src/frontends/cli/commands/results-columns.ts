@@ -135,7 +135,9 @@ const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available)
     ...parameters.values(),
     ...[...fields.values()].slice(0, FIELDS_NAMED_MAX),
   ].map(({ name }) => printable(name));
-  refuseUsage(`--columns: there is no ${JSON.stringify(word)} among ${known.join(', ')}`);
+  refuseUsage(
+    `--columns: unknown column ${JSON.stringify(word)}; available columns: ${known.join(', ')}`,
+  );
 };
 
 /** The built-in columns to show for these rows. Iterates over the rows once. */
@@ -189,7 +191,7 @@ export const duplicateNameNotices = (
       ...(fields.has(name) && !request.hasAllFields ? [`.${name}`] : []),
     ];
     if (others.length === 0 || others.some((other) => words.includes(other))) return [];
-    return `--columns: ${name} is flockstep's own column; yours is ${others.join(' or ')}`;
+    return `--columns: ${name} is a built-in column; for your column, use ${others.join(' or ')}`;
   });
 };
 

@@ -143,8 +143,7 @@ class StoredOutputs {
   /** Reports any output that was skipped. Resolves to false if standard output was affected. */
   async conclude(): Promise<boolean> {
     const { losses, unread, unlogged } = this;
-    if (unlogged > 0)
-      printWarning(`the job's logs lack some standard error of ${plural(unlogged, 'item')}`);
+    if (unlogged > 0) printWarning(`stderr is incomplete for ${plural(unlogged, 'item')}`);
     const lines = await losses.conclude('printed');
     if (unread > 0)
       lines.push(
@@ -188,9 +187,9 @@ export const warnOfItemsNotDone = async (
     const items = plural(counts.failed, 'failed item');
     printWarning(done ? `--done omitted ${items}` : `the output of ${items} may be incomplete`);
   }
-  if (counts.open > 0) printWarning(`the output lacks ${plural(counts.open, 'unfinished item')}`);
+  if (counts.open > 0) printWarning(`the output omits ${plural(counts.open, 'unfinished item')}`);
   if (job === null) return;
   const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
   const why = isIncomplete ? 'has not listed all its inputs' : await whyItemsAreMissing(job);
-  if (why !== null) printWarning(`the last run ${why}, so the output may lack items`);
+  if (why !== null) printWarning(`the last run ${why}, so the output may be incomplete`);
 };

@@ -101,7 +101,7 @@ const reportUnplanned = async (
       names.push(`${name ?? item} (${stateReason})`);
   }
   if (names.length === 0) return;
-  const run = state === 'lost' ? 'only a run of all items' : 'the command line of the last run';
+  const run = state === 'lost' ? 'only a run of all items' : 'repeating the last run';
   await printNotice(
     `${countedResults(names.length, state)}: ${fewNames(names)}; ${run} remakes ${names.length === 1 ? 'it' : 'them'}`,
   );
@@ -131,12 +131,12 @@ const warnOfUnrecorded = (
 ): boolean => {
   if (unrecorded === undefined) return false;
   const { gap, knowsCurrent } = unrecorded;
-  if (gap !== null) printWarning(`${gap}; these are the results that survive`);
+  if (gap !== null) printWarning(`${gap}; showing the remaining results`);
   for (const name of knowsCurrent ? (['all'] as const) : (['current', 'all'] as const))
     if (typed.has(name)) printWarning(`--${name} has no effect without the records of the job`);
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
-      'some inputs have results for several contents; without the records of the job, the one that ran last counts',
+      'some inputs have results for several versions; the job records are missing, so the most recent result is used',
     );
   return gap !== null;
 };

@@ -114,7 +114,7 @@ class Top {
     const remark =
       staleMs < STALE_MS
         ? this.notice
-        : `nothing read for ${Math.round(staleMs / 1000)} s: the file system is slow, or this host is busy`;
+        : `no update for ${Math.round(staleMs / 1000)} s: the file system is slow, or this host is busy`;
     const command = shellWords(['flockstep', 'results', results ?? dir]);
     return jobLines({ status, sort, chosen, results: command, remark }, size);
   }
@@ -163,7 +163,7 @@ class Top {
     this.notice =
       this.toCancel === null
         ? 'choose a host first: c cancels its slowest item'
-        : `y cancels ${entry?.name}, any other key does not`;
+        : `cancel ${entry?.name}? Press y to confirm`;
   }
 
   private steer(command: string, ...items: readonly string[]): void {
@@ -178,7 +178,11 @@ class Top {
 
   private show(entry: SelectableRow): void {
     const { item } = entry;
-    this.output = { entry, lines: [item === null ? 'nothing runs there' : 'reading …'], below: 0 };
+    this.output = {
+      entry,
+      lines: [item === null ? 'no item is running on that host' : 'reading …'],
+      below: 0,
+    };
     this.cancelFetch?.();
     if (item === null || this.status === null) return;
     const { epoch } = this.status;

@@ -54,7 +54,7 @@ const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<
   const dirs = jobDirsOf(parsed);
   let job: JobReader | undefined;
   const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
-  doing('looking at the programs and files of the job');
+  doing('checking the programs and files of the job');
   // Skip the check for outdated results while masters are running. They report changes themselves,
   // and a rerun may be in progress.
   const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
@@ -66,7 +66,7 @@ const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<
   record = whyWithEarlyEnd(record, await readEarlyEnd(directory));
   record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
   record = whyWithQueued(record, await readQueuedFacts(directory));
-  doing('looking at the earlier steps');
+  doing('checking the earlier steps');
   return whyWithSteps(record, await readEarlierSteps(directory), allocations);
 };
 

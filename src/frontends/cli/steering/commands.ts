@@ -19,9 +19,7 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const { inputs, values, command: words } = sourcesOfItems(parsed);
   const hasInputs = inputs.length > 0 || values !== null;
   if (!hasInputs && !retryFailed)
-    refuseUsage(
-      'add which inputs? Pass --input, --each-line, --table, ::: and values, or --retry-failed',
-    );
+    refuseUsage('add requires --input, --each-line, --table, ::: and values, or --retry-failed');
   if (words.length > 1)
     refuseUsage(
       `add takes one kind of input and no command, but ${JSON.stringify(words[1])} follows`,
@@ -38,7 +36,7 @@ export const cancel = async (parsed: Parsed): Promise<number> => {
   const queries = [...rest, ...parsed.operands.slice(1)];
   if (queries.length === 0)
     refuseUsage(
-      `cancel which items of ${dirs.output ?? dirs.dir}? \`flockstep stop\` ends the whole job`,
+      `no items given to cancel in ${dirs.output ?? dirs.dir}; use \`flockstep stop\` to stop the whole job`,
     );
   return steer(parsed, dirs, (job) => cancelItems(job, queries));
 };

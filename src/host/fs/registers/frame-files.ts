@@ -46,7 +46,11 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
   const write = (frame: Uint8Array, sequence: number): void => {
     const file = `${path}/${sequence}.json`;
     if (existing.length >= FRAME_FILES_KEPT + REMOVAL_BACKLOG_MAX)
-      throw storeError('write', file, new Error('old frames are not removed'));
+      throw storeError(
+        'write',
+        file,
+        new Error('too many old files are still waiting to be removed'),
+      );
     const descriptor = createOwnFile(file, WRITE_FLAGS);
     existing.push(file);
     try {

@@ -157,7 +157,7 @@ export class Fuzzer {
       // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
-        warn(`${name} exited (${end.why}), and resumes in ${formatCompactDuration(pauseMs)}`);
+        warn(`${name} exited (${end.why}); restarting in ${formatCompactDuration(pauseMs)}`);
       await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
     }
   }
@@ -179,7 +179,7 @@ export class Fuzzer {
         if (isReady && hasValidProof() && !this.#isStopped) return resumes;
         if (isMain && polls === SEEDLESS_MS / POLL_MS)
           warn(
-            'the fuzzers are waiting for a seed of 1 byte to 1 MiB that the coverage build runs without a finding',
+            'the fuzzers are waiting for a seed of 1 byte to 1 MiB that does not crash or hang the coverage build',
           );
       }
       await clock.sleep(POLL_MS, this.#stop.signal);

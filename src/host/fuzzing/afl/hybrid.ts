@@ -34,7 +34,9 @@ export const openSyncDirectory = async (sync: string): Promise<void> => {
     throw new FlockstepError('E_DIRECTORY', `--afl-sync: ${why}`);
   };
   if (existsSync(`${sync}/queue`) && existsSync(`${sync}/fuzzer_stats`))
-    refuse(`${sync} is one instance; pass the -o of afl-fuzz, ${dirname(sync)}`);
+    refuse(
+      `${sync} is the directory of a single instance; pass the -o directory of afl-fuzz, ${dirname(sync)}`,
+    );
   if (!existsSync(`${sync}/.`))
     await makeDirectoryDurable(sync).catch((error: unknown) => refuse(messageOf(error)));
 };

@@ -33,7 +33,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string | 
     await writeFile(`${directory}/newline`, '\n');
     target = new TargetRunner(build, true, directory, processes);
     const { ending, fault } = await target.run(`${directory}/newline`);
-    return ending === null ? 'it does not exit on an input of one byte' : fault;
+    return ending === null ? 'it does not exit on a one-byte test input' : fault;
   } catch (error) {
     ignoreFailure(error);
     return messageOf(error);

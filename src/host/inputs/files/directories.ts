@@ -74,7 +74,7 @@ export const checkInputDirectory = (path: string): void => {
   } catch (error) {
     if (errnoOf(error) === 'ENOENT')
       throw new FlockstepError('E_DIRECTORY', `input directory ${path} does not exist`);
-    throw storeError('look at', path, error);
+    throw storeError('stat', path, error);
   }
   if (!status.isDirectory())
     throw new FlockstepError('E_DIRECTORY', `input ${path} is not a directory`);

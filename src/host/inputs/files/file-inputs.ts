@@ -308,7 +308,9 @@ export class Inputs {
       if (hidden > 0) remarks.push(`hidden files and directories left out: ${hidden}`);
       if (isUnexpected && made > 0) remarks.push(`files that match --makes left out: ${made}`);
       if (isNewJob && firstYours !== undefined)
-        remarks.push(`names that end in .yours left out, such as ${abbreviateName(firstYours)}`);
+        remarks.push(
+          `skipped files whose names end in .yours, such as ${abbreviateName(firstYours)}`,
+        );
       this.reportOnce([...remarks, ...skippedJobNotices(jobDirectories)]);
     }
     yield* this.readFiles(inputs, scan);
@@ -427,7 +429,7 @@ export class Inputs {
     if (unfinished === null || this.hasRemarkedUnfinished) return;
     this.hasRemarkedUnfinished = true;
     this.options.remark(
-      `--watch skips names like those of temporary files, such as ${abbreviateName(unfinished)}`,
+      `--watch skips files that look temporary, such as ${abbreviateName(unfinished)}`,
     );
   }
 

@@ -74,7 +74,7 @@ export class MadeFiles {
     const [unclear] = this.fittingAll;
     if (isWatched && unclear !== undefined)
       refuseUsage(
-        `--makes ${unclear}: --watch would take such a path for an input; give it its own directory or extension`,
+        `--makes ${unclear}: --watch would treat this output as an input; give it its own directory or extension`,
       );
     this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);
   }

@@ -50,8 +50,8 @@ export interface ReaderOptions extends IdentifierOptions {
 }
 
 const COPIED =
-  'listed files that other hosts may not see are copied for them: ' +
-  'what a command leaves beside {} is lost, what it leaves in {out} is kept';
+  'copying listed files that other hosts may not see: ' +
+  'files written next to {} will be lost; write to {out} instead';
 
 interface InputReadOptions {
   /** The input's position among all inputs, if it has one. */
@@ -182,7 +182,7 @@ export class InputReader {
     const isOfJob =
       !outsideOwnDirectories(directory, output)(path) ||
       isJobDirectory(path, await listEntries(path).catch(onFailure([])));
-    if (isOfJob) remark(`directory of a job left out: ${abbreviateName(name)}`);
+    if (isOfJob) remark(`skipped a job directory: ${abbreviateName(name)}`);
     return isOfJob;
   }
 

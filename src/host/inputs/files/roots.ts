@@ -121,7 +121,7 @@ export class InputRoots {
     this.match = tried.at(-1) ?? null;
     for (const { from, to } of this.job.byName ? [] : (this.match?.moves ?? []))
       remark(
-        `${abbreviateName(from)} is gone, so ${abbreviateName(to)} counts as that directory moved: ` +
+        `${abbreviateName(from)} no longer exists; assuming that it moved to ${abbreviateName(to)}: ` +
           'files with the same name and content do not run again',
       );
   }

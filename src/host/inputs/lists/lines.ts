@@ -22,7 +22,7 @@ const TEXT_CONTROLS: ReadonlySet<number> = new Set([...ENDS, 9, 12, 27]);
 /** UTF-16 without a byte order mark is detected from this many bytes. */
 const UNMARKED_BYTES = 4096;
 
-const TOO_LONG = `a line of it is longer than ${LINE_BYTES_MAX} bytes`;
+const TOO_LONG = `a line is longer than ${LINE_BYTES_MAX} bytes`;
 
 const isUtf16 = (text: Buffer): boolean => markedEncoding(text)?.startsWith('utf-16') === true;
 

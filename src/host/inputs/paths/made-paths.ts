@@ -152,7 +152,7 @@ const leftoverIn = async (
   // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
   // needs.
   const advice = isForeign
-    ? 'if that is your own, declare only the files that the command writes; ' +
+    ? 'if you created that file, declare only the files that the command writes; ' +
       `if you edited it while the command ran, also pass ${rerun} once`
     : `if that is old output, ${cleanAdvice}`;
   if (first !== undefined)
@@ -166,7 +166,7 @@ const leftoverIn = async (
   const isContinued =
     (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));
   return isContinued
-    ? `has grown from the file that was there before; if the command appends, ${cleanAdvice}`
+    ? `is a longer version of the file that existed before the command ran; if the command appends, ${cleanAdvice}`
     : null;
 };
 

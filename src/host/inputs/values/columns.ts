@@ -35,7 +35,7 @@ const columnChangeNotice = (
   ];
   return (
     `the columns of the table have changed (${changes.join('; ')}): ` +
-    'every row is a new item; the earlier results are kept, and count again if you undo the edit'
+    'every row is a new item; the earlier results are kept, and are reused if you undo the edit'
   );
 };
 

@@ -25,7 +25,9 @@ const NAME = /^[^{}#,\t\0]{1,256}$/;
 const checkName = (name: string, group: ValueGroup): void => {
   if (NAME.test(name) && !NUMBER.test(name)) return;
   const remedy = name.includes(',') ? 'read a CSV file with --table' : 'write ::: NAME VALUE …';
-  refuseUsage(`--header: ${quoteCell(name)} of ${group.name} cannot be a column’s name: ${remedy}`);
+  refuseUsage(
+    `--header: ${quoteCell(name)} of ${group.name} is not a valid column name: ${remedy}`,
+  );
 };
 
 /**
@@ -42,12 +44,14 @@ export const headedColumns = (group: ValueGroup, isFile: boolean): ValueColumn[]
   for (const heading of headings) checkName(heading, group);
   const names = withRepeatsNumbered(headings);
   if (!isFile && lines.length === 0)
-    refuseUsage(`--header: ${quoteCell(head.text)} is the name of a group that has no values`);
+    refuseUsage(
+      `--header: ${quoteCell(head.text)} is used as the column name, but no values follow it`,
+    );
   const rows = lines.map(({ line, text }) => {
     const cells = names.length === 1 ? [text] : text.split('\t');
     if (cells.length > names.length)
       refuseUsage(
-        `${group.name}: line ${line} has ${cells.length} values for ${names.length} names`,
+        `${group.name}: line ${line} has ${cells.length} values, but the header has ${names.length} names`,
       );
     return cells;
   });

@@ -100,7 +100,7 @@ const commentedHeader = (comment: RawRow, { above, row, below }: Split): number 
     return above.length - 1;
   return refuseLine(
     comment.line,
-    'it may be a comment or the names of the columns: ' +
+    'cannot tell whether this is a comment or the header: ' +
       `pass --header-line ${row.line} or --header-line ${comment.line}`,
   );
 };
@@ -124,9 +124,9 @@ const checkTitles = ({ above, row, below }: Split): void => {
   );
   refuseLine(
     first.line,
-    `it has one value, and line ${row.line} has ${countValues(row)}: name column ${unnamed + 1}, ` +
+    `this line has one value, but line ${row.line} has ${countValues(row)}: name column ${unnamed + 1}, ` +
       `put values that contain the separator in quotes, or pass --header-line ${row.line} ` +
-      'if that line has the names',
+      'if that line is the header',
   );
 };
 
@@ -181,7 +181,7 @@ const checkPartialHeader = (
   if (hasGap || new Set(names).size < names.length)
     refuseLine(
       header.line,
-      `it may be a title or the names of the columns: pass --header-line ${next.line} or --header-line ${header.line}`,
+      `cannot tell whether this is a title or the header: pass --header-line ${next.line} or --header-line ${header.line}`,
     );
 };
 
@@ -200,15 +200,15 @@ export const findHeader = (rows: readonly RawRow[], command: readonly string[]):
       refuseLine(
         header.line,
         `the command uses {${word}}, which is on line ${row.line} and not on this one: ` +
-          `pass --header-line ${row.line} if that line has the names`,
+          `pass --header-line ${row.line} if that line is the header`,
       );
   }
   const value = findDataCell(header, below);
   if (value !== undefined)
     refuseLine(
       header.line,
-      `${quoteCell(value)} looks like a value, not like the name of a column: ` +
-        `pass --no-header, or the line that has the names, such as --header-line ${header.line}`,
+      `${quoteCell(value)} looks like a value, not a column name: ` +
+        `pass --no-header, or specify the header line, as in --header-line ${header.line}`,
     );
   checkPartialHeader(header, below, isNamed);
   return at;

@@ -36,7 +36,7 @@ const unnamedColumn = (
   if (isMultiplied && areNumbers)
     return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
   const name = isMultiplied ? 'row' : '1';
-  const remark = `the first column has no name: {${name}} is its value`;
+  const remark = `the first column has no name: refer to it as {${name}}`;
   return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
 };
 
@@ -75,8 +75,8 @@ const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   if (width > rowWidthOf(header) && !hasPlace(header, first.cells.length - 1))
     refuse(
       header.line,
-      `column ${width} has no name, and a value on line ${first.line}: ${remedy}, ` +
-        'or pass --header-line N if another line has the names',
+      `column ${width} has no name, but has a value on line ${first.line}: ${remedy}, ` +
+        'or pass --header-line N if another line is the header',
     );
   if (mayHaveRowNames(header, rows))
     refuse(
@@ -105,7 +105,7 @@ const refusePositions = (
   if (position !== undefined && !header.cells.includes(`${position}`))
     refuse(
       header.line,
-      `column ${position} has no name: write {${nameByPosition(position)}} for {${position}}`,
+      `column ${position} has no name: write {${nameByPosition(position)}} instead of {${position}}`,
     );
 };
 
@@ -177,7 +177,8 @@ export const numberedColumns = (top: RawRow, rows: readonly RawRow[]): Columns =
 };
 
 export const checkNames = (names: readonly string[], line: number): void => {
-  if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
+  if (names.length > COLUMNS_MAX)
+    refuse(line, `${names.length} columns exceed the limit of ${COLUMNS_MAX}`);
   for (const [at, name] of names.entries()) {
     if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoteCell(name)}`);
     if (name === ITEM_NUMBER)

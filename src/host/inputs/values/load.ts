@@ -169,12 +169,14 @@ const unknownAmong = (
 ): string[] => {
   const { unknown, hidden } = suspectPlaceholders(command, [...columns, ...shared]);
   for (const placeholder of hidden)
-    refuseUsage(`{${placeholder}} is a directory and also the name of a column: rename the column`);
+    refuseUsage(
+      `{${placeholder}} is both a built-in placeholder and a column name: rename the column`,
+    );
   if (hasOtherColumns === true) return [];
   for (const placeholder of unknown) {
     const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
     if (meant !== undefined)
-      refuseUsage(`the command uses {${placeholder}}, and the column is called ${meant}`);
+      refuseUsage(`the command uses {${placeholder}}, but the column is called ${meant}`);
   }
   return unknown;
 };
@@ -286,14 +288,14 @@ const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): strin
     if (otherLine === line) continue;
     const [empty, full] = line > otherLine ? [one, other] : [other, one];
     refuseUsage(
-      `${empty.name}: line ${Math.min(line, otherLine)} is empty, and the linked ${full.name} ` +
+      `${empty.name}: line ${Math.min(line, otherLine)} is empty, but the linked ${full.name} ` +
         'has a value there: fill in the line or remove it',
     );
   }
   if (one.lines.length === other.lines.length) return [];
   return [
-    `${one.name} has ${one.lines.length - headers} values and the linked ${other.name} has ` +
-      `${other.lines.length - headers}: the values without a partner do not run`,
+    `${one.name} has ${one.lines.length - headers} values, but the linked ${other.name} has ` +
+      `${other.lines.length - headers}: the unpaired values are skipped`,
   ];
 };
 
@@ -346,7 +348,7 @@ const combine = (
   const combinations = new Combinations(loaded);
   const { size } = combinations;
   if (size * factor > ITEMS_MAX)
-    refuseUsage(`${size * factor} combinations, more than ${ITEMS_MAX}`);
+    refuseUsage(`${size * factor} combinations exceed the limit of ${ITEMS_MAX}`);
   return {
     *entries() {
       for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
@@ -366,12 +368,12 @@ const checkCombined = (
   columns: readonly string[],
 ): string[] => {
   if (columns.length > VALUES_MAX)
-    refuseUsage(`${columns.length} columns, more than ${VALUES_MAX}`);
+    refuseUsage(`${columns.length} columns exceed the limit of ${VALUES_MAX}`);
   if ((hasHeader ?? table) === undefined) return checkNames(placeholders, columns);
   const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
   if (position !== undefined && placeholders.hasOtherColumns !== true)
-    refuseUsage(`the command uses ${position}, and the columns are called ${columns.join(', ')}`);
+    refuseUsage(`the command uses ${position}, but the columns are called ${columns.join(', ')}`);
   return unknownAmong(placeholders, columns).map(unknownColumnNotice);
 };
 
@@ -385,7 +387,9 @@ const rejectMissingHeaderOption = (
 ): void => {
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
-    refuseUsage(`the command uses {${name}}: pass --header : to make the value ${name} a name`);
+    refuseUsage(
+      `the command uses {${name}}: pass --header : to use the first value, ${name}, as the column name`,
+    );
 };
 
 const loadCombinations = async (

@@ -112,7 +112,7 @@ class Splitter {
     // This is ambiguous: instead of a multi-line value, these may be stray quotes in two rows, such
     // as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))
-      return 'a quote after a blank is closed on a later line: remove the blank or the quote';
+      return 'a quote preceded by whitespace is closed on a later line: remove the whitespace or the quote';
     return { text: inside.replaceAll('""', '"'), end, isTyped };
   }
 

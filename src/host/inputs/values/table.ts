@@ -70,9 +70,11 @@ const oddRowsOf = (header: RawRow | undefined, rows: readonly RawRow[]): string[
   );
   const title = (header?.cells.length ?? 0) > 1 ? rows.find(isTitle) : undefined;
   return [
-    ...(comment ? [`line ${comment.line} begins with #, and runs like any other row`] : []),
-    ...(repeated ? [`line ${repeated.line} repeats the header, and runs like any other row`] : []),
-    ...(title ? [`line ${title.line} may begin a section, and runs like any other row`] : []),
+    ...(comment ? [`line ${comment.line} begins with #, but runs like any other row`] : []),
+    ...(repeated ? [`line ${repeated.line} repeats the header, but runs like any other row`] : []),
+    ...(title
+      ? [`line ${title.line} looks like a section title, but runs like any other row`]
+      : []),
   ];
 };
 
@@ -111,7 +113,7 @@ const hiddenRowsOf = (rows: readonly RawRow[], areSkipped: boolean): string[] =>
   const isOne = more.length === 0;
   const which = `line ${first.line} ${isOne ? 'is' : `and ${more.length} more are`} hidden`;
   if (areSkipped) return [`${which}, and ${isOne ? 'was' : 'were'} skipped`];
-  return [`${which}, and ${isOne ? 'runs' : 'run'} unless you pass --skip-hidden-rows`];
+  return [`${which}, but ${isOne ? 'runs' : 'run'} unless you pass --skip-hidden-rows`];
 };
 
 /**
@@ -135,7 +137,7 @@ const buildTable = (
 ): InputTable => {
   const [first] = all;
   if (typeof given === 'number' && first?.line !== given)
-    refuse(given, 'it is empty, and --header-line says that it has the names of the columns');
+    refuse(given, '--header-line points to an empty line');
   if (first === undefined) return refuse(1, 'the table is empty');
   const at = given === undefined ? findHeader(all, command) : 0;
   const header = given === 'none' ? undefined : all[at];
@@ -168,7 +170,7 @@ const buildTable = (
     at > 0 ? [`the column names are on line ${top.line}; the lines above were skipped`] : [];
   if (merged > 0)
     skipped.push(
-      `a heading is merged down to line ${all[at + merged]?.line}; the rows begin below it`,
+      `a merged header cell extends to line ${all[at + merged]?.line}; the data starts below it`,
     );
   const hidden = hiddenRowsOf(below, skipsHiddenRows);
   return {
@@ -237,7 +239,7 @@ const readJsonLines = (text: string): InputTable => {
     .map(({ line, text: own }) => ({ line, object: objectOf(own), isDeep: isTooDeep(own) }));
   const [first] = lines;
   if (first === undefined || first.object === null)
-    return refuse(first?.line ?? 1, 'is not a JSON object: each line must be one');
+    return refuse(first?.line ?? 1, 'expected one JSON object per line');
   const keys = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
   const columns = keys.map((key, at) => key || nameByPosition(at + 1));
   checkNames(columns, first.line);
@@ -301,7 +303,8 @@ const parseTable = async (
   if (skipsHiddenRows) refuseUsage('it is not an .xlsx file, so --skip-hidden-rows does not apply');
   const begin = content.trimStart();
   if (begin.includes('\0')) refuse(1, BINARY_TABLE);
-  if (/^\[\s*[[{\]]/.test(begin)) refuse(1, 'a JSON array: write each of its objects on a line');
+  if (/^\[\s*[[{\]]/.test(begin))
+    refuse(1, 'JSON arrays are not supported; write one object per line');
   // An object on the second line also means JSON Lines, so that the first line is reported as the
   // error.
   const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);

@@ -71,7 +71,7 @@ export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
   const utf8 = toUtf8(bytes);
   if (isUtf8(utf8)) return { text: utf8.toString(), isGuessed: false };
   const firstInvalid = firstMixedLine(bytes);
-  if (firstInvalid > 0) refuse(what, `line ${firstInvalid} is not UTF-8, and other lines are`);
+  if (firstInvalid > 0) refuse(what, `line ${firstInvalid} is not UTF-8, but other lines are`);
   return { text: decodeWindows1252(bytes), isGuessed: true };
 };
 

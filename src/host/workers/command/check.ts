@@ -84,7 +84,7 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
   const refusal = isLine
-    ? `${JSON.stringify(program)} is one word: leave out the quotes, or write ${shell} before it`
+    ? `${JSON.stringify(program)} was passed as a single argument: remove the quotes, or write ${shell} before it`
     : whyNotCommand(command);
   const isSought = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
@@ -97,7 +97,7 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     : null;
   const isOfWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
   const meant = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
-  const hint = isOfWorkdir ? `; for one in --workdir, write ${meant}` : '';
+  const hint = isOfWorkdir ? `; for a program in --workdir, use ${meant}` : '';
   const isFunction = missing && exportedFunction(program, exactEnvironment()) !== undefined;
   const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
   const ofFunction = isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;

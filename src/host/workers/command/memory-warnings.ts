@@ -45,7 +45,7 @@ export class MemoryWarnings {
     this.warn(
       `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} used ${sizeText(bytes)} of memory, more than its ` +
         `${sizeText(reservedBytes)} (--memory-per-item)` +
-        (this.isSilent ? '; this master reports no further items' : ''),
+        (this.isSilent ? '; further memory warnings from this master are suppressed' : ''),
     );
   }
 }

@@ -158,18 +158,18 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
     refuseUsage(`${where} has no host that you may use (\`qstat -g c\` lists the queues)`);
   if (havingResources({ ...wanted, gpus: 0 }, all).length === 0)
     refuseUsage(
-      `an item needs ${sizeText(least.memoryBytes)} of memory, and ${where} has no such host`,
+      `an item needs ${sizeText(least.memoryBytes)} of memory, but ${where} has no host with that much`,
     );
   const fitting = havingResources(wanted, all);
   if (fitting.length === 0)
     refuseUsage(
-      `${where} has no host with a resource that is known to count GPUs: ` +
+      `${where} has no host with a recognized GPU resource: ` +
         'name it, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
     );
   const most = Math.max(...fitting.map(({ slots }) => slots));
   if (most < wanted.slots)
     refuseUsage(
-      `a batch job needs ${wanted.slots} CPUs, and ${where} has at most ${most} on a suitable host`,
+      `a batch job needs ${wanted.slots} CPUs, but ${where} has at most ${most} on a suitable host`,
     );
   return fitting;
 };

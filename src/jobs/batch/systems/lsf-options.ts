@@ -36,7 +36,7 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
   if (name === '-t')
     refuseOption(
-      '-t is not supported: a batch job that it ends would be replaced; `flockstep stop` ends the job',
+      '-t is not supported: a batch job terminated at that time would be replaced; use `flockstep stop` to end the job',
     );
   if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(

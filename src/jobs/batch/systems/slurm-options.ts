@@ -94,7 +94,7 @@ export const splitSbatchOptions = (text: string): string[] => {
   const options: string[] = [];
   for (const word of wordsIn(text)) {
     const last = options.at(-1) ?? '';
-    if (word === ':') refuseOption('":" is not supported: a batch job of submit has one component');
+    if (word === ':') refuseOption('":" is not supported: submit cannot create heterogeneous jobs');
     if (/^--?[A-Za-z]/.test(word)) options.push(...ungrouped(word));
     else if (/^--[^=]+$/.test(last)) options[options.length - 1] = `${last}=${word}`;
     else if (/^-(?![hHOQsvVW])[A-Za-z]$/.test(last)) options[options.length - 1] = `${last}${word}`;

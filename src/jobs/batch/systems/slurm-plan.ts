@@ -18,7 +18,7 @@ import {
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
   [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job for each of --nodes, and returns'],
   [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
-  [/^uid$/, 'submit follows only the batch jobs of its own user'],
+  [/^uid$/, 'submit can only track the batch jobs of the current user'],
 ];
 const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
 

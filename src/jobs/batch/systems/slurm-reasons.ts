@@ -25,7 +25,7 @@ type Kind = 'job' | 'partition' | 'person';
 
 const OTHER_PARTITION = 'or with another --partition; `sinfo --long` shows the limits.';
 const ASK_FOR_LESS =
-  'Submit again with less for each batch job (--cpus, --gpus, memory), or with another QOS or --account.';
+  'Submit again with fewer resources per batch job (--cpus, --gpus, memory), or with another QOS or --account.';
 const RELEASE = '`scontrol release` with its id';
 
 const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[] = [
@@ -55,7 +55,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^QOSMin/,
     'partition',
-    'The QOS has a minimum. Submit again with more for each batch job (--cpus, --gpus, memory), or with another QOS.',
+    'The request is below the minimum of the QOS. Submit again with more resources per batch job (--cpus, --gpus, memory), or with another QOS.',
   ],
   [
     /^(QOSNotAllowed$|Job's QOS not )/,
@@ -95,7 +95,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
     /^(QOS|Assoc)Grp(Wall|\w+(?<!Run)Minutes)(Limit)?$/,
     'person',
     'The budget does not cover the batch jobs. ' +
-      'Ask for more, or submit again with a shorter --time or another --account.',
+      'Ask for a larger budget, or submit again with a shorter --time or another --account.',
   ],
 ];
 

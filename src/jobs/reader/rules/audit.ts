@@ -58,10 +58,10 @@ export const auditViews = (
       report('is the first view, yet names a previous one');
     if (prior !== null && view.previous !== prior.digest)
       report(
-        `follows a view of digest ${view.previous || '(none)'}, view ${number - 1} has another`,
+        `follows a view with digest ${view.previous || '(none)'}, but view ${number - 1} has a different digest`,
       );
     else if (prior !== null && view.epoch !== prior.epoch)
-      report(`is of epoch ${view.epoch}, view ${number - 1} of another`);
+      report(`belongs to epoch ${view.epoch}, but view ${number - 1} does not`);
     else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
       if (wrong !== null) report(wrong);
@@ -70,7 +70,7 @@ export const auditViews = (
       const earlier = lastViews.get(incarnation);
       // A dropped master always rejoins with a new incarnation (master ID).
       if (earlier !== undefined && earlier < number - 1)
-        report(`names incarnation ${incarnation}, which was a member of view ${earlier}`);
+        report(`lists master ${incarnation}, which left after view ${earlier}`);
       lastViews.set(incarnation, number);
     }
     views.set(number, view);
@@ -85,10 +85,10 @@ const checkTransactionView = (
   views: ReadonlyMap<number, View>,
 ): string | null => {
   const view = views.get(transaction.view);
-  if (view === undefined) return `is of view ${transaction.view}, which cannot be read`;
+  if (view === undefined) return `belongs to view ${transaction.view}, which cannot be read`;
   const members = view.members.map(({ incarnation }) => incarnation);
   if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
-    return `is written by ${transaction.incarnation}, no member of view ${transaction.view}`;
+    return `was written by ${transaction.incarnation}, which is not a member of view ${transaction.view}`;
   const [first] = transaction.operations;
   if (first?.kind !== 'view') return null;
   const isSame =
@@ -195,12 +195,12 @@ export const validateResult = (
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
 ): string | null => {
   const { item, state, sha256 } = known;
-  if (result.item !== item) return `is about item ${result.item}`;
-  if (state === undefined) return 'is published, yet the ledger does not know its item';
+  if (result.item !== item) return `belongs to item ${result.item}`;
+  if (state === undefined) return 'is published, but its item is not in the ledger';
   if (state.record === '')
-    return `is published, yet the ledger says ${state.phase} without a result`;
-  if (state.record !== sha256) return `is not the result that the ledger decided on`;
+    return `is published, but the ledger records its item as ${state.phase} without a result`;
+  if (state.record !== sha256) return `is not the result recorded in the ledger`;
   if (result.token !== state.grants)
-    return `is of token ${result.token}, the ledger decided on ${state.grants}`;
+    return `has token ${result.token}, but the ledger records token ${state.grants}`;
   return null;
 };

@@ -132,7 +132,7 @@ async function* lateResults(
   const name = endedResult(missing).name ?? missing.item;
   throw new FlockstepError(
     'E_RECORD',
-    `the result of ${name}, or a file of it, is missing from the output directory`,
+    `the result of ${name}, or one of its files, is missing from the output directory`,
   );
 }
 

@@ -24,7 +24,7 @@ export interface GivenSources {
  */
 export const checkOptionNames = (options: object, known: readonly string[]): void => {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
-    refuseUsage(`pass an object with some of the options ${known.join(', ')}`);
+    refuseUsage(`expected an options object; valid options are ${known.join(', ')}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
     refuseUsage(`unknown option ${JSON.stringify(unknown)}: the options are ${known.join(', ')}`);

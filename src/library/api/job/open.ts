@@ -61,7 +61,7 @@ const checkOwner = ({ dir }: JobDirs): void => {
   if (uid !== 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `the job in ${dir} belongs to user ${uid}: steer it as that user, or with the command`,
+      `the job in ${dir} belongs to user ${uid}: run this program as that user, or use the flockstep command`,
     );
 };
 
@@ -74,7 +74,7 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
   if (first === undefined && values === null)
     return retryFailed
       ? null
-      : refuseUsage('add which inputs? Pass input, eachLine, table, values, rows or retryFailed');
+      : refuseUsage('add requires input, eachLine, table, values, rows or retryFailed');
   const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
   const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
   return { ...dirs, input, ...inputFilterOf(inputs), values, copies };
@@ -102,7 +102,10 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
   const dirs = locateJob(directory, { dir: options.dir, warn: notify });
   const { dir } = dirs;
   const output =
-    dirs.output ?? refuseUsage(`${dir} does not name its output directory: open that instead`);
+    dirs.output ??
+    refuseUsage(
+      `${dir} does not record its output directory: pass the output directory to openJob`,
+    );
   const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
   let requests = 0;
   const steer = async (
@@ -137,7 +140,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     cancel: async (items, given) => {
       const queries = [items].flat();
       if (queries.length === 0 || queries.some((query) => typeof query !== 'string'))
-        refuseUsage('cancel which items? Pass their names as strings; stop() ends the whole job');
+        refuseUsage('cancel requires item names as strings; use stop() to stop the whole job');
       return steer((job) => cancelItems(job, queries), given);
     },
     pause: (given) => steer((job) => setPaused(job, true), given),

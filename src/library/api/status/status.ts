@@ -51,7 +51,7 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   const joining = job?.hasLedger() === true ? null : await joiningText(directory, job);
   if (joining !== null)
     throw new FlockstepError('E_DIRECTORY', `${directory.root}: ${joining}`, {
-      details: { remedy: 'It has a status once it has started.' },
+      details: { remedy: 'Try again after the run has started.' },
     });
   return requireJob(job, directory.root, 'status');
 };

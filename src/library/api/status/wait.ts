@@ -35,7 +35,7 @@ const POLL_MS = 500;
  */
 const CONFIRM_MS = 3_000;
 
-const RESUME_HINT = '`flockstep resume` asks for nodes';
+const RESUME_HINT = '`flockstep resume` requests new nodes';
 
 interface WaitOutcome {
   readonly exitCode: number;
@@ -64,7 +64,7 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   if (abort !== null) return failure(abort.code, abort.text);
   if (group?.interrupted === true)
     return failure('E_INTERRUPTED', 'no member is alive, and their programs had not finished');
-  return failure('E_INTERRUPTED', 'work is left, and no master is alive');
+  return failure('E_INTERRUPTED', 'work is left, but no master is alive');
 };
 
 /** Repeating a command with `--only` or `--touch` would leave the same items unfinished. */

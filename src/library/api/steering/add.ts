@@ -49,7 +49,7 @@ const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'the command uses {#}, and the job has not numbered all its own inputs yet, so the request had no effect',
+      'the command uses {#}, but the job has not numbered all its own inputs yet, so the request had no effect',
     );
 };
 
@@ -134,9 +134,9 @@ const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number
   ].join(', ');
 
 const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
-  if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations run them`;
+  if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
   if (added + open === 0) return NO_MASTER;
-  return `${NO_MASTER}: the next run with the same input options, or none, runs them`;
+  return `${NO_MASTER}: the next run with the same input options (or without any) will run the items`;
 };
 
 /** `host` specifies the inputs to add. If it is null, all failed items are retried instead. */

@@ -33,7 +33,7 @@ import { sha256OfFile } from '../../../host/fs/content.ts';
 import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
-  'a master started in the meantime, and may have missed it: cancel the items again';
+  'a master started in the meantime, and may have missed the request: cancel the items again';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',

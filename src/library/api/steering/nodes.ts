@@ -23,7 +23,7 @@ export interface NodeChange {
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
 }
 
-const RETRY_HINT = '`flockstep resume` tries again, and the submit command can change the options';
+const RETRY_HINT = 'run `flockstep resume` to try again, or submit again with different options';
 
 const failure = (text: string): NodeChange => ({
   lines: [printable(text)],

@@ -81,7 +81,7 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
   if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
-      'the masters run an earlier release: steer them with that release, or stop them first',
+      'the masters run an earlier release: use that release to control them, or stop them first',
     );
 };
 

@@ -41,7 +41,7 @@ def copy_of(value: object, notices: Notices, effect: str) -> Copy:
     except Exception:  # Pickling runs the user's code, which may raise anything.
         # Test runners and notebooks install formatters that hold their terminal.
         if not isinstance(value, logging.Formatter) or library_of(value) is None:
-            notices.say(f"{name} of the script's logging cannot be pickled, so {effect}")
+            notices.say(f"{name} in the script's logging setup cannot be pickled, so {effect}")
         return name, None
 
 
@@ -58,7 +58,7 @@ def load_copy(copy: Copy | None) -> Any:
     try:
         return None if content is None else pickle.loads(content)
     except Exception as error:
-        print_notice(f"{name} of the script's logging cannot be loaded here: {error!r}")
+        print_notice(f"{name} in the script's logging setup cannot be loaded here: {error!r}")
         return None
 
 

@@ -41,7 +41,7 @@ class PartFingerprint(Fingerprint):
     def _parts(self, value: Any) -> tuple[object, ...]:
         numpy = sys.modules.get("numpy")
         if isinstance(value, io.IOBase):
-            raise TypeError("an open file belongs to its process")
+            raise TypeError("an open file cannot be compared across processes")
         if value is os.environ:
             return "os", "environ"
         if numpy and isinstance(value, numpy.memmap) and value.filename:

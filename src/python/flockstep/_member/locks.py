@@ -88,8 +88,8 @@ class Locks:
         inside = [request for held, request in self._held.copy().items() if held in enclosing]
         if deadline_ms != 0 and self._would_block_holder(name, enclosing):
             text = (
-                f"lock {name!r} is held by another task of this event loop, which waiting would "
-                "block; run the whole `with` block in asyncio.to_thread"
+                f"lock {name!r} is held by another task of this event loop, and waiting would "
+                "block that task; run the whole `with` block in asyncio.to_thread"
             )
             raise FlockstepError("E_USAGE", text)
         request = self._lines.next_id()

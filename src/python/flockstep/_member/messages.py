@@ -112,7 +112,7 @@ class Messages:
         for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
             if number is not None and not (hasattr(number, "__index__") and number >= 0):
                 text = (
-                    f"there is no {name} {repr(number)[:80]}; a {name} must be a non-negative "
+                    f"invalid {name} {repr(number)[:80]}; a {name} must be a non-negative "
                     "integer"
                 )
                 raise FlockstepError("E_USAGE", text)

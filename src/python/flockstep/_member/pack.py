@@ -166,7 +166,7 @@ class Parts:
             try:
                 return json.dumps(key)
             except ValueError:
-                self._refuse("a dict with a key of too many digits", "use hex(key)")
+                self._refuse("a dict with an integer key that has too many digits", "use hex(key)")
         self._refuse(f"a dict with the key {key!r}", "use strings or finite Python numbers as keys")
 
     def _visit_at(self, key: str | int, value: object) -> Any:
@@ -231,5 +231,5 @@ def _json_bytes(value: object) -> bytes:
 def _check_size(size: int) -> None:
     if size > VALUE_BYTES_MAX:
         raise FlockstepError(
-            "E_BUDGET", f"the value has {size} bytes, and the limit is 2 GiB: send it in parts"
+            "E_BUDGET", f"the value has {size} bytes, but the limit is 2 GiB: send it in parts"
         )

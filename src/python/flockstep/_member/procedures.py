@@ -59,7 +59,7 @@ def effect_class_of(procedure: Procedure, default: str) -> str:
     if isinstance(procedure, (Journal, Marked)):
         return "journal" if isinstance(procedure, Journal) else "marked"
     if default in ("journal", "marked"):
-        raise FlockstepError("E_USAGE", f"serve a {default.title()} for the effect {default}")
+        raise FlockstepError("E_USAGE", f"the effect {default} requires a {default.title()} object")
     return default
 
 

@@ -76,7 +76,7 @@ def _tightest_limit() -> _TaskLimit | None:
 def require_room_for_agent() -> None:
     limit = _tightest_limit()
     if limit is not None and limit.free < _TASKS_OF_AGENT:
-        raise FlockstepError("E_LIMIT", f"{limit}, and a member needs {_TASKS_OF_AGENT}")
+        raise FlockstepError("E_LIMIT", f"{limit}, but a member needs {_TASKS_OF_AGENT}")
 
 
 def with_task_limit(reason: str) -> str:

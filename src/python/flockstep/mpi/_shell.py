@@ -72,7 +72,7 @@ def _command_folder() -> str:
     problem = "it is writable by others" if is_executable else "its commands are not executable"
     raise FlockstepError(
         "E_COMMAND",
-        f"PATH cannot use {_COMMANDS}, because {problem}, and there is no place for substitutes "
+        f"PATH cannot use {_COMMANDS}, because {problem}, and no fallback directory is usable "
         f"({'; '.join(causes)}); set XDG_CACHE_HOME to a private directory",
     )
 

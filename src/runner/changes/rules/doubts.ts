@@ -14,7 +14,7 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run
         `with --makes, and if it was edited, repeat ${line} with --rerun all`,
     unlisted.length > 0 &&
       `not compared: flockstep does not look inside ${fewNames(unlisted)}, which has more than ` +
-        `${DIRECTORY_NAMES_MAX} names or too many changes; pass input to --with, and output to --makes`,
+        `${DIRECTORY_NAMES_MAX} entries or too many changes; pass input to --with, and output to --makes`,
     gone.length > 0 &&
       `missing or a dangling link: ${fewNames(gone)}; the results computed from it are kept`,
   ].filter((text) => text !== false);

@@ -68,7 +68,7 @@ export function* encodeLines(captured: CapturedLines): Generator<SnapshotLine> {
 
 const parseItem = ({ items }: ParsedLines, text: string): string | null => {
   const line = parseJson(text);
-  if (line === undefined) return 'a line is not whole JSON';
+  if (line === undefined) return 'a line is invalid JSON';
   if (!SNAPSHOT_ITEM.is(line)) return `a line is malformed: ${SNAPSHOT_ITEM.why()}`;
   const { item, ...state } = line;
   if (items.has(item)) return `it names ${item} twice`;
@@ -79,7 +79,7 @@ const parseItem = ({ items }: ParsedLines, text: string): string | null => {
 const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string | null => {
   const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
   if (rows === null || count === 0 || !Number.isInteger(count))
-    return 'a line of done items is not whole';
+    return 'a line of done items is incomplete';
   parsed.done.push({ rows, hasRecords });
   parsed.doneRows += count;
   return null;
@@ -93,7 +93,7 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): st
   }
   if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
   const pack = Pack.decode(bytes);
-  if (pack === null) return 'a line of packed items is not whole';
+  if (pack === null) return 'a line of packed items is incomplete';
   parsed.packs.push(pack);
   return null;
 };

@@ -153,7 +153,7 @@ export function* parseSnapshot(
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const end = buffer.indexOf(NEWLINE);
-  if (end < 0) return buffer.length === 0 ? 'empty' : 'truncated (no whole header)';
+  if (end < 0) return buffer.length === 0 ? 'empty' : 'truncated (incomplete header)';
   const opened = parseSealedRecord(buffer.toString('utf8', 0, end), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const header = opened.value;
@@ -161,13 +161,13 @@ export function* parseSnapshot(
   if (header.shard !== shard || header.shards !== shards) return 'it belongs to another shard';
   const body = buffer.subarray(end + 1);
   if (body.length !== header.bytes)
-    return `truncated: ${body.length} bytes follow the header, which says ${header.bytes}`;
+    return `truncated: ${body.length} bytes follow the header, expected ${header.bytes}`;
   const sum = createHash('sha256');
   const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
   let reason: string | null = null;
   for (let start = 0; start < body.length;) {
     const line = form.read(body, start, sum);
-    if (line === null) return form === TEXT ? 'its last line is not whole' : 'a line is damaged';
+    if (line === null) return form === TEXT ? 'its last line is incomplete' : 'a line is damaged';
     reason ??= parseLine(lines, line);
     start = line.end;
     yield;
@@ -205,7 +205,7 @@ export function* decodeSnapshot(
   const { header, items, packs, doneRows } = parsed;
   if (header.since !== undefined) return refuse('it holds only changes');
   if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
-    return refuse('the segment it names does not follow');
+    return refuse('it refers to a segment that is out of sequence');
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);

@@ -103,7 +103,7 @@ export const ensureJobRecord = async (
   if (shards !== null && job.shards !== shards)
     throw new FlockstepError(
       'E_RENDEZVOUS',
-      `${directory.hostPath(path)}: this job has shards = ${job.shards}, this master was started with ${shards}`,
+      `${directory.hostPath(path)}: this job has shards = ${job.shards}, but this master was started with ${shards}`,
       { details: { path, field: 'shards', expected: job.shards, received: shards } },
     );
   return job;

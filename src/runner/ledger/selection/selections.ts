@@ -49,9 +49,7 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'
     : 'no run has recorded the inputs of this job';
-  refuseUsage(
-    `which inputs? They cannot be omitted because ${why}: pass the input options of that run`,
-  );
+  refuseUsage(`input options are required because ${why}: pass the input options of that run`);
 };
 
 /**

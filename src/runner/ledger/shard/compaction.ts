@@ -126,7 +126,7 @@ export class Compaction {
       rolled > last.number || last.keeps >= KEEPS_PER_IMAGE || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
     this.#image = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
-    this.#work('an image could not be written', () =>
+    this.#work('cannot write a cached copy of a ledger shard', () =>
       writeImage(this.#context, state, this.#snapshots),
     );
   }

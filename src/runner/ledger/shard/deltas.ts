@@ -161,7 +161,10 @@ export class DeltaWriter {
       await ports.directory.createOnce(path, bytes, options);
     } catch (error) {
       if (isProgrammingError(error)) return this.#context.fail(error);
-      ports.log.debug({ path, error: messageOf(error) }, 'a delta could not be written');
+      ports.log.debug(
+        { path, error: messageOf(error) },
+        'cannot write an incremental ledger snapshot',
+      );
     }
   }
 }

@@ -204,7 +204,7 @@ export class ShardFollower {
     const path = layout.shard(this.state.epoch, this.state.shard);
     return new FlockstepError(
       'E_RECORD',
-      `${this.#context.ports.directory.hostPath(path)}: records that were read here are gone; ` +
+      `${this.#context.ports.directory.hostPath(path)}: ledger records that were read earlier have disappeared; ` +
         'if the job was restored from a backup, run this command again',
       { details: { path } },
     );

@@ -75,6 +75,9 @@ export const writeImage = async (
       if (other !== number) await ports.directory.remove(layout.image(epoch, shard, other));
   } catch (error) {
     ignoreFailure(error);
-    ports.log.debug({ path, error: messageOf(error) }, 'an image could not be written');
+    ports.log.debug(
+      { path, error: messageOf(error) },
+      'cannot write a cached copy of a ledger shard',
+    );
   }
 };

@@ -404,7 +404,7 @@ export class ShardLog {
       if (contested.digest !== own.digest && !isPassed())
         throw this.#reader.damaged(
           path,
-          'another transaction was read under a number that is our own',
+          'another transaction was read in place of the one that this master wrote',
         );
       return true;
     }

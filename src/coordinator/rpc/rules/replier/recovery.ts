@@ -198,7 +198,8 @@ class JournalReplay {
       case 'snapshot': {
         // A snapshot supersedes all earlier lines, including damaged ones.
         const { life } = item.value;
-        if (life >= this.options.life) return `line ${item.line} is of a later life (${life})`;
+        if (life >= this.options.life)
+          return `line ${item.line} is from a later journal generation (${life})`;
         this.table = tableOf(item.value, this.options.life);
         this.position = { number: item.value.number, scope: EMPTY_SCOPE };
         return null;
@@ -215,14 +216,14 @@ class JournalReplay {
     this.damaged.push(...gap);
     const first = this.position.number + 1;
     if (commit.number < first)
-      return `line ${line} has number ${commit.number} after ${this.position.number}: two programs have written`;
+      return `line ${line} has number ${commit.number} after ${this.position.number}: two programs wrote to this journal`;
     if (commit.previous.number !== commit.number - 1)
       return `line ${line} does not follow its own number`;
     const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
     if (commit.number === first)
       return sameScope(commit.previous.scope, this.position.scope)
         ? null
-        : `line ${line} does not follow the one before it: two programs have written`;
+        : `line ${line} does not follow the one before it: two programs wrote to this journal`;
     const known = new Map<number, LineScope>();
     for (const { text } of gap) {
       const read = readLeniently(text);

@@ -121,7 +121,7 @@ const takeExchanged = (work: Transition, status: number, result: unknown): void 
   if (!confirmed) return work.set({ client: { clientId, sequence } });
   // The client is already confirmed, but its sequence id is unknown here, so start a new client.
   work.freshVerifier();
-  noteAttempt(work, 'CLID_INUSE', 'the peer knows this client from an earlier life');
+  noteAttempt(work, 'CLID_INUSE', 'the peer already has this client registered');
 };
 
 const fail = (work: Transition, status: number): void => {

@@ -104,11 +104,11 @@ const takeConflict = (work: Transition, name: string): void => {
     // Handshake requests have random names, so a conflict means that another process is writing as
     // this endpoint.
     endOpening(work);
-    return noteAttempt(work, 'CONFLICT', `other mail already has the name ${name}`);
+    return noteAttempt(work, 'CONFLICT', `a different call file already has the name ${name}`);
   }
   if (outstandingNamed(work.state, name) === null) return;
   work.count('flagged');
-  drain(work, `other mail already has the name ${name}`);
+  drain(work, `a different call file already has the name ${name}`);
 };
 
 const close = (work: Transition): void => {

@@ -114,13 +114,13 @@ class Meeting:
                 )
             if each["ranks"] != blocks.ranks:
                 raise usage_error(
-                    f"the master on {each['host']} has -n {each['ranks']}, and this one has -n "
+                    f"the master on {each['host']} has -n {each['ranks']}, but this one has -n "
                     f"{blocks.ranks}; pass the total number of ranks to each"
                 )
             if each.get("check", False) != own["check"]:
                 raise usage_error("pass --check to all masters or to none")
             if each["program"] != own["program"] and not self.placement.is_named:
-                differs = f"runs {each['line']!r}, and this one {own['line']!r}"
+                differs = f"runs {each['line']!r}, but this one runs {own['line']!r}"
                 if each["line"] == own["line"]:
                     differs = f"runs another version of {own['line']!r}"
                 raise usage_error(

@@ -84,7 +84,7 @@ def _blocks_of(options: Options, placement: Placement) -> Blocks:
     if blocks.ranks < blocks.masters:
         raise usage_error(f"-n {blocks.ranks} is too few for {blocks.masters} masters")
     if blocks.ends and len(blocks.ends) != blocks.masters:
-        raise usage_error("the variables of another launcher hide those of srun; unset them")
+        raise usage_error("another launcher's environment variables override srun's; unset them")
     return blocks
 
 

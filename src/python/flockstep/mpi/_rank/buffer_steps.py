@@ -155,6 +155,6 @@ def _reduce_and_scatter(this: Round, own: Bytes, fold: Fold, wanted: int) -> Ste
         return (yield from this.scatter(None))
     ends = list(itertools.accumulate(int(bytes(length)) for length in lengths))
     if ends[-1] != len(total):
-        raise MpiError(ERR_COUNT, f"the ranks ask for {ends[-1]} bytes of {len(total)}")
+        raise MpiError(ERR_COUNT, f"receive counts total {ends[-1]} bytes, expected {len(total)}")
     view = memoryview(total)
     return (yield from this.scatter([view[start:end] for start, end in zip([0, *ends], ends)]))

@@ -76,7 +76,7 @@ class Info(Handle):
 
     def Get_nthkey(self, n: int) -> str:
         if not 0 <= n < self.Get_nkeys():
-            raise MpiError(ERR_ARG, f"there is no key {n} among {len(self)}")
+            raise MpiError(ERR_ARG, f"key index {n} is out of range for {len(self)} keys")
         return self.keys()[n]
 
     def __len__(self) -> int:
@@ -108,7 +108,7 @@ class Info(Handle):
 
     def update(self, items: Any = (), **named: str) -> None:
         if not self:
-            raise KeyError("INFO_NULL takes no keys")
+            raise KeyError("cannot set a key on INFO_NULL")
         for key, value in dict(items, **named).items():
             self.Set(key, value)
 

@@ -80,7 +80,7 @@ class buffer(Exporter):  # type: ignore[misc]
     def fromaddress(address: int, nbytes: int, readonly: bool = False) -> buffer:
         address, nbytes = integer_of(address), integer_of(nbytes)
         if nbytes < 0 or (nbytes > 0 and address == 0):
-            raise ValueError(f"there is no buffer of {nbytes} bytes at the address {address}")
+            raise ValueError(f"invalid buffer of {nbytes} bytes at address {address}")
         made = buffer.frombuffer(memory_at(address, nbytes), readonly)
         made.obj, made.address, made._is_unbounded = None, address, address != 0
         return made

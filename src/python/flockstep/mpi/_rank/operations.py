@@ -137,7 +137,7 @@ class Op(Refusing):
 def _fold(combine: Callable[[Sequence[Bytes]], Bytes], values: Sequence[Bytes]) -> Bytes:
     lengths = sorted(set(map(len, values)))
     if len(lengths) > 1:
-        text = f"the ranks reduce buffers of {lengths[0]} and of {lengths[-1]} bytes"
+        text = f"reduction buffers differ across ranks: {lengths[0]} and {lengths[-1]} bytes"
         raise MpiError(ERR_TRUNCATE, text)
     return values[0] if len(values) == 1 or lengths == [0] else combine(values)
 

@@ -57,7 +57,7 @@ def _import_flockstep(is_whole: bool) -> None:
 
 def _load() -> None:
     if sys.hexversion < 0x03090000:
-        sys.exit(f"flockstep: its mpi4py needs Python 3.9 or newer, and {sys.executable} is older")
+        sys.exit(f"flockstep: this mpi4py needs Python 3.9 or newer, but {sys.executable} is older")
     shadowing = _shadowing_files()
     of_user = {
         name: sys.modules.pop(name)

@@ -68,7 +68,7 @@ def main() -> None:
             print(_ANSWERS[name])
             return
         if name != "rc":
-            _refuse(f"-m mpi4py has no option {flag} here; see its --help")
+            _refuse(f"unsupported option {flag}; see python -m mpi4py --help")
         for setting in (value if equals or not words else words.pop(0)).split(","):
             _set_rc(setting)
     run_command_line(words)

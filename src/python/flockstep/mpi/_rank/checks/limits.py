@@ -36,7 +36,7 @@ _LARGE_PICKLE = Mistake(
 )
 _LARGE_TAG = Mistake(
     f"uses a tag above {_PORTABLE_TAG_MAX}",
-    "MPI guarantees no more, and the limit depends on the library and the network",
+    "MPI does not guarantee larger tags; the limit depends on the library and the network",
     "use smaller tags, and send large identifiers in the message",
 )
 

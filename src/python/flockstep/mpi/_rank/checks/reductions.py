@@ -21,7 +21,7 @@ _DERIVED = Mistake(
     "use the predefined element type with a larger count, or an operation from MPI.Op.Create",
 )
 _OPAQUE = Mistake(
-    "a tensor is reduced whose dtype MPI lacks, such as bfloat16",
+    "a reduction uses a tensor dtype that MPI does not support, such as bfloat16",
     "MPI rejects it with MPI_ERR_OP, or computes garbage from the individual bytes",
     "convert the tensor to float32 first",
 )

@@ -126,7 +126,7 @@ class _Access:
         """Raises here what the operation would raise in the target."""
         own, targets = basic_of(given.datatype), basic_of(self._datatype)
         if own is None or targets is None or code_of(own) != code_of(targets):
-            raise MpiError(ERR_TYPE, "origin and target must consist of one predefined datatype")
+            raise MpiError(ERR_TYPE, "origin and target must use the same predefined datatype")
         if not op.is_predefined:
             raise MpiError(ERR_OP, "a window accumulates only with predefined operations")
         if op != REPLACE:
@@ -164,15 +164,15 @@ def _parse_target(target: object, default: Buffer) -> tuple[int, int, Datatype]:
     items += [0, default.count, default.datatype][len(items):]
     displacement, count = integer_of(items[0]), integer_of(items[1])
     if displacement < 0:
-        raise MpiError(ERR_DISP, f"the target's displacement is {displacement}")
+        raise MpiError(ERR_DISP, f"target displacement must be non-negative, not {displacement}")
     if count < 0:
-        raise MpiError(ERR_COUNT, f"the target's count is {count}")
+        raise MpiError(ERR_COUNT, f"target count must be non-negative, not {count}")
     return displacement, count, items[2]
 
 
 def _check_fits(size: int, room: int) -> None:
     if size > room:
-        raise MpiError(ERR_TRUNCATE, f"{size} bytes do not fit into {room}")
+        raise MpiError(ERR_TRUNCATE, f"{size} bytes do not fit into a buffer of {room} bytes")
 
 
 def _check_single(*buffers: Buffer) -> None:
