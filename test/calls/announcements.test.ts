@@ -47,7 +47,7 @@ const arbitraryMail: fc.Arbitrary<readonly WaitingMail[]> = fc
   )
   .map((all) => all.map((each, index) => mail(index, each)));
 
-test('what is announced fits the room, and each piece of mail is in exactly one list', () => {
+test('announcements fit the available space, and each message is either announced, needs a file or waits', () => {
   fc.assert(
     fc.property(arbitraryMail, fc.integer({ min: -500, max: 6_000 }), (waiting, room) => {
       const choice = chooseAnnouncements(waiting, room);
@@ -74,7 +74,7 @@ test('what is announced fits the room, and each piece of mail is in exactly one 
   );
 });
 
-test('early mail keeps its place or its file, so later mail cannot starve it', () => {
+test('newer messages cannot starve older ones of space in the register', () => {
   fc.assert(
     fc.property(arbitraryMail, arbitraryMail, (first, later) => {
       const room = 400;
@@ -100,7 +100,7 @@ test('early mail keeps its place or its file, so later mail cannot starve it', (
   );
 });
 
-test('a register full of calls still announces an answer: two masters never block each other', () => {
+test('a register full of calls still announces a reply, so two masters cannot deadlock', () => {
   const calls = Array.from({ length: 40 }, (_, index) => mail(index, { hasFile: true }));
   const reply = mail(99, { kind: 'reply', hasFile: true });
   const { announced, waiting } = chooseAnnouncements([...calls, reply], 600);
@@ -109,7 +109,7 @@ test('a register full of calls still announces an answer: two masters never bloc
   assert.ok(waiting.length > 0);
 });
 
-test('envelopes leave room for the announcements of all later mail, unless they stay inline', () => {
+test('a message is inlined only if that leaves space to announce later messages, unless it is already inline', () => {
   const replies = Array.from({ length: 20 }, (_, index) =>
     mail(index, { kind: 'reply', bytes: 900 }),
   );
@@ -119,7 +119,7 @@ test('envelopes leave room for the announcements of all later mail, unless they 
   assert.equal(chooseAnnouncements(staying, 5_000).announced.length, 5);
 });
 
-test('mail without a file is asked for one when it does not fit as a whole', () => {
+test('a message that is too large to send inline needs its own file', () => {
   const large = mail(0, { bytes: 900 });
   assert.deepEqual(chooseAnnouncements([large], 1_000).needsFile, [large]);
   assert.equal(chooseAnnouncements([large], 2_200).announced.length, 1);
@@ -145,7 +145,7 @@ const through = (calls: unknown): unknown => {
   return reading.kind === 'frame' ? reading.frame.calls : null;
 };
 
-test('the text of an envelope survives its way through a frame byte for byte, or stays outside', () => {
+test('a message sent inline in a register frame is read back byte for byte', () => {
   let inside = 0;
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), (body) => {
@@ -174,7 +174,7 @@ test('sealed text survives a round trip and may be sent inline', () => {
   );
 });
 
-test('a frame with the text of its announcements is the frame with the announcements', () => {
+test('splicing serialized announcements into a frame gives the same bytes as serializing the whole frame', () => {
   fc.assert(
     fc.property(
       fc.array(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 3 })), { maxLength: 5 }),
@@ -216,7 +216,7 @@ test('text that would not survive a round trip is not sent inline', () => {
   assert.ok(isCanonicalObject('{"__proto__":{"a":1},"b":"\\ud800"}'));
 });
 
-test('wrong announcements are ignored, are counted, and leave their frame and its other announcements whole', () => {
+test('malformed announcements are counted and ignored without affecting the valid ones', () => {
   const good = { peer: 'rank-1', kind: 'call', name: nameOf(3), envelope: null };
   const wrong: unknown[] = [
     null,
@@ -242,13 +242,13 @@ test('wrong announcements are ignored, are counted, and leave their frame and it
   assert.deepEqual(readAnnouncements(many, 'rank-1'), { entries: [], malformed: 1 });
 });
 
-test('only announcements for the endpoint are heard, each once', () => {
+test('an endpoint reads only the announcements addressed to it, without duplicates', () => {
   const entry = { peer: 'rank-1', kind: 'reply', name: nameOf(1), envelope: null };
   const heard = readAnnouncements([entry, entry, { ...entry, peer: 'rank-2' }], 'rank-1');
   assert.deepEqual(heard, { entries: [entry], malformed: 0 });
 });
 
-test('an envelope is read again as it was sent, whatever its first reader has done to it', () => {
+test('rereading a message returns the original text even if the first reader mutated the object', () => {
   const envelope = { values: [1] };
   assert.equal(readEnvelope(envelope).source, envelope);
   envelope.values.push(2);

@@ -77,7 +77,7 @@ const reply: Omit<Reply, 'digest'> = {
   workDigest: '',
 };
 
-test('the verifier is HMAC-SHA256 over domain and envelope without verifier and digest', () => {
+test("a call's signature is an HMAC-SHA256 of a domain prefix and all fields except verifier and digest", () => {
   const call = callBy(credential);
   const opened = parseSealedCall(sealCall(signEnvelope(call, KEY)));
   assert.ok(opened.ok);
@@ -94,7 +94,7 @@ test('the verifier is HMAC-SHA256 over domain and envelope without verifier and 
   assert.ok(isVerified(opened.value, KEY));
 });
 
-test('a call with the right key is let in with its principal', () => {
+test('a call signed with the correct key is accepted and identifies its caller', () => {
   const opened = parseSealedCall(sealCall(signEnvelope(callBy(credential), KEY)));
   assert.ok(opened.ok);
   assert.deepEqual(authenticate(opened.value, { endpoint: 'rank-1', key: KEY }), {
@@ -103,7 +103,7 @@ test('a call with the right key is let in with its principal', () => {
   });
 });
 
-test('without the right key: BADVERF, in every way of not having it', () => {
+test('a call with a missing, malformed or wrong signature is rejected with BADVERF', () => {
   const good = signEnvelope(callBy(credential), KEY);
   const badVerf = { ok: false, status: AUTH.BADVERF };
   const judge = (call: Omit<Call, 'digest'>, key: Uint8Array | null = KEY) =>
@@ -126,7 +126,7 @@ test('without the right key: BADVERF, in every way of not having it', () => {
     assert.deepEqual(judge({ ...good, verifier }), badVerf, JSON.stringify(verifier));
 });
 
-test('every field of the envelope is under the verifier', () => {
+test('changing any field of a call invalidates its signature', () => {
   const good = signEnvelope(callBy(credential), KEY);
   const changes: Partial<Call>[] = [
     { epoch: 'f'.repeat(64) },
@@ -145,7 +145,7 @@ test('every field of the envelope is under the verifier', () => {
     assert.equal(isVerified({ ...good, ...change }, KEY), false, JSON.stringify(change));
 });
 
-test('replies are signed too, and a call is no reply', () => {
+test('replies are signed, and a modified or unsigned reply fails verification', () => {
   const good = parseSealedReply(sealReply(signEnvelope(reply, KEY)));
   assert.ok(good.ok);
   assert.ok(isVerified(good.value, KEY));
@@ -155,7 +155,7 @@ test('replies are signed too, and a call is no reply', () => {
   assert.ok(isVerified(signEnvelope(reply, null), null));
 });
 
-test('credentials: none, malformed and too long are BADCRED, unknown flavors REJECTEDCRED', () => {
+test('missing, malformed or oversized credentials get BADCRED, and unknown flavors get REJECTEDCRED', () => {
   const body = credential.body as { machine: string; id: string; groups: string[] };
   const ofBytes = (bytes: number): Credential => {
     const empty = JSON.stringify({ ...body, groups: ['', '', '', ''] }).length;
@@ -187,7 +187,7 @@ test('credentials: none, malformed and too long are BADCRED, unknown flavors REJ
     assert.deepEqual(parseCredential(wrong), { ok: false, status }, JSON.stringify(wrong));
 });
 
-test('a credential always fits: the name of a machine is cut, whatever is in it', () => {
+test('a long machine name is truncated so that the credential stays within its size limit', () => {
   for (const machine of [
     '',
     'h',
@@ -202,7 +202,7 @@ test('a credential always fits: the name of a machine is cut, whatever is in it'
   }
 });
 
-test("a master's mailbox is its own: others are TOOWEAK, with the right key too", () => {
+test("a caller that uses another master's mailbox is rejected with TOOWEAK, even with the correct key", () => {
   const good = signEnvelope(callBy(credential), KEY);
   assert.deepEqual(authenticate(good, { endpoint: 'rank-2', key: KEY }), {
     ok: false,
@@ -216,7 +216,7 @@ test("a master's mailbox is its own: others are TOOWEAK, with the right key too"
   assert.ok(!mayUse(principal('rank-1'), 'tool'), 'nobody calls himself like a master');
 });
 
-test('faults are judged in order: credential, verifier, mailbox', () => {
+test('authentication checks the credential first, then the signature, then the mailbox', () => {
   const unsigned = callBy({ flavor: 9, body: {} });
   const judge = (call: Omit<Call, 'digest'>, endpoint: string) => {
     const said = authenticate(call, { endpoint, key: KEY });
@@ -227,7 +227,7 @@ test('faults are judged in order: credential, verifier, mailbox', () => {
   assert.equal(judge(signEnvelope(callBy(credential), KEY), 'rank-9'), AUTH.TOOWEAK);
 });
 
-test('the file of the key: only its own, closed, regular, 32 to 4096 bytes', (context) => {
+test('the cluster key file must be a private regular file of 32 to 4096 bytes', (context) => {
   const directory = temporaryDirectory(context);
   const path = (name: string): string => join(directory, name);
   const make = (name: string, bytes: number, mode = 0o600): string => {

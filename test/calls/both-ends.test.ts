@@ -121,14 +121,14 @@ const runTrial = ({ seed, options = {}, killEvery, withOutbox }: Trial) =>
     },
   );
 
-test('both ends: every call is answered', async () => {
+test('RPC end to end: every call gets a reply', async () => {
   const counts = await runTrial({ seed: 'both', killEvery: 0, withOutbox: false });
   assert.deepEqual(counts, { kills: 0, replied: CALLS });
 });
 
 for (const withOutbox of [false, true])
   for (const killEvery of [5, 11, 17, 29])
-    test(`both ends: the replier dies at every ${killEvery}th point${withOutbox ? ', outbox' : ''}`, async () => {
+    test(`RPC end to end: every call gets a reply when the server dies every ${killEvery} crash points${withOutbox ? ', outbox' : ''}`, async () => {
       const seed = `kill ${killEvery}`;
       const counts = await runTrial({ seed, killEvery, withOutbox });
       assert.ok((counts['kills'] ?? 0) > 0);
@@ -136,13 +136,13 @@ for (const withOutbox of [false, true])
       assert.equal(counts['replied'], CALLS, JSON.stringify(counts));
     });
 
-test('both ends: under a cluster key', async () => {
+test('RPC end to end: every call gets a reply when a cluster key is set', async () => {
   const options = { key: Buffer.alloc(32, 7) };
   const counts = await runTrial({ seed: 'key', options, killEvery: 0, withOutbox: false });
   assert.deepEqual(counts, { kills: 0, replied: CALLS });
 });
 
-test('both ends: a replier whose sessions are dead after a restart', async () => {
+test('RPC end to end: every call has a known outcome when a server restart invalidates its sessions', async () => {
   const counts = await runTrial({
     seed: 'dead',
     options: { afterRestart: 'dead' },

@@ -61,7 +61,7 @@ const simulated: JournalFactory = (body) =>
 journalContract('real', onTemporaryDirectory);
 journalContract('simulated', simulated);
 
-test('a sync is waited for on the event loop only where most of the last ones were quick', () => {
+test('a journal sync may block the event loop only if most recent syncs were fast', () => {
   const pace = new SyncPredictor();
   const note = (count: number, tookMs: number): void => {
     for (let times = 0; times < count; times += 1) pace.note(tookMs);

@@ -73,7 +73,7 @@ const S2 = sessionOf(2, 1).session;
 const flipAt = (text: string, index: number): string =>
   `${text.slice(0, index)}${text[index] === '#' ? '%' : '#'}${text.slice(index + 1)}`;
 
-test('folding the lines gives the table, and jq-readable lines carry number, scope and changes', () => {
+test('replaying the journal rebuilds the session table, and each line is JSON with a number and a scope', () => {
   const { lines, table } = write(base);
   const outcome = recovered(read(lines));
   assert.deepEqual(outcome.table, table);
@@ -119,7 +119,7 @@ test('every field survives compaction, over random histories', () => {
   );
 });
 
-test('a cut last line was not committed', () => {
+test('a truncated last journal line is treated as uncommitted', () => {
   const { lines } = write(base);
   const whole = recovered(read(lines.slice(0, 5)));
   const last = lines[5] as string;
@@ -131,7 +131,7 @@ test('a cut last line was not committed', () => {
   }
 });
 
-test('a damaged line in the middle costs the sessions it touched, wherever the damage lies', () => {
+test('corruption at any byte of a middle journal line loses only the sessions that the line changed', () => {
   const { lines, table } = write(base);
   const text = lines[3] as string;
   for (let index = 0; index < text.length; index += 1) {
@@ -144,7 +144,7 @@ test('a damaged line in the middle costs the sessions it touched, wherever the d
   }
 });
 
-test('the next line reveals a truncated, empty or foreign line', () => {
+test('recovery uses the next journal line to identify the sessions affected by a missing or unreadable line', () => {
   const { lines } = write(base);
   const text = lines[3] as string;
   const damages = ['', text.slice(0, 30), '\0'.repeat(50), 'GARBAGE', '{}', '[1]', '"x"', 'null'];
@@ -153,7 +153,7 @@ test('the next line reveals a truncated, empty or foreign line', () => {
   assert.deepEqual(recovered(read(lines.toSpliced(3, 1))).report.lostSessions, [S1]);
 });
 
-test('a damaged line of a client costs the client and all of its sessions', () => {
+test('a corrupt client record in the journal loses that client and all its sessions', () => {
   const other = { ...sessionOf(3, 2) };
   const { lines } = write([
     ...base,
@@ -168,12 +168,12 @@ test('a damaged line of a client costs the client and all of its sessions', () =
   assert.deepEqual([...outcome.table.clients.keys()], [clientOf(2).clientId]);
 });
 
-test('a session whose beginning is lost does not come back by its later lines', () => {
+test('later journal lines do not restore a session whose first line is corrupt', () => {
   const { lines } = write([...base, [{ kind: 'session', record: sessionOf(1, 1) }]]);
   assert.deepEqual([...recovered(read(lines.with(1, 'x'))).table.sessions.keys()], [S2]);
 });
 
-test('a lost newline costs nothing: both lines still prove themselves', () => {
+test('recovery reads both journal lines when the newline between them is lost', () => {
   const { lines, table } = write(base);
   for (const joint of ['', '\v', '#']) {
     const joined = `${lines[2]}${joint}${lines[3]}`;
@@ -183,7 +183,7 @@ test('a lost newline costs nothing: both lines still prove themselves', () => {
   }
 });
 
-test('a damaged last line: its scope when it can be read, else every session', () => {
+test('a corrupt last journal line loses the sessions it lists, or all sessions if the list is unreadable', () => {
   const { lines, table } = write(base);
   const text = lines[5] as string;
   const body = flipAt(text, text.indexOf('"workDigest":"') + 20);
@@ -204,7 +204,7 @@ const effect: readonly CallTableChange[] = [
   { kind: 'effect', procedure: 'sum', effect: { add: 5 } },
 ];
 
-test('a damaged line that moved a state: recovery refuses and names it', (t) => {
+test("recovery fails with an explanation if a corrupt journal line changed a procedure's state", (t) => {
   const { lines } = write([...base, effect, [{ kind: 'session-gone', session: S2 }]]);
   golden(t, refusal(read(lines.with(6, 'x'))));
   golden(t, refusal(read(lines.toSpliced(6, 1))));
@@ -214,7 +214,7 @@ test('a damaged line that moved a state: recovery refuses and names it', (t) => 
   golden(t, refusal(read([...lines.slice(0, 6), last])));
 });
 
-test('two lines gone at once: what nobody can tell is refused', (t) => {
+test('recovery fails if two adjacent journal lines are lost and the affected sessions are unknown', (t) => {
   const { lines } = write(base);
   golden(t, refusal(read(lines.toSpliced(2, 2))));
   golden(t, refusal(read(lines.with(2, 'x').with(3, 'y'))));
@@ -226,7 +226,7 @@ test('two lines gone at once: what nobody can tell is refused', (t) => {
   assert.deepEqual(outcome.report.lostSessions.toSorted(), [S1, S2]);
 });
 
-test('a damaged snapshot: the one before it with the lines since, else refused', (t) => {
+test('recovery rebuilds a corrupt snapshot from earlier journal lines, and fails if they are missing', (t) => {
   const { lines, table, position } = write([...base, effect]);
   const snapshot = snapshotLine(position, table);
   const next = commitLine(snapshot.position, [
@@ -248,7 +248,7 @@ test('a damaged snapshot: the one before it with the lines since, else refused',
   refusal(read([...lines.slice(3), damaged, next.line]));
 });
 
-test('lines of two writers are refused', (t) => {
+test('recovery rejects a journal that contains lines from two writers', (t) => {
   const { lines, position } = write(base);
   golden(t, refusal(read([...lines, lines[4] as string])));
   const late = commitLine(position, [{ kind: 'session-gone', session: S1 }]);
@@ -259,7 +259,7 @@ test('lines of two writers are refused', (t) => {
   golden(t, refusal(read([...lines, late.line, other.line])));
 });
 
-test('a snapshot of a later life is refused', () => {
+test('recovery rejects a snapshot from a later journal generation', () => {
   const { table, position } = write(base);
   const { line } = snapshotLine(position, table);
   assert.equal(

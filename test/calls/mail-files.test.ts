@@ -11,7 +11,7 @@ import { ListingMail } from '../support/listing-mail.ts';
 import { EPOCH, randomSession, type MemberPorts } from '../support/mail-world.ts';
 import { heard, MAX, realWorld, small, text } from './mail-subjects.ts';
 
-test('real: only regular files of the right name are mail; the rest is set aside, within a bound', () =>
+test('real: a mailbox accepts only correctly named regular files and quarantines a limited number of others', () =>
   realWorld(async ({ a, ports }) => {
     const { directory, clock } = ports[1] as MemberPorts;
     const folder = directory.hostPath(`${layout.mailbox(EPOCH, 'rank-0', 'tool')}/calls`);
@@ -59,7 +59,7 @@ test('real: only regular files of the right name are mail; the rest is set aside
     );
   }));
 
-test('real: announcements leave the frame when everything else needs the room', () =>
+test('real: a message is still delivered when other data displaces it from the register frame', () =>
   realWorld(async (subjects) => {
     const { a, b } = subjects;
     const name = `${randomSession()}.0.1`;

@@ -39,13 +39,13 @@ const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {
 const gapsOf = (looks: readonly number[]): number[] =>
   looks.map((atMs, index) => atMs - (looks[index - 1] ?? 0));
 
-test('registers are read seldom while nobody calls', async () => {
+test('registers are polled once per heartbeat while there are no calls', async () => {
   const { world, waiting } = worldOf();
   await waiting.until(10 * HEARTBEAT_MS);
   assert.deepEqual([world.looks.length, world.now], [10, 10 * HEARTBEAT_MS]);
 });
 
-test('P-188: polling adds at most an eighth to the wait for an answer, and ends at the idle rate', async () => {
+test('P-188: polling adds at most one eighth to the wait for a reply and backs off to the idle rate', async () => {
   const { world, waiting } = worldOf({ hasCalls: true });
   waiting.expect();
   await waiting.until(60_000);
@@ -54,7 +54,7 @@ test('P-188: polling adds at most an eighth to the wait for an answer, and ends 
   assert.equal(world.looks.filter((atMs) => atMs > 10_000 && atMs <= 50_000).length, 160);
 });
 
-test('registers are read quickly for a while after mail', async () => {
+test('registers are polled rapidly for a short time after a message', async () => {
   const { world, waiting } = worldOf();
   waiting.expect();
   await waiting.until(1_000);
@@ -62,7 +62,7 @@ test('registers are read quickly for a while after mail', async () => {
   assert.deepEqual([gaps[0], Math.round(gaps.at(-2) ?? 0)], [1, HEARTBEAT_MS]);
 });
 
-test('a server gets no poll for as long as the last write or poll took', async () => {
+test('the next poll is delayed by as long as the last write or poll took', async () => {
   const { world, waiting, write } = worldOf({ hasCalls: true, lookMs: 3 });
   write(10);
   world.newsAt = 3;
@@ -77,7 +77,7 @@ test('a stream of writes does not keep the registers from being read', async () 
   assert.ok(Math.max(...gapsOf(world.looks), 1_000 - (world.looks.at(-1) ?? 0)) < 20);
 });
 
-test('a write ends a long sleep, because its answer is near', async () => {
+test('a write interrupts a long polling sleep because a reply is expected soon', async () => {
   const { world, hooks, waiting, write } = worldOf({ lookMs: 1 });
   const { onSleep } = hooks;
   hooks.onSleep = () => {
@@ -89,7 +89,7 @@ test('a write ends a long sleep, because its answer is near', async () => {
   assert.deepEqual([world.nudges, world.looks], [1, [10]]);
 });
 
-test('news wakes every waiter', async () => {
+test('an incoming message wakes every waiter', async () => {
   const { world, waiting } = worldOf({ hasCalls: true });
   waiting.expect();
   world.newsAt = 7;
@@ -97,7 +97,7 @@ test('news wakes every waiter', async () => {
   assert.deepEqual([world.looks.length, world.now], [7, 7]);
 });
 
-test('mail that was announced and is not to be seen yet is looked at again soon', async () => {
+test('a message that is announced but not yet visible is polled again within 50 ms', async () => {
   const { world, waiting } = worldOf();
   waiting.miss();
   await waiting.until(10_000);

@@ -126,7 +126,7 @@ const mutants: readonly { what: string; broken: Broken; fails: readonly string[]
 
 for (const { what, broken, fails } of mutants)
   for (const name of fails)
-    test(`mutant: ${what}: ${name} fails`, async () => {
+    test(`conformance case ${name} detects an injected bug: ${what}`, async () => {
       const row = replierRows.find((each) => each.name === name);
       assert(row !== undefined, name);
       const run = simulate(

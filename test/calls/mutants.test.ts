@@ -388,20 +388,20 @@ const runRow = async (name: string, wrapped: Wrapped): Promise<void> => {
 };
 
 for (const { bug, wrapped, fails } of MUTANTS)
-  test(`${fails.join(', ')}: ${bug}`, async () => {
+  test(`conformance cases ${fails.join(', ')} detect an injected bug: ${bug}`, async () => {
     // A mutant that broke every call would say nothing about its rows.
     await runRow('SEQ-NEXT', wrapped);
     for (const name of fails)
       await assert.rejects(runRow(name, wrapped), assert.AssertionError, `${name} passes`);
   });
 
-test('every group of rows has a mutant', () => {
+test('every group of conformance cases is tested against at least one injected bug', () => {
   const groupsOf = (names: readonly string[]) => new Set(names.map((name) => name.slice(0, 3)));
   const covered = [...MUTANTS.flatMap(({ fails }) => fails), 'RST', 'FIL', 'BND'];
   assert.deepEqual(groupsOf(covered), groupsOf(replierRows.map(({ name }) => name)));
 });
 
-test('CLI-TIMEOUT, CLI-ALLBAD: the requester reuses a slot after a timeout', async () => {
+test('CLI-TIMEOUT, CLI-ALLBAD: the conformance cases detect a requester that reuses a slot after a timeout', async () => {
   const reusing: typeof stepRequester = (config, state, event, now) => {
     const step = stepRequester(config, state, event, now);
     const { session } = step.state;

@@ -33,7 +33,7 @@ const recovered = (lines: readonly string[], isCut = false) => {
   return outcome.kind === 'session' ? outcome : assert.fail();
 };
 
-test('an outbox gives back what was out, byte for byte', async () => {
+test('outbox recovery restores outstanding calls byte for byte', async () => {
   const { lines, world } = await written();
   const { out, sequences } = recovered(lines);
   assert.deepEqual(
@@ -46,7 +46,7 @@ test('an outbox gives back what was out, byte for byte', async () => {
   await world.close();
 });
 
-test('a call whose settled line is missing counts as outstanding and is sent again', async () => {
+test('a call with no completion record in the outbox is recovered as outstanding', async () => {
   const { lines, world } = await written();
   const settled = lines.findIndex((line) => line.includes('call-outbox-settled'));
   const cut = lines.slice(0, settled);
@@ -59,7 +59,7 @@ test('a call whose settled line is missing counts as outstanding and is sent aga
   await world.close();
 });
 
-test('a cut last line was not posted; any other damage loses the outbox, never a number', async () => {
+test('outbox recovery ignores a truncated last line and discards the outbox after any other corruption', async () => {
   const { lines, world } = await written();
   const last = lines.length - 1;
   const cut = [...lines.slice(0, last), lines[last]?.slice(0, 40) ?? ''];
@@ -84,7 +84,7 @@ test('a cut last line was not posted; any other damage loses the outbox, never a
   await world.close();
 });
 
-test('an outbox is good for one pair of endpoints in one epoch', async () => {
+test('an outbox is valid only for one pair of endpoints in one epoch', async () => {
   const { lines, world } = await written();
   for (const other of [{ epoch: 'f'.repeat(64) }, { endpoint: 'rank-2' }, { peer: 'rank-2' }]) {
     const outcome = recoverOutbox({ ...WHO, ...other }, lines, false);
@@ -94,7 +94,7 @@ test('an outbox is good for one pair of endpoints in one epoch', async () => {
   await world.close();
 });
 
-test('a number that cannot be the next one is damage', async () => {
+test('an out-of-order sequence number in the outbox is treated as corruption', async () => {
   const { lines, world } = await written();
   const post = latest(world);
   const { session } = headerOf(post);
@@ -122,7 +122,7 @@ test('a number that cannot be the next one is damage', async () => {
   await world.close();
 });
 
-test('nothing is posted before its line is durable', async () => {
+test('a call is not sent until it is durably recorded in the outbox', async () => {
   const world = new MemoryWorld({ outbox: true });
   const { journal } = world;
   const put = world.history.push.bind(world.history);
@@ -144,7 +144,7 @@ test('nothing is posted before its line is durable', async () => {
   await world.close();
 });
 
-test('the outbox stays bounded and what it is replaced by is enough', async () => {
+test('compaction bounds the outbox size and preserves the state needed for a restart', async () => {
   const world = new MemoryWorld({ outbox: true });
   for (let n = 0; n < 60; n++) {
     world.call(work(n));
@@ -165,7 +165,7 @@ test('the outbox stays bounded and what it is replaced by is enough', async () =
   await world.close();
 });
 
-test('a failed append posts nothing until the outbox is open again', async () => {
+test('after a failed append, no call is sent until the outbox is reopened', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();
@@ -183,7 +183,7 @@ test('a failed append posts nothing until the outbox is open again', async () =>
   await world.close();
 });
 
-test('a requester whose outbox another process has opened ends', async () => {
+test('a requester shuts down when another process takes over its outbox', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();
@@ -199,7 +199,7 @@ test('a requester whose outbox another process has opened ends', async () => {
   await world.close();
 });
 
-test('after a restart nobody uses a slot that was given back', async () => {
+test('a restarted requester does not use RPC slots that it had released', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();

@@ -36,7 +36,7 @@ const counter: ProcedureSpec = {
 const refused = (context: TestContext, spec: unknown): Promise<void> =>
   assert.rejects(defineProcedure(spec as ProcedureSpec), goldenError(context, 'E_USAGE'));
 
-test('arguments and results are judged by the schemas, without changing them', async () => {
+test("a procedure's arguments and results are validated against its schemas without being modified", async () => {
   const procedure = await defineProcedure(echo);
   assert.equal(procedure.checkArguments({ text: 'x' }), '');
   assert.match(procedure.checkArguments({ text: 1 }), /^\/text must be string$/);
@@ -51,7 +51,7 @@ test('arguments and results are judged by the schemas, without changing them', a
   assert.equal('arguments' in procedure, false);
 });
 
-test('a wrong schema is one line that names the procedure and which schema', async (t) => {
+test('an invalid schema produces a one-line error that names the procedure and the schema', async (t) => {
   const withArguments = (schema: unknown) => ({ ...echo, arguments: schema });
   await refused(t, withArguments({ type: 'objekt' }));
   await refused(t, { ...echo, result: { colour: 1 } });
@@ -72,14 +72,14 @@ test('a wrong schema is one line that names the procedure and which schema', asy
     await refused(t, withArguments(schema));
 });
 
-test('two procedures may bring schemas of one $id', async () => {
+test('two procedures may use schemas with the same $id', async () => {
   const schema = { ...TEXT, $id: 'https://example.invalid/text.json' };
   await defineProcedure({ ...echo, arguments: schema });
   const second = await defineProcedure({ ...echo, name: 'second', arguments: { ...schema } });
   assert.equal(second.checkArguments({ text: 'x' }), '');
 });
 
-test('names: ours and malformed ones are refused', async (t) => {
+test('reserved and malformed procedure names are rejected', async (t) => {
   for (const name of ['', 'Echo', '1', 'a b', 'x'.repeat(65), 'a/b', 7, undefined])
     await refused(t, { ...echo, name });
   for (const name of [
@@ -94,7 +94,7 @@ test('names: ours and malformed ones are refused', async (t) => {
   assert.equal((await defineProcedure({ ...echo, name: 'x'.repeat(64) })).name.length, 64);
 });
 
-test('each class of effect has its functions', async (t) => {
+test('a procedure must define the functions that its effect type requires', async (t) => {
   await refused(t, { ...echo, effect: 'sometimes' });
   await refused(t, { ...echo, effect: 'toString' });
   await refused(t, { ...echo, run: undefined });
@@ -106,7 +106,7 @@ test('each class of effect has its functions', async (t) => {
   await defineProcedure(counter);
 });
 
-test('one name, one procedure', async (t) => {
+test('duplicate procedure names are rejected', async (t) => {
   const made = [await defineProcedure(echo), await defineProcedure(counter)];
   assert.deepEqual([...buildProcedureRegistry(made).keys()], ['echo', 'counter']);
   assert.throws(() => buildProcedureRegistry([...made, ...made]), goldenError(t, 'E_USAGE'));

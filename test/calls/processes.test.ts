@@ -45,7 +45,7 @@ const SHORT: ReadonlySet<string> = new Set([
 ]);
 const skipUnlessTried = (name: string): string | false => !SHORT.has(name) && skipUnlessLong;
 
-describe('rows of the replier', { concurrency: AT_ONCE }, () => {
+describe('RPC server conformance cases', { concurrency: AT_ONCE }, () => {
   const shim = shimMissing === false ? shimForSuite() : null;
   for (const row of replierRows) {
     const isOverBrokenFiles = OVER_BROKEN_FILES.has(row.name);
@@ -62,7 +62,7 @@ describe('rows of the replier', { concurrency: AT_ONCE }, () => {
   }
 });
 
-describe('rows of the requester', { concurrency: AT_ONCE }, () => {
+describe('RPC client conformance cases', { concurrency: AT_ONCE }, () => {
   const counts = new Map<string, number>();
   for (const row of requesterRows) {
     const count = (counts.get(row.name) ?? 0) + 1;

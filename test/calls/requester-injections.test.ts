@@ -40,7 +40,7 @@ const CALLS = 24;
 
 for (const level of LEVELS)
   for (const [name, injection] of Object.entries(INJECTIONS))
-    test(`every n-th arrival meets ${name} (${level})`, async () => {
+    test(`no call runs twice or misreports its outcome when every nth request gets ${name} (${level})`, async () => {
       for (const nth of [2, 3, 5, 7]) {
         const world = openWorld(level, { slots: 3 });
         // Only what has not been let in before may honestly be refused.

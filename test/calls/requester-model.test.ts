@@ -259,9 +259,9 @@ const property = (level: 'pure' | 'memory', withRestarts: boolean) =>
   );
 
 // 60 000 runs of the first one have passed; a few are repeated here, with a seed of their own each time.
-test('random interleavings (pure)', () =>
+test('RPC client invariants hold under random interleavings (pure)', () =>
   fc.assert(property('pure', false), { numRuns: isLong ? 2_000 : 800 }));
-test('random interleavings with restarts (pure)', () =>
+test('RPC client invariants hold under random interleavings with restarts (pure)', () =>
   fc.assert(property('pure', true), { numRuns: isLong ? 1_000 : 400 }));
-test('random interleavings with restarts (memory)', () =>
+test('RPC client invariants hold under random interleavings with restarts (memory)', () =>
   fc.assert(property('memory', true), { numRuns: isLong ? 600 : 250 }));

@@ -60,7 +60,7 @@ for (const persistent of [false, true])
       assert.deepEqual(callFiles(world), []);
     }));
 
-test('a reply that is too large for the cache is sent all the same', () =>
+test('a reply that is too large to cache is still sent', () =>
   simulate({ seed: 'service', clients: 2 }, async (world) => {
     const { callers } = startCallers(world, 2);
     const [first] = await opened(callers);
@@ -111,7 +111,7 @@ test('a call reports a rejection, an unknown procedure or invalid arguments', ()
     assert.deepEqual(late.kind === 'refused' && late.status, 'CLOSED');
   }));
 
-test('cancelled and overdue calls: refused before they are out, unknown afterwards', () =>
+test('a cancelled or timed-out call is reported as refused if it was not yet sent, and as unknown otherwise', () =>
   simulate({ seed: 'service-cancel', clients: 2 }, async (world) => {
     const { callers, effects } = startCallers(world, 2, { itemMs: 20_000 });
     const [calls] = await opened(callers);
@@ -133,7 +133,7 @@ test('cancelled and overdue calls: refused before they are out, unknown afterwar
     assert.deepEqual(callFiles(world), []);
   }));
 
-test('statistics and votes of all masters, and the end of the job unharmed by them', () =>
+test('every master answers flockstep.statistics and flockstep.vote calls, and the job still completes', () =>
   simulate({ seed: 'service-statistics', clients: 3 }, async (world) => {
     const { callers } = startCallers(world, 3);
     const [calls] = await opened(callers);
@@ -155,7 +155,7 @@ test('statistics and votes of all masters, and the end of the job unharmed by th
     assert.deepEqual(await exitCodes(callers), [0, 0, 0]);
   }));
 
-test('flockstep.stop stops the run like a signal, and its caller hears so', () =>
+test('flockstep.stop stops the run as a signal would and replies to the caller', () =>
   simulate({ seed: 'service-stop', clients: 2 }, async (world) => {
     const { callers } = startCallers(world, 2, { itemMs: 600_000, persistent: true });
     const [, calls] = await opened(callers);
@@ -174,7 +174,7 @@ test('flockstep.stop stops the run like a signal, and its caller hears so', () =
     assert.deepEqual(await exitCodes(again), [0, 0]);
   }));
 
-test('flockstep.renew makes root prove the lock anew, at once and once', () =>
+test('each flockstep.renew call triggers exactly one immediate lock proof on the root master', () =>
   simulate({ seed: 'service-renew', clients: 2 }, async (world) => {
     const { callers } = startCallers(world, 2, { itemMs: 8_000 });
     const [root, other] = await opened(callers);
@@ -196,7 +196,7 @@ test('flockstep.renew makes root prove the lock anew, at once and once', () =>
     assert.deepEqual(generations(callers[1]), ['1', '2']);
   }));
 
-test('a peer that dies in the middle: unknown, never refused, and executed at most once', () =>
+test('a call whose peer dies while executing it has an unknown outcome and runs at most once', () =>
   simulate({ seed: 'service-death', clients: 3 }, async (world) => {
     const { callers, effects } = startCallers(world, 3, {
       itemMs: 60_000,
@@ -260,7 +260,7 @@ test('a master that was silent for too long publishes no reply when it wakes', (
 
 const KEYS = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 
-test('with one cluster key masters call each other; with two they do not meet', async () => {
+test('masters with the same cluster key can call each other, and masters with different keys cannot join', async () => {
   await simulate({ seed: 'service-key', clients: 2 }, async (world) => {
     const { callers } = startCallers(world, 2, { clusterKeyOf: () => KEYS[0] });
     const [calls] = await opened(callers);
@@ -282,7 +282,7 @@ test('with one cluster key masters call each other; with two they do not meet', 
     });
 });
 
-test('nobody calls: no journal, no files of calls', () =>
+test('a run without RPC calls creates no journal or call files', () =>
   simulate({ seed: 'service-idle', clients: 2 }, async (world) => {
     const { callers } = startCallers(world, 2);
     await opened(callers);

@@ -41,57 +41,65 @@ const PLACES: readonly (readonly [Role, string, Readonly<Record<string, number>>
   ['requester', '/outbox', { link: 1, mkdir: 1, create: 2, unlink: 1, rename: 1 }],
 ];
 
-describe('calls whose replies get lost', { skip: shimMissing, concurrency: AT_ONCE }, () => {
-  const shim = shimForSuite();
+describe(
+  'RPC calls when file system replies are lost',
+  { skip: shimMissing, concurrency: AT_ONCE },
+  () => {
+    const shim = shimForSuite();
 
-  /** Gives the kinds of the calls that were struck. */
-  const strike = async (who: Role, rules: readonly string[]): Promise<string[]> => {
-    const job = await CallJob.run(shim, { rules: (role) => (role === who ? rules : []) });
-    assert.deepEqual([job.deaths.length, job.replied], [0, ANSWERS]);
-    return job.lost.map((line) => line.split(' ')[0] ?? '');
-  };
+    /** Gives the kinds of the calls that were struck. */
+    const strike = async (who: Role, rules: readonly string[]): Promise<string[]> => {
+      const job = await CallJob.run(shim, { rules: (role) => (role === who ? rules : []) });
+      assert.deepEqual([job.deaths.length, job.replied], [0, ANSWERS]);
+      return job.lost.map((line) => line.split(' ')[0] ?? '');
+    };
 
-  const longForm = async (who: Role, rule: (time: number) => string): Promise<number> => {
-    let struck = 0;
-    // One that fails anyway (the name is there) has no reply to lose.
-    for (let time = 1, missed = 0; missed < MISSES_MAX; time += 1) {
-      const { length: count } = await strike(who, [rule(time)]);
-      struck += count;
-      missed = count === 0 ? missed + 1 : 0;
-    }
-    return struck;
-  };
+    const longForm = async (who: Role, rule: (time: number) => string): Promise<number> => {
+      let struck = 0;
+      // One that fails anyway (the name is there) has no reply to lose.
+      for (let time = 1, missed = 0; missed < MISSES_MAX; time += 1) {
+        const { length: count } = await strike(who, [rule(time)]);
+        struck += count;
+        missed = count === 0 ? missed + 1 : 0;
+      }
+      return struck;
+    };
 
-  const assertStruck = (count: number, atLeast: number, call: string): void =>
-    assert(count >= atLeast, `${call}: ${count} calls were struck`);
+    const assertStruck = (count: number, atLeast: number, call: string): void =>
+      assert(count >= atLeast, `${call}: ${count} calls were struck`);
 
-  for (const [who, path, counts] of PLACES) {
-    const kinds = Object.entries(counts);
-    if (!isLong)
-      it(`${who}: ${Object.keys(counts).join(', ')} below ${path} report failure`, async () => {
-        const struck: string[] = [];
-        for (let first = 1; first <= PERIOD; first += 1) {
-          const rules = kinds.map(
-            ([call]) => `${call} lost ${ERRNOS[call]?.[0]} ${first}+${PERIOD} ${path}`,
-          );
-          struck.push(...(await strike(who, rules)));
-        }
+    for (const [who, path, counts] of PLACES) {
+      const kinds = Object.entries(counts);
+      if (!isLong)
+        it(`${who}: RPC calls complete when ${Object.keys(counts).join(', ')} under ${path} succeed but report failure`, async () => {
+          const struck: string[] = [];
+          for (let first = 1; first <= PERIOD; first += 1) {
+            const rules = kinds.map(
+              ([call]) => `${call} lost ${ERRNOS[call]?.[0]} ${first}+${PERIOD} ${path}`,
+            );
+            struck.push(...(await strike(who, rules)));
+          }
+          for (const [call, atLeast] of kinds)
+            assertStruck(struck.filter((each) => each === call).length, atLeast, call);
+        });
+      else
         for (const [call, atLeast] of kinds)
-          assertStruck(struck.filter((each) => each === call).length, atLeast, call);
-      });
-    else
-      for (const [call, atLeast] of kinds)
-        for (const errno of ERRNOS[call] ?? [])
-          it(`${who}: ${call} below ${path} reports ${errno}`, LIMIT, async () => {
-            const rule = (time: number): string => `${call} lost ${errno} ${time} ${path}`;
-            assertStruck(await longForm(who, rule), atLeast, call);
-          });
-  }
+          for (const errno of ERRNOS[call] ?? [])
+            it(
+              `${who}: RPC calls complete when ${call} under ${path} succeeds but reports ${errno}`,
+              LIMIT,
+              async () => {
+                const rule = (time: number): string => `${call} lost ${errno} ${time} ${path}`;
+                assertStruck(await longForm(who, rule), atLeast, call);
+              },
+            );
+    }
 
-  for (const who of ['replier', 'requester'] as const)
-    it(`${who}: every call reports failure`, async () => {
-      const rules = ['link lost EEXIST * /shared/', 'unlink lost ENOENT * /shared/'];
-      const struck = await strike(who, [...rules, 'mkdir lost EEXIST * /shared/']);
-      assert(struck.length > 40);
-    });
-});
+    for (const who of ['replier', 'requester'] as const)
+      it(`${who}: RPC calls complete when every link, unlink and mkdir succeeds but reports failure`, async () => {
+        const rules = ['link lost EEXIST * /shared/', 'unlink lost ENOENT * /shared/'];
+        const struck = await strike(who, [...rules, 'mkdir lost EEXIST * /shared/']);
+        assert(struck.length > 40);
+      });
+  },
+);

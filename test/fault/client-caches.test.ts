@@ -27,10 +27,10 @@ with tempfile.NamedTemporaryFile(dir="/dev/shm") as file:
     print("POSIX" in open(f"/proc/self/fdinfo/{file.fileno()}").read())
 `;
 
-describe('a client with caches', { skip: lyingMissing }, () => {
+describe('an NFS client with caches', { skip: lyingMissing }, () => {
   const mount = pairsForSuite();
 
-  it('sees a new name and a new size with a fresh look alone @mutants', async (t) => {
+  it('only a cache-bypassing stat sees a newly created file or a changed size @mutants', async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     const path = `${b.point}/folder/file`;
     assert.equal(freshStatus(path), null);
@@ -43,7 +43,7 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     assert.deepEqual([cachedStatus(path)?.size, freshStatus(path)?.size], [1n, 3n]);
   });
 
-  it('finds the new target of a link, and gives up on a circle of links', async (t) => {
+  it("a cache-bypassing stat finds a symlink's newly created target and gives up on a symlink loop", async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     mkdirSync(`${backing}/scratch`);
     symlinkSync('scratch/out', `${backing}/out`);
@@ -53,7 +53,7 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     assert.equal(freshStatus(`${b.point}/out`)?.isDirectory(), true);
   });
 
-  it('lists a directory that it has looked for too early', async (t) => {
+  it('a new directory can be listed even though the client has cached its absence', async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     const directory = openForReading(b.point);
     assert.equal(listEvenIfNew(directory, 'ledger/0'), null);
@@ -62,7 +62,7 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     assert.deepEqual(listEvenIfNew(directory, 'ledger/0'), ['segment']);
   });
 
-  it('takes fresh stamps in Python, which keep the locks of the process', async (t) => {
+  it("Python reads uncached file metadata without releasing the process's locks", async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     const module = `${projectRoot}/src/python/flockstep/_file_stamp.py`;
     const words = ['-c', IN_PYTHON, module, `${b.point}/file`, `${backing}/file`];
@@ -70,8 +70,8 @@ describe('a client with caches', { skip: lyingMissing }, () => {
   });
 });
 
-describe('a client of FUSE', { skip: bindfsMissing }, () => {
-  it('sees an edit in old output, although an open does not renew its status @mutants', async (t) => {
+describe('a FUSE client', { skip: bindfsMissing }, () => {
+  it('an edit to existing output is detected even though open does not refresh cached attributes @mutants', async (t) => {
     const fixture = new MountFixture(t);
     mkdirSync(`${fixture.root}/server`);
     const client = fixture.bindfs('server', 'client', [

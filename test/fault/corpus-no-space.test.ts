@@ -44,7 +44,7 @@ const filesIn = (path: string): string[] =>
     .filter((entry) => !entry.isDirectory())
     .map((entry) => entry.name);
 
-test('seal and publication on a full file system', (t) =>
+test('storing a result fails cleanly on a full file system and succeeds once space is freed', (t) =>
   onSmallFileSystem(t, async (root) => {
     const corpus = corpusAt(root, { kind: 'none' });
     const out = await corpus.stage(ITEM, 1);
@@ -75,7 +75,7 @@ test('seal and publication on a full file system', (t) =>
     assert.equal(await corpus.publish(ITEM, 1, digest), 'published');
   }));
 
-test('storing listed inputs on a full file system', (t) =>
+test('storing listed inputs on a full file system leaves no partial files and can be retried', (t) =>
   onSmallFileSystem(t, async (root) => {
     const inputs = temporaryDirectory(t);
     writeFileSync(join(inputs, 'one'), Buffer.alloc(10_000, 'a'));

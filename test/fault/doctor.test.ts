@@ -125,7 +125,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
   ];
 
   for (const { rules, status, code, probe, detail } of CASES)
-    it(`${rules.join(', ')}: ${code}`, async (test) => {
+    it(`doctor reports ${code} under the fault ${rules.join(', ')}`, async (test) => {
       const answer = await ask(test, rules, '--probe-timeout', code === 'lock-hangs' ? '4' : '60');
       const { findings, probes } = answer.record;
       assert.equal(answer.status, status, JSON.stringify(answer.record));
@@ -136,7 +136,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(answer.root), []);
     });
 
-  it('a holder who is refused as everybody is, and whose writes are taken: a note', async (test) => {
+  it('doctor reports only a note if a lock holder cannot lock again but can still write', async (test) => {
     const { record } = await ask(test, [`flock deny - 3 ${LOCK} doctor/child`]);
     const codes = record.findings.map(({ code }) => code);
     assert.ok(codes.includes('lock-asked-once'), codes.join(' '));
@@ -145,7 +145,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
     assert.equal(probe?.outcome, 'passed');
   });
 
-  it('a holder who is refused, and whose writes too: its lock is lost', async (test) => {
+  it('doctor reports a lost lock if the holder can neither lock again nor write', async (test) => {
     const rules = [
       `flock deny - 3 ${LOCK} doctor/child`,
       `write fail EACCES * ${LOCK} doctor/child`,
@@ -174,7 +174,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
     );
   });
 
-  it('a failed removal is reported', async (test) => {
+  it('doctor reports a probe directory that it could not remove', async (test) => {
     const { record, root } = await ask(test, ['rmdir fail EBUSY * flockstep-doctor']);
     const [left] = readdirSync(root);
     assert.equal(

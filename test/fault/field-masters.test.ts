@@ -63,7 +63,7 @@ const wrongClock = (offset: string): Record<string, string> => ({
 });
 
 test(
-  'row 26: hosts whose clocks are 40 minutes ahead and behind take nothing from each other',
+  'row 26: a clock skew of 40 minutes between hosts drops no master and runs no item twice',
   { skip: faketime === '' && 'faketime is missing (Debian package faketime)' },
   async (t) => {
     const fixture = makeFixture(t, 40);
@@ -85,7 +85,7 @@ test(
   },
 );
 
-test('row 36: commands that ignore TERM; TERM to the masters, KILL before they can drain', async (t) => {
+test('row 36: commands that ignore SIGTERM exit when their masters are killed, and the job can be resumed', async (t) => {
   const fixture = makeFixture(t, ITEMS);
   for (const name of ['dir', 'out']) mkdirSync(join(fixture.path, name), { mode: 0o700 });
   const deaf = `trap '' TERM INT HUP; echo $$ >>"$1"; sleep 300 & wait; sleep 300`;
@@ -111,7 +111,7 @@ test('row 36: commands that ignore TERM; TERM to the masters, KILL before they c
   assertExecutedOnce(fixture, ITEMS);
 });
 
-test('row 38: items by the hundred on a file system of few inodes cost none each', async (t) => {
+test('row 38: a job of 500 items completes on a file system with only 400 inodes', async (t) => {
   const mount = mountSmall(t, 'size=64m,nr_inodes=400');
   if (mount === null) return;
   const items = 500;
@@ -143,10 +143,10 @@ test('row 38: items by the hundred on a file system of few inodes cost none each
   t.diagnostic(`${items} items, at most ${400 - fewest} inodes in use`);
 });
 
-describe('two who break one lock', { skip: shimMissing }, () => {
+describe('two processes breaking the same stale lock', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  it('row 11: two collections that take over one dead lock both hold it, and remove nothing that is needed', async (t) => {
+  it('row 11: two gc commands that take over the same stale lock remove nothing that the job needs', async (t) => {
     const fixture = makeFixture(t, ITEMS);
     const dir = join(fixture.path, 'dir');
     for (const path of [dir, fixture.output]) mkdirSync(path, { mode: 0o700 });
@@ -175,10 +175,10 @@ describe('two who break one lock', { skip: shimMissing }, () => {
   });
 });
 
-describe('times in whole seconds', { skip: lyingMissing }, () => {
+describe('timestamps with one-second resolution', { skip: lyingMissing }, () => {
   const pairOf = pairsForSuite();
 
-  it('row 27: the lock of administration is neither lost nor does it end anybody by itself', async (t) => {
+  it('row 27: gc keeps its lock and completes when timestamps have one-second resolution', async (t) => {
     const pair = await pairOf(t, { 'whole-seconds': 1 });
     const fixture = makeFixture(t, ITEMS);
     for (const name of ['dir', 'out']) mkdirSync(join(pair.backing, name), { mode: 0o700 });

@@ -22,7 +22,7 @@ const ITEMS = 6;
 const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
 
 describe(
-  'renameat2 that knows no flags',
+  'renameat2 without flag support',
   { skip: !isTraceable && 'strace traces nothing here' },
   () => {
     const traced = (log: string, words: readonly string[]) => {
@@ -33,7 +33,7 @@ describe(
       return { status, stdout, stderr, calls: readFileSync(log, 'utf8') };
     };
 
-    it('row 45: the fault itself strikes who asks not to replace', (test) => {
+    it('row 45: the injected fault makes a rename with RENAME_NOREPLACE fail with EINVAL', (test) => {
       const { path } = makeFixture(test, 0);
       writeFileSync(join(path, 'from'), '');
       const { calls } = traced(join(path, 'log'), [
@@ -45,7 +45,7 @@ describe(
       assert.match(calls, /renameat2\(.*RENAME_NOREPLACE\) = -1 EINVAL .*INJECTED/);
     });
 
-    it('row 45: no rename of a run, of the next one or of a collection has flags', (test) => {
+    it('row 45: running, resuming and garbage-collecting a job never use rename flags', (test) => {
       const fixture = makeFixture(test, ITEMS);
       const dir = join(fixture.path, 'dir');
       for (const path of [dir, fixture.output]) mkdirSync(path);

@@ -26,163 +26,167 @@ const ITEMS = 12;
 const BRIEF_RETRIES = ['--member-ttl', '15'];
 
 // Each test has rules and directories of its own; most of their time is waiting.
-describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }, () => {
-  const shim = shimForSuite();
+describe(
+  'runs under faults reported from real deployments',
+  { skip: shimMissing, concurrency: 3 },
+  () => {
+    const shim = shimForSuite();
 
-  /** Under rules that a run must bear: done, once, nothing found against it; and the rules did strike. */
-  const bears = async (
-    test: TestContext,
-    rules: readonly string[],
-    struck: RegExp,
-  ): Promise<Fixture> => {
-    const fixture = makeFixture(test, ITEMS);
-    const rulesFile = join(fixture.path, 'rules');
-    const environment = { ...shim.alone(rulesFile, rules) };
-    const ends = await runToEnd(test, fixture, { environment });
-    for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
-    assertComplete(ends[0]!, fixture.output, ITEMS);
-    assertExecutedOnce(fixture, ITEMS);
-    const audit = await runCommand(['verify', join(fixture.path, 'dir'), '--json']);
-    assert.equal(audit.status, 0, audit.stdout + audit.stderr);
-    assert.match(shim.struck(rulesFile).join('\n'), struck);
-    return fixture;
-  };
+    /** Under rules that a run must bear: done, once, nothing found against it; and the rules did strike. */
+    const bears = async (
+      test: TestContext,
+      rules: readonly string[],
+      struck: RegExp,
+    ): Promise<Fixture> => {
+      const fixture = makeFixture(test, ITEMS);
+      const rulesFile = join(fixture.path, 'rules');
+      const environment = { ...shim.alone(rulesFile, rules) };
+      const ends = await runToEnd(test, fixture, { environment });
+      for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
+      assertComplete(ends[0]!, fixture.output, ITEMS);
+      assertExecutedOnce(fixture, ITEMS);
+      const audit = await runCommand(['verify', join(fixture.path, 'dir'), '--json']);
+      assert.equal(audit.status, 0, audit.stdout + audit.stderr);
+      assert.match(shim.struck(rulesFile).join('\n'), struck);
+      return fixture;
+    };
 
-  it('row 2: flock on a descriptor that cannot write fails with EBADF; no lock of a run is one', async (test) => {
-    // The rule itself bites: Node opens read-only by 'r'.
-    const rules = shim.alone(join(temporaryDirectory(test), 'rules'), [
-      'flock-readonly fail EBADF * *',
-    ]);
-    const file = join(temporaryDirectory(test), 'some.lock');
-    writeFileSync(file, '');
-    const locked = (flag: string): string => {
-      const script = `const {createRequire} = require('module');
+    it('row 2: a run never relies on flock on a read-only descriptor, which can fail with EBADF', async (test) => {
+      // The rule itself bites: Node opens read-only by 'r'.
+      const rules = shim.alone(join(temporaryDirectory(test), 'rules'), [
+        'flock-readonly fail EBADF * *',
+      ]);
+      const file = join(temporaryDirectory(test), 'some.lock');
+      writeFileSync(file, '');
+      const locked = (flag: string): string => {
+        const script = `const {createRequire} = require('module');
         const fsExt = createRequire(${JSON.stringify(import.meta.filename)})('fs-ext');
         try { fsExt.flockSync(require('fs').openSync(process.argv[1], '${flag}'), 'exnb'); console.log('held'); }
         catch (error) { console.log(error.code); }`;
-      return spawnSync(process.execPath, ['-e', script, file], {
-        encoding: 'utf8',
-        env: { ...process.env, ...rules },
-      }).stdout.trim();
-    };
-    assert.deepEqual([locked('r'), locked('r+')], ['EBADF', 'held']);
+        return spawnSync(process.execPath, ['-e', script, file], {
+          encoding: 'utf8',
+          env: { ...process.env, ...rules },
+        }).stdout.trim();
+      };
+      assert.deepEqual([locked('r'), locked('r+')], ['EBADF', 'held']);
 
-    const fixture = makeFixture(test, ITEMS);
-    const rulesFile = join(fixture.path, 'rules');
-    const environment = { ...shim.alone(rulesFile, ['flock-readonly fail EBADF * *']) };
-    const ends = await runToEnd(test, fixture, { environment });
-    assertComplete(ends[0]!, fixture.output, ITEMS);
-    // What a read-only descriptor is told is looked at once at the start, and nothing rests on it.
-    const own = shim.struck(rulesFile).filter((line) => !line.includes('/.flockstep-probe-'));
-    assert.deepEqual(own, [], 'no lock was taken on a read-only descriptor');
-  });
+      const fixture = makeFixture(test, ITEMS);
+      const rulesFile = join(fixture.path, 'rules');
+      const environment = { ...shim.alone(rulesFile, ['flock-readonly fail EBADF * *']) };
+      const ends = await runToEnd(test, fixture, { environment });
+      assertComplete(ends[0]!, fixture.output, ITEMS);
+      // What a read-only descriptor is told is looked at once at the start, and nothing rests on it.
+      const own = shim.struck(rulesFile).filter((line) => !line.includes('/.flockstep-probe-'));
+      assert.deepEqual(own, [], 'no lock was taken on a read-only descriptor');
+    });
 
-  it('row 6: no locks available after a while: every master says so, and a later run goes on', async (test) => {
-    // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
-    const items = 60;
-    const fixture = makeFixture(test, items);
-    const rulesFile = join(fixture.path, 'rules');
-    const rules = ['flock fail ENOLCK 3+ /locks/ lock-process-child'];
-    const environment = { ...shim.alone(rulesFile, rules) };
-    const command = [
-      'sh',
-      '-c',
-      '[ -e "$2/go" ] || sleep 0.05; cat "$1"',
-      'sh',
-      '{}',
-      fixture.path,
-    ];
-    const ends = await runToEnd(test, fixture, { environment, command, more: BRIEF_RETRIES });
-    for (const { status, stdout, stderr } of ends) {
-      assert.equal(status, 70, stderr);
-      assert.match(stderr + stdout, /ENOLCK: no locks available/);
-      assert.match(stderr + stdout, /E_LOCK|E_CONTROL/);
-    }
-    const before = visibleResults(fixture.output);
-    assert.ok(before.length < items, 'it struck in the middle');
-    fixture.allow();
-    const [again] = await runToEnd(test, fixture, { masters: 1, command });
-    assertComplete(again!, fixture.output, items);
-    for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
-  });
+    it('row 6: every master reports ENOLCK when locks fail mid-run, and a later run resumes the job', async (test) => {
+      // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
+      const items = 60;
+      const fixture = makeFixture(test, items);
+      const rulesFile = join(fixture.path, 'rules');
+      const rules = ['flock fail ENOLCK 3+ /locks/ lock-process-child'];
+      const environment = { ...shim.alone(rulesFile, rules) };
+      const command = [
+        'sh',
+        '-c',
+        '[ -e "$2/go" ] || sleep 0.05; cat "$1"',
+        'sh',
+        '{}',
+        fixture.path,
+      ];
+      const ends = await runToEnd(test, fixture, { environment, command, more: BRIEF_RETRIES });
+      for (const { status, stdout, stderr } of ends) {
+        assert.equal(status, 70, stderr);
+        assert.match(stderr + stdout, /ENOLCK: no locks available/);
+        assert.match(stderr + stdout, /E_LOCK|E_CONTROL/);
+      }
+      const before = visibleResults(fixture.output);
+      assert.ok(before.length < items, 'it struck in the middle');
+      fixture.allow();
+      const [again] = await runToEnd(test, fixture, { masters: 1, command });
+      assertComplete(again!, fixture.output, items);
+      for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
+    });
 
-  it('row 16: every eleventh opening, reading and look says ESTALE', async (test) => {
-    await bears(
-      test,
-      [
-        'open fail ESTALE 7+11 /registers/',
-        'read fail ESTALE 5+11 /registers/',
-        'open fail ESTALE 3+11 /dir/epochs/',
-        'read fail ESTALE 3+11 /dir/epochs/',
-        'open fail ESTALE 2+5 /dir/views/',
-        'read fail ESTALE 2+5 /dir/views/',
-      ],
-      /open fail .*registers[\s\S]*read fail .*registers/,
-    );
-  });
-
-  it('row 18: every write is done in two halves, and registers are read between them', async (test) => {
-    await bears(
-      test,
-      [
-        'write short - * /dir/',
-        'write delay 20 1+7 /dir/registers/',
-        'open fail ESTALE 9+40 /registers/',
-      ],
-      /open fail/,
-    );
-  });
-
-  // fs-lost-replies.test.ts has each errno on a single call.
-  for (const errno of isLong ? ['EEXIST', 'ENOENT', 'EIO'] : ['EEXIST'])
-    it(`row 21: replies get lost all the time, and say ${errno}`, async (test) => {
+    it('row 16: a run completes when opens and reads periodically fail with ESTALE', async (test) => {
       await bears(
         test,
         [
-          `link lost ${errno} 2+3 /dir/`,
-          `create lost EEXIST 1+2 /out/results/`,
-          `mkdir lost EEXIST 1+2 /dir/`,
-          `mkdir lost EEXIST 1+2 /out/`,
-          `unlink lost ENOENT 1+2 /dir/`,
-          `rename lost ENOENT 1+2 /dir/`,
-          'create lost EEXIST 2+3 /dir/tmp/',
-          'create lost EEXIST 2+3 /.flockstep-probe-',
+          'open fail ESTALE 7+11 /registers/',
+          'read fail ESTALE 5+11 /registers/',
+          'open fail ESTALE 3+11 /dir/epochs/',
+          'read fail ESTALE 3+11 /dir/epochs/',
+          'open fail ESTALE 2+5 /dir/views/',
+          'read fail ESTALE 2+5 /dir/views/',
         ],
-        new RegExp('link lost .*/dir/[^]*create lost .*/out/results/'),
+        /open fail .*registers[\s\S]*read fail .*registers/,
       );
     });
 
-  it('row 23: a sync, a close or a write that fails late publishes nothing, and the run goes on later', async (test) => {
-    const command = ['sh', '-c', 'cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
-    for (const [rule, code] of [
-      ...inLongForm(['fsync fail ENOSPC 3+ /.flockstep-stage/', 'E_NO_SPACE']),
-      ['fsync fail EIO 3+ /.flockstep-stage/', 'E_STORE'],
-      ['write fail EDQUOT 3+ /out/results/', 'E_NO_SPACE'],
-      ...inLongForm(['fsync fail EDQUOT 4+ /dir/tmp/', 'E_NO_SPACE']),
-    ] as const) {
-      const fixture = makeFixture(test, ITEMS);
-      const environment = { ...shim.alone(join(fixture.path, 'rules'), [rule]) };
-      const [root] = await runToEnd(test, fixture, {
-        environment,
-        masters: 1,
-        command,
-        more: BRIEF_RETRIES,
-      });
-      assert.ok(root !== undefined);
-      assert.ok(root.stderr.endsWith(`[${code}]\n`), `${rule}: ${root.stderr}`);
-      assert.equal(root.status, ERRORS[code].exitCode);
-      const before = visibleResults(fixture.output);
-      const [again] = await runToEnd(test, fixture, { masters: 1, command });
-      assertComplete(again!, fixture.output, ITEMS);
-      for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
-    }
-  });
+    it('row 18: a run completes when every write is split in two and readers see half-written registers', async (test) => {
+      await bears(
+        test,
+        [
+          'write short - * /dir/',
+          'write delay 20 1+7 /dir/registers/',
+          'open fail ESTALE 9+40 /registers/',
+        ],
+        /open fail/,
+      );
+    });
 
-  it('row 47: renames are refused with EACCES while somebody has the file open', async (test) => {
-    await bears(
-      test,
-      ['rename fail EACCES 1+3 /dir/', 'rename fail EBUSY 2+3 /dir/'],
-      /rename fail/,
-    );
-  });
-});
+    // fs-lost-replies.test.ts has each errno on a single call.
+    for (const errno of isLong ? ['EEXIST', 'ENOENT', 'EIO'] : ['EEXIST'])
+      it(`row 21: a run completes when file operations often succeed but report ${errno}`, async (test) => {
+        await bears(
+          test,
+          [
+            `link lost ${errno} 2+3 /dir/`,
+            `create lost EEXIST 1+2 /out/results/`,
+            `mkdir lost EEXIST 1+2 /dir/`,
+            `mkdir lost EEXIST 1+2 /out/`,
+            `unlink lost ENOENT 1+2 /dir/`,
+            `rename lost ENOENT 1+2 /dir/`,
+            'create lost EEXIST 2+3 /dir/tmp/',
+            'create lost EEXIST 2+3 /.flockstep-probe-',
+          ],
+          new RegExp('link lost .*/dir/[^]*create lost .*/out/results/'),
+        );
+      });
+
+    it('row 23: a failed sync or write stops the run, and a later run completes the job', async (test) => {
+      const command = ['sh', '-c', 'cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
+      for (const [rule, code] of [
+        ...inLongForm(['fsync fail ENOSPC 3+ /.flockstep-stage/', 'E_NO_SPACE']),
+        ['fsync fail EIO 3+ /.flockstep-stage/', 'E_STORE'],
+        ['write fail EDQUOT 3+ /out/results/', 'E_NO_SPACE'],
+        ...inLongForm(['fsync fail EDQUOT 4+ /dir/tmp/', 'E_NO_SPACE']),
+      ] as const) {
+        const fixture = makeFixture(test, ITEMS);
+        const environment = { ...shim.alone(join(fixture.path, 'rules'), [rule]) };
+        const [root] = await runToEnd(test, fixture, {
+          environment,
+          masters: 1,
+          command,
+          more: BRIEF_RETRIES,
+        });
+        assert.ok(root !== undefined);
+        assert.ok(root.stderr.endsWith(`[${code}]\n`), `${rule}: ${root.stderr}`);
+        assert.equal(root.status, ERRORS[code].exitCode);
+        const before = visibleResults(fixture.output);
+        const [again] = await runToEnd(test, fixture, { masters: 1, command });
+        assertComplete(again!, fixture.output, ITEMS);
+        for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
+      }
+    });
+
+    it('row 47: a run completes when renames intermittently fail with EACCES or EBUSY', async (test) => {
+      await bears(
+        test,
+        ['rename fail EACCES 1+3 /dir/', 'rename fail EBUSY 2+3 /dir/'],
+        /rename fail/,
+      );
+    });
+  },
+);

@@ -14,7 +14,7 @@ const BRIEF_TRIES = 6;
 /** Leaves a file, and takes long enough for both masters to have some. */
 const COMMAND = ['sh', '-c', 'sleep 0.2; cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
 
-describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 }, () => {
+describe('file operations failing on one master', { skip: shimMissing, concurrency: 2 }, () => {
   const shim = shimForSuite();
 
   const run = async (
@@ -38,7 +38,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     return { ends, fixture };
   };
 
-  it('once: nobody ends', async (test) => {
+  it('no master exits when a file operation fails only once', async (test) => {
     const { ends, fixture } = await run(test, 1, [
       'write fail EIO 9 /dir/registers/',
       'fsync fail EIO 2 /.flockstep-stage/',
@@ -50,7 +50,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     assertComplete(ends[0]!, fixture.output, ITEMS);
   });
 
-  it('for longer than the brief retries of a read: no item is blamed and nobody ends', async (test) => {
+  it('read errors that outlast the quick retries neither fail an item nor stop the master', async (test) => {
     const fixture = makeFixture(test, 1);
     const rulesFile = join(fixture.path, 'rules');
     // The reads of the listed input, of the file in {out} and of its stored content, and a probe.
@@ -79,7 +79,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     [0, 'write fail EIO 20+ /dir/registers/'],
     ...inLongForm([1, 'change fail EROFS 2+ /out/results/']),
   ] as const)
-    it(`for good, of rank ${rank} (${rule}): it ends alone, the other one completes the job`, async (test) => {
+    it(`a permanent file error (${rule}) stops only rank ${rank}, and the other master completes the job`, async (test) => {
       const { ends, fixture } = await run(test, rank, [rule], 6);
       const [struck, other] = [ends[rank], ends[1 - rank]];
       assert.equal(other?.status, 0, other?.stderr);

@@ -18,35 +18,35 @@ describe('flock faults', { skip: shimMissing }, () => {
   };
 
   for (const errno of ['EAGAIN', 'EACCES'])
-    it(`takes ${errno} for contention`, (test) => {
+    it(`${errno} from flock is treated as contention`, (test) => {
       assert.deepEqual(lock(test, [`flock fail ${errno} * a.lock`]), [{ kind: 'contended' }]);
     });
 
   for (const errno of ['EBADF', 'ENOLCK', 'ENOSYS', 'EOPNOTSUPP', 'EIO', 'ESTALE', 'ENOTCONN'])
-    it(`takes ${errno} for a failure with a text of its own`, (test) => {
+    it(`${errno} from flock is treated as a failure with a specific message`, (test) => {
       const [outcome] = lock(test, [`flock fail ${errno} * a.lock`]);
       assert.ok(outcome?.kind === 'failed');
       assert.equal(outcome.errno, errno);
       assert.equal(outcome.text, `flock failed with ${errno}: ${FLOCK_ERRNOS[errno]}`);
     });
 
-  it('has a different text for each errno', () => {
+  it('each flock errno has a distinct message', () => {
     const texts = Object.values(FLOCK_ERRNOS);
     assert.equal(new Set(texts).size, texts.length);
   });
 
-  it('names an errno that the table does not know', (test) => {
+  it('an unexpected flock errno is reported by name', (test) => {
     const [outcome] = lock(test, ['flock fail EMLINK * a.lock']);
     assert.ok(outcome?.kind === 'failed' && outcome.errno === 'EMLINK');
   });
 
-  it('tries again when interrupted, but not for ever', (test) => {
+  it('flock is retried a limited number of times after EINTR', (test) => {
     assert.deepEqual(lock(test, ['flock fail EINTR 1 a.lock']), [{ kind: 'acquired' }]);
     const [outcome] = lock(test, ['flock fail EINTR * a.lock']);
     assert.ok(outcome?.kind === 'failed' && outcome.errno === 'EINTR');
   });
 
-  it('sees on the descriptor that holds it when a lock is lost', (test) => {
+  it('locking the same descriptor again detects a lost lock', (test) => {
     assert.deepEqual(lock(test, ['flock deny - 3 a.lock'], 3), [
       { kind: 'acquired' },
       { kind: 'acquired' },
@@ -56,7 +56,7 @@ describe('flock faults', { skip: shimMissing }, () => {
     assert.ok(lost?.kind === 'failed' && lost.errno === 'EBADF');
   });
 
-  it('tells a contended and a failing preparation of the cluster lock apart', (test) => {
+  it('preparing the cluster lock distinguishes contention (E_IN_USE) from failure (E_LOCK)', (test) => {
     for (const [rule, code] of [
       ['flock deny - * cluster.lock', 'E_IN_USE'],
       ['flock fail ENOLCK * cluster.lock', 'E_LOCK'],

@@ -42,7 +42,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
   });
 
   for (const errno of ['EEXIST', 'ENOENT', 'EIO', 'ESTALE', 'ETIMEDOUT'])
-    it(`says created when link was done and reports ${errno}`, async (test) => {
+    it(`createOnce reports success when link succeeds but returns ${errno}`, async (test) => {
       const root = await freshRoot(test);
       const answer = under(root, [`link lost ${errno} 1 views/`], create(root));
       assert.equal(valueOf(answer), 'created');
@@ -50,7 +50,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(`${root}/tmp`), []);
     });
 
-  it('does not say created when link says so and nothing was done @mutants', async (test) => {
+  it('createOnce fails when link reports success without creating the file @mutants', async (test) => {
     const root = await freshRoot(test);
     const rulesFile = `${temporaryDirectory(test)}/rules`;
     const rules = ['link grant - 1 views/', 'open delay 1 * views/1.json'];
@@ -63,13 +63,13 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });
 
-  it('does not say created when link says so over somebody else @mutants', async (test) => {
+  it("createOnce returns the existing content when link falsely reports success over another writer's file @mutants", async (test) => {
     const root = await freshRoot(test);
     writeFileSync(`${root}/views/1.json`, 'theirs\n');
     assert.equal(valueOf(under(root, ['link grant - 1 views/'], create(root))), 'theirs\n');
   });
 
-  it('tells a link that really failed by its errno', async (test) => {
+  it('createOnce reports the errno of a link that really failed', async (test) => {
     const root = await freshRoot(test);
     const answer = under(root, ['link fail EIO 1 views/'], create(root));
     assert.ok(!answer.ok && answer.code === 'E_STORE' && /EIO/.test(answer.message));
@@ -78,7 +78,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
   });
 
   for (const errno of ['EPERM', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV']) {
-    it(`creates exclusively where links are refused with ${errno}`, async (test) => {
+    it(`createOnce falls back to exclusive creation when link fails with ${errno}`, async (test) => {
       const root = await freshRoot(test);
       const rules = [`link fail ${errno} * views/`];
       assert.equal(valueOf(under(root, rules, create(root))), 'created');
@@ -96,13 +96,13 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       'link fail EPERM * views/\nwrite short - * views/',
     ],
   ] as const)
-    it(`has one winner for each of ${RACED_NAMES} names between processes when ${what}`, async (test) => {
+    it(`exactly one of the racing processes creates each of ${RACED_NAMES} files when ${what}`, async (test) => {
       const root = await freshRoot(test);
       shim.set([rule]);
       await assertOneWinnerEach(new RealDirectory(root), RACED_NAMES, shim.environment);
     });
 
-  it('refuses a planted link also where links are refused', async (test) => {
+  it('createOnce rejects a symlink at the target path, even without hard link support', async (test) => {
     const root = await freshRoot(test);
     symlinkSync(`${root}/unborn`, `${root}/views/1.json`);
     const answer = under(root, ['link fail EPERM * views/'], create(root));
@@ -110,7 +110,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!readdirSync(root).includes('unborn'));
   });
 
-  it('takes the half-written name away when exclusive creation runs out of space', async (test) => {
+  it('createOnce removes the partial file when exclusive creation runs out of space', async (test) => {
     const root = await freshRoot(test);
     const rules = ['link fail EPERM * views/', 'write fail ENOSPC * views/'];
     const answer = under(root, rules, create(root));
@@ -118,13 +118,13 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.deepEqual(readdirSync(`${root}/views`), []);
   });
 
-  it('survives a lost reply of the temporary file and leaves none behind', async (test) => {
+  it('createOnce succeeds and cleans up when creating its temporary file falsely reports EEXIST', async (test) => {
     const root = await freshRoot(test);
     assert.equal(valueOf(under(root, ['create lost EEXIST 1 d/tmp/'], create(root))), 'created');
     assert.deepEqual(readdirSync(`${root}/tmp`), []);
   });
 
-  it('survives a lost reply when it removes the temporary file', async (test) => {
+  it('createOnce succeeds when removing its temporary file falsely reports ENOENT', async (test) => {
     const root = await freshRoot(test);
     assert.equal(valueOf(under(root, ['unlink lost ENOENT 1 d/tmp/'], create(root))), 'created');
   });
@@ -137,7 +137,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     ['create fail ENOSPC * d/tmp/', 'E_NO_SPACE'],
     ['create fail EROFS * d/tmp/', 'E_STORE'],
   ] as const)
-    it(`publishes nothing after "${rule}"`, async (test) => {
+    it(`createOnce fails and leaves no file behind under the fault "${rule}"`, async (test) => {
       const root = await freshRoot(test);
       const answer = under(root, [rule], create(root));
       assert.ok(!answer.ok && answer.code === code, JSON.stringify(answer));
@@ -145,7 +145,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(`${root}/tmp`), []);
     });
 
-  it('does not call a name durable that was not synced', async (test) => {
+  it('createOnce fails if the parent directory cannot be synced', async (test) => {
     const root = await freshRoot(test);
     const answer = under(root, ['fsync fail EIO 1 /views'], create(root));
     assert.ok(!answer.ok && /sync directory .*views: EIO/.test(answer.message));
@@ -205,7 +205,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.equal(statSync(`${root}/registers/1`).size, 2 * 4096 + 1);
   });
 
-  it('makes a directory again that is told to be there and cannot be seen, and no other', async (test) => {
+  it('mkdir is retried after EEXIST, ESTALE or ENOENT if the directory is not visible, but not after other errors', async (test) => {
     const root = await freshRoot(test);
     const make = (rule: string): DriverAnswer =>
       under(root, [rule], { call: 'makeDirectory', root, path: 'epochs/a' });
@@ -227,7 +227,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(performance.now() - fromMs >= 2_000, 'it was tried for two seconds');
   });
 
-  it('syncs each parent of new directories once, and a directory that must survive empty', async (test) => {
+  it('creating directories syncs each parent once, and also syncs a new directory that may stay empty', async (test) => {
     const root = await freshRoot(test);
     const syncedBy = (call: DriverCall): string[] => {
       const earlier = shim.struck().length;
@@ -243,7 +243,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.deepEqual(readdirSync(`${root}/c`), ['1', '2']);
   });
 
-  it('counts a failed sync of a register and of a new directory', async (test) => {
+  it('a failed sync of a register or a new directory is reported as an error', async (test) => {
     const root = await freshRoot(test);
     const register = under(root, ['fsync fail EIO 2 registers/'], {
       call: 'register',
@@ -260,7 +260,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!made.ok && /sync directory .*epochs\/a: EIO/.test(made.message));
   });
 
-  it('reads a stale handle as absent, wherever it shows, and EIO as an error', async (test) => {
+  it('reading a file treats ESTALE as a missing file and EIO as an error', async (test) => {
     const root = await freshRoot(test);
     writeFileSync(`${root}/views/1.json`, 'text');
     const read: DriverCall = { call: 'read', root, path: 'views/1.json' };
@@ -273,7 +273,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     }
   });
 
-  it('reads a file whose delegation is being recalled', async (test) => {
+  it('a file is still read when open returns EAGAIN during an NFS delegation recall', async (test) => {
     const root = await freshRoot(test);
     writeFileSync(`${root}/views/1.json`, 'text');
     const answer = under(root, ['open fail EAGAIN 1 views/'], {
@@ -284,7 +284,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.equal(valueOf(answer), 'text');
   });
 
-  it('opens a marked directory whose marker this client takes for absent', async (test) => {
+  it('a coordination directory opens even if the client has cached flockstep.json as missing', async (test) => {
     const root = await freshRoot(test);
     writeFileSync(`${root}/notes`, '');
     valueOf(under(root, ['open fail ENOENT 1 flockstep.json'], { call: 'open', root }));
@@ -293,7 +293,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!answer.ok && answer.code === 'E_RECORD' && /another version/.test(answer.message));
   });
 
-  it('opens a directory whose marker link lost its reply', (test) => {
+  it('a new coordination directory opens even if linking flockstep.json falsely reports EEXIST', (test) => {
     const root = `${temporaryDirectory(test)}/d`;
     mkdirSync(root, { mode: 0o700 });
     valueOf(under(root, ['link lost EEXIST 1 flockstep.json'], { call: 'open', root }));

@@ -21,7 +21,7 @@ const fill = (path: string): void => {
 const published = (directory: RealDirectory): string[] => directory.listFresh('views') ?? [];
 
 describe('a full file system', () => {
-  it('refuses with E_NO_SPACE and publishes nothing by halves', async (test) => {
+  it('writes to a full file system fail with E_NO_SPACE and leave no partial files', async (test) => {
     const path = mountSmall(test, 'size=512k');
     if (path === null) return;
     const directory = await openCoordinationDirectory(path);
@@ -51,7 +51,7 @@ describe('a full file system', () => {
     );
   });
 
-  it('refuses with E_NO_SPACE when it is out of inodes', async (test) => {
+  it('creating files and directories fails with E_NO_SPACE when no inodes are left', async (test) => {
     const path = mountSmall(test, 'size=4m,nr_inodes=40');
     if (path === null) return;
     const directory = await openCoordinationDirectory(path);
@@ -68,7 +68,7 @@ describe('a full file system', () => {
     assert.deepEqual(published(directory), []);
   });
 
-  it('refuses with a clear line when there is no room to open it at all', async (test) => {
+  it('opening a coordination directory on a full file system fails with a clear error', async (test) => {
     const path = mountSmall(test, 'size=4m,nr_inodes=2');
     if (path === null) return;
     fill(path);

@@ -67,16 +67,16 @@ describe('local probes under faults', { skip: shimMissing }, () => {
     return { answer: drive([call], shim.environment)[0]!, stateRoot, publicationRoot };
   };
 
-  it('passes all nine under a shim without rules', (test) => {
+  it('all nine file system probes pass when no fault is injected', (test) => {
     assert.ok(probe(test, []).answer.ok);
   });
 
-  it('has a fault for every probe', () => {
+  it('every file system probe is tested with an injected fault', () => {
     assert.deepEqual([...new Set(FAULTS.map((fault) => fault.probe))], [...LOCAL_OPERATIONS]);
   });
 
   for (const { probe: name, rule, cause } of FAULTS)
-    it(`${name} fails by its name under "${rule}"`, (test) => {
+    it(`the ${name} probe fails under "${rule}", and the error names the probe`, (test) => {
       const { answer, stateRoot, publicationRoot } = probe(test, [rule], cause ? 1500 : 20_000);
       assert.ok(!answer.ok, 'a probe under a fault must fail');
       assert.equal(answer.code, 'E_NOT_QUALIFIED');
@@ -87,17 +87,17 @@ describe('local probes under faults', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(publicationRoot), [], 'the publication root is clean again');
     });
 
-  it('passes although what it made cannot be removed', (test) => {
+  it('the probes pass even if their temporary directory cannot be removed', (test) => {
     assert.ok(probe(test, ['rmdir fail EBUSY * .flockstep-probe-']).answer.ok);
   });
 
-  it('lists a directory again that is not empty after its listing @gate', (test) => {
+  it('probe cleanup lists a directory again if it is still not empty @gate', (test) => {
     const { answer, stateRoot, publicationRoot } = probe(test, ['unlink grant - 1 /right/']);
     assert.ok(answer.ok);
     assert.deepEqual([...readdirSync(stateRoot), ...readdirSync(publicationRoot)], []);
   });
 
-  it('reports a full disk as the cause', (test) => {
+  it('a probe that fails on a full disk reports E_NO_SPACE', (test) => {
     const { answer } = probe(test, ['write fail ENOSPC * left/']);
     assert.ok(!answer.ok && answer.code === 'E_NO_SPACE');
     golden(test, answer.message);

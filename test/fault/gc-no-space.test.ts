@@ -7,7 +7,7 @@ import { flockstep, makeFixture, waitUntil } from '../process/cli-helpers.ts';
 import { command } from '../support/command.ts';
 import { mountSmall } from '../support/mounts.ts';
 
-test('gc frees the attempt of a master that is gone from this host, without room for a revocation', async (t) => {
+test('gc removes the attempt files of a dead local master even when the disk is completely full', async (t) => {
   const { path: cwd } = makeFixture(t, 0);
   const root = mountSmall(t, 'size=2m');
   if (root === null) return;
@@ -25,7 +25,7 @@ test('gc frees the attempt of a master that is gone from this host, without room
   assert.ok(statfsSync(root).bavail > 256, 'the file of the attempt is gone');
 });
 
-test('gc without a free inode frees replaced results, at the latest after its advice', async (t) => {
+test('with no free inodes, gc removes superseded results or explains how to make room first', async (t) => {
   const root = mountSmall(t, 'nr_inodes=600');
   if (root === null) return;
   const output = join(root, 'out');

@@ -210,12 +210,16 @@ describe('a hung file call', options, () => {
 describe('a slow server', { ...options, skip: options.skip || skipUnlessLong }, () => {
   const shim = shimForSuite();
   for (const name of ['run', 'qualify', 'an agent', 'a master of flockstep.mpi'])
-    it(`kills nobody: ${name}`, { timeout: 600_000 }, async (t) => {
-      const [cwd, program] = [jobDirectory(t), PROGRAMS[name] as Program];
-      const rules = CALLS.map((call) => `${call} delay ${call === 'fsync' ? 500 : 50} * ${cwd}/`);
-      const faults = shim.alone(join(cwd, '../rules'), rules);
-      const [ended] = await Promise.all(run(t, cwd, program.commands(1), [faults, faults]));
-      assert.doesNotMatch(ended?.stderr ?? '', /SIGKILL/);
-      program.assertFinished(ended as Ended);
-    });
+    it(
+      `a slow file server does not get any process killed: ${name}`,
+      { timeout: 600_000 },
+      async (t) => {
+        const [cwd, program] = [jobDirectory(t), PROGRAMS[name] as Program];
+        const rules = CALLS.map((call) => `${call} delay ${call === 'fsync' ? 500 : 50} * ${cwd}/`);
+        const faults = shim.alone(join(cwd, '../rules'), rules);
+        const [ended] = await Promise.all(run(t, cwd, program.commands(1), [faults, faults]));
+        assert.doesNotMatch(ended?.stderr ?? '', /SIGKILL/);
+        program.assertFinished(ended as Ended);
+      },
+    );
 });

@@ -40,10 +40,10 @@ const heartbeats = (directory: string): Map<string, number> => {
   return found;
 };
 
-describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
+describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  it('beats on, ends with E_LOCK on every master and leaves nothing behind', async (test) => {
+  it('when lock calls hang, every master keeps its heartbeat, exits with E_LOCK and leaves no processes', async (test) => {
     const scratch = temporaryDirectory(test);
     const [directory, input, output, witness] = ['dir', 'in', 'out', 'witness'].map((name) =>
       join(scratch, name),

@@ -65,7 +65,7 @@ const expectEnded = ({ statuses, report }: Ending, status: number, text: RegExp)
   assert.match(report.error?.message ?? '', text);
 };
 
-describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 2 }, () => {
+describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 }, () => {
   const mountPair = pairsForSuite();
 
   const FINISHING: readonly (readonly [LyingSettings, string, string])[] = [
@@ -74,7 +74,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     ...inLongForm([{ flock: 'ENOSYS' }, 'auto', 'fcntl'], [{ flock: 'hang' }, 'fcntl', 'fcntl']),
   ];
   for (const [settings, option, kind] of FINISHING)
-    it(`${JSON.stringify(settings)}: --lock ${option} finishes with ${kind} @gate`, async (test) => {
+    it(`${JSON.stringify(settings)}: a job with --lock ${option} completes using ${kind} locks @gate`, async (test) => {
       const pair = await mountPair(test, settings);
       const { statuses, report } = await runJob(test, pair, ['--lock', option, ...ECHO]);
       assert.deepEqual(
@@ -91,7 +91,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     });
 
   for (const locks of isLong ? (['local', 'ENOSYS'] as const) : (['ENOSYS'] as const))
-    it(`both kernel locks ${locks}: refused by default, with the remedy`, async (test) =>
+    it(`when flock and fcntl are both faulty (${locks}), the run exits with 65 and suggests --lock names`, async (test) =>
       expectEnded(await runJob(test, await mountPair(test, { locks }), ECHO), 65, /--lock names/));
 
   // The group without items breaks flock. model/lock-kinds also breaks each kind from the start.
@@ -99,7 +99,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     ['fcntl', GRANTED_TWICE],
     ['names', NAME_WON_TWICE],
   ] as const)
-    it(`${kind} broken later: 70`, async (test) => {
+    it(`a run exits with 70 if ${kind} locks stop working mid-run`, async (test) => {
       const pair = await mountPair(test);
       const begun = `${pair.backing}/begun`;
       const endless = [
@@ -173,7 +173,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     ...inLongForm([{ fcntl: 'local' }, 'flock', 0]),
   ];
   for (const [settings, kind, status] of ADVICE)
-    it(`${JSON.stringify(settings)}: doctor names ${kind}`, async (test) => {
+    it(`${JSON.stringify(settings)}: doctor reports the lock type ${kind}`, async (test) => {
       const { a, b } = await mountPair(test, settings);
       const words = ['doctor', '--json', a.point, '--peer-dir', b.point];
       const record: unknown = JSON.parse((await flockstep(test, words).ended).stdout);

@@ -50,7 +50,7 @@ const assertFailed = (outcome: LockOutcome, errno: string, text: RegExp): void =
 };
 
 describe('a lock process', () => {
-  it('leaves no descriptor behind, neither here nor there', async (test) => {
+  it('neither the master nor its lock process leaks file descriptors', async (test) => {
     const { locks } = fixtureOf(test);
     const first = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
@@ -66,7 +66,7 @@ describe('a lock process', () => {
     assert.equal(descriptorsOf(pid), (before[1] ?? 0) - 1);
   });
 
-  it('reads a lock file when asked to, not when it opens the file', async (test) => {
+  it('the lock process reads a lock file on request, not when opening it', async (test) => {
     const { root, locks } = fixtureOf(test);
     mkdirSync(join(root, 'state'));
     writeFileSync(join(root, 'state/a.lock'), 'at opening');
@@ -75,7 +75,7 @@ describe('a lock process', () => {
     assert.equal(Buffer.from(await lock.read()).toString(), 'later');
   });
 
-  it('killed while it holds a lock: the descriptor is dead, the lock free, a new one serves @gate', async (test) => {
+  it('killing the lock process releases its locks, and a new process handles later requests @gate', async (test) => {
     const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
@@ -95,7 +95,7 @@ describe('a lock process', () => {
     await again.close();
   });
 
-  it('that answers again takes back what waits for a new one to start', async (test) => {
+  it('a stalled lock process that recovers handles the requests waiting for its replacement', async (test) => {
     const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
@@ -119,7 +119,7 @@ describe('a lock process', () => {
     await held.close();
   });
 
-  it('outlives the signals that ask its master to stop', async (test) => {
+  it('the lock process ignores SIGINT, SIGTERM and SIGHUP', async (test) => {
     const { locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
@@ -129,7 +129,7 @@ describe('a lock process', () => {
     await held.close();
   });
 
-  it('tells why it cannot be started', async (test) => {
+  it('E_LOCK explains why the lock process could not start', async (test) => {
     const { locks } = fixtureOf(test);
     const options = process.env['NODE_OPTIONS'];
     process.env['NODE_OPTIONS'] = '--no-such-option';
@@ -142,7 +142,7 @@ describe('a lock process', () => {
     await assert.rejects(open(locks, 'a.lock'), goldenError(test, 'E_LOCK'));
   });
 
-  it('refuses everything after its port was closed', async (test) => {
+  it('lock requests fail after the lock process is shut down', async (test) => {
     const { locks } = fixtureOf(test);
     const lock = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
@@ -165,7 +165,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
   });
 
   for (const errno of ['EIO', 'ENOLCK', 'ENOSYS', 'EBADF'])
-    it(`passes ${errno} on with a text of its own`, async (test) => {
+    it(`the lock process reports ${errno} with a specific message`, async (test) => {
       shim.set([`flock fail ${errno} * a.lock`]);
       const { locks } = fixtureOf(test);
       const lock = await open(locks, 'a.lock');
@@ -178,20 +178,20 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     });
 
   for (const errno of ['EAGAIN', 'EACCES'])
-    it(`takes ${errno} for contention`, async (test) => {
+    it(`the lock process treats ${errno} as contention`, async (test) => {
       shim.set([`flock fail ${errno} * a.lock`]);
       const lock = await open(fixtureOf(test).locks, 'a.lock');
       assert.deepEqual(await lock.tryExclusive(), { kind: 'contended' });
     });
 
-  it('reports a lock that is granted to everybody as it is', async (test) => {
+  it('the lock process does not mask a file system that grants the same lock twice', async (test) => {
     shim.set(['flock grant - * a.lock']);
     const { locks } = fixtureOf(test);
     for (const lock of [await open(locks, 'a.lock'), await open(locks, 'a.lock')])
       assert.deepEqual(await lock.tryExclusive(), { kind: 'acquired' });
   });
 
-  it('ends a flock that hangs, goes on meanwhile and serves anew', async (test) => {
+  it('a lock process that hangs in flock is killed and replaced without blocking other requests', async (test) => {
     shim.set(['flock hang - * a.lock']);
     const boundMs = 8_000;
     const { root, locks } = fixtureOf(test, boundMs);
@@ -226,7 +226,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assert.deepEqual(await again.tryExclusive(), { kind: 'acquired' });
   });
 
-  it('ends an opening that hangs with an error', async (test) => {
+  it('a hung open of a lock file fails with E_LOCK without blocking other locks', async (test) => {
     shim.set(['create hang - * a.lock']);
     const { locks } = fixtureOf(test, 5_000);
     const hanging = assert.rejects(open(locks, 'a.lock'), goldenError(test, 'E_LOCK'));
@@ -236,7 +236,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     await hanging;
   });
 
-  it('does not start processes without end on a mount that hangs them all', async (test) => {
+  it('at most four lock processes run at once when every open hangs', async (test) => {
     shim.set(['create hang - * .lock']);
     const { locks } = fixtureOf(test, 3_000);
     const seen = new Set<number>();
@@ -276,7 +276,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
   };
 
   for (const mode of ['hold', 'stuck'])
-    it(`frees its locks when its master is killed (${mode})`, async (test) => {
+    it(`the lock process releases its locks when its master is killed (${mode})`, async (test) => {
       shim.set(['flock hang - * b.lock']);
       const root = temporaryDirectory(test);
       const { child, ready } = master(test, root, mode);
@@ -299,11 +299,15 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     ['close', 0],
     ['idle', 0],
   ] as const)
-    it(`does not keep its master from ending (${mode})`, { timeout: TIMEOUT_MS }, async (test) => {
-      shim.set(['flock hang - * b.lock']);
-      const { ready, ended } = master(test, temporaryDirectory(test), mode);
-      const pid = await ready;
-      assert.equal(await ended, status);
-      await waitUntil(() => !isRunning(pid), 'the lock process to end');
-    });
+    it(
+      `the lock process does not prevent its master from exiting (${mode})`,
+      { timeout: TIMEOUT_MS },
+      async (test) => {
+        shim.set(['flock hang - * b.lock']);
+        const { ready, ended } = master(test, temporaryDirectory(test), mode);
+        const pid = await ready;
+        assert.equal(await ended, status);
+        await waitUntil(() => !isRunning(pid), 'the lock process to end');
+      },
+    );
 });

@@ -110,14 +110,18 @@ const SHORT_FORM: ReadonlySet<FaultPoint> = new Set([
 
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
   for (const { fault, job, loss, more, noticed } of CASES)
-    it(`finds ${fault}`, { skip: !SHORT_FORM.has(fault) && skipUnlessLong }, () => {
-      const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
-      const { status, stdout, stderr } = spawnSync(
-        process.execPath,
-        [main, ...args, '--fault', fault],
-        { encoding: 'utf8' },
-      );
-      assert.equal(status, 1, `${stdout}${stderr}`);
-      assert.match(stdout, noticed);
-    });
+    it(
+      `the crash tests detect the injected bug ${fault}`,
+      { skip: !SHORT_FORM.has(fault) && skipUnlessLong },
+      () => {
+        const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
+        const { status, stdout, stderr } = spawnSync(
+          process.execPath,
+          [main, ...args, '--fault', fault],
+          { encoding: 'utf8' },
+        );
+        assert.equal(status, 1, `${stdout}${stderr}`);
+        assert.match(stdout, noticed);
+      },
+    );
 });

@@ -68,50 +68,54 @@ const withoutSyncs = (recording: Recording): Recording => ({
   })),
 });
 
-describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
-  for (const job of jobsTried)
-    it(`job ${job.name} loses nothing at any of its calls @mutants`, async () => {
-      const recording = await recordJob(job);
-      const stored = STORED_CRASHES[job.name];
-      const isSampled = isLong || stored === undefined;
-      const cases = isSampled ? sampleOf(casesOf(recording, lossesTried, SEED), CASES, SEED) : [];
-      cases.push(firstCase(recording, stored ?? isReliedOn, 'power'));
-      if (job.name === 'two')
-        cases.push(
-          ...[isAtFirstFiles, isAtFirstLong].map((fits) => firstCase(recording, fits, 'power')),
+describe(
+  'all masters crashing at once',
+  { skip: !isTraceable() && 'strace traces nothing here' },
+  () => {
+    for (const job of jobsTried)
+      it(`job ${job.name} loses no results after a crash at any file operation @mutants`, async () => {
+        const recording = await recordJob(job);
+        const stored = STORED_CRASHES[job.name];
+        const isSampled = isLong || stored === undefined;
+        const cases = isSampled ? sampleOf(casesOf(recording, lossesTried, SEED), CASES, SEED) : [];
+        cases.push(firstCase(recording, stored ?? isReliedOn, 'power'));
+        if (job.name === 'two')
+          cases.push(
+            ...[isAtFirstFiles, isAtFirstLong].map((fits) => firstCase(recording, fits, 'power')),
+          );
+        const failures = await strike(recording, cases);
+        assert.deepEqual(
+          failures.map(({ text }) => text),
+          [],
         );
-      const failures = await strike(recording, cases);
-      assert.deepEqual(
-        failures.map(({ text }) => text),
-        [],
-      );
-      if (job.name !== 'client') return;
-      const reported = recording.acts.findLastIndex(({ text }) => text === 'write told') + 1;
-      const { crash } = caseAt(withoutSyncs(recording), reported, 'power');
-      const scratch = makeScratch();
-      try {
-        const faults = (await judge(job, crash, join(scratch, 'job'))).join('\n');
-        assert.match(
-          faults,
-          /text-1 was told as done and was run again/,
-          'nothing synced: noticed',
-        );
-        assert.match(faults, /text-1 had a visible result and was run again/);
-      } finally {
-        rmSync(scratch, { recursive: true, force: true });
+        if (job.name !== 'client') return;
+        const reported = recording.acts.findLastIndex(({ text }) => text === 'write told') + 1;
+        const { crash } = caseAt(withoutSyncs(recording), reported, 'power');
+        const scratch = makeScratch();
+        try {
+          const faults = (await judge(job, crash, join(scratch, 'job'))).join('\n');
+          assert.match(
+            faults,
+            /text-1 was told as done and was run again/,
+            'nothing synced: noticed',
+          );
+          assert.match(faults, /text-1 had a visible result and was run again/);
+        } finally {
+          rmSync(scratch, { recursive: true, force: true });
+        }
+      });
+
+    it('flat output files and an unlisted {out} survive a crash once their item is reported as done @mutants', async () => {
+      const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
+      assert.equal(Math.max(...cases.map(({ crash }) => crash.reported.items.size)), 2);
+      for (const { crash, last, loss } of cases) {
+        const names = [...crash.left.keys()].map((path) => basename(path));
+        const missing = [...crash.reported.items].filter((name) => !names.includes(name));
+        assert.deepEqual(missing, [], `after ${last}, with the loss ${loss}`);
       }
     });
-
-  it('flat files and an unlisted {out} keep their names at any call after they were told @mutants', async () => {
-    const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
-    assert.equal(Math.max(...cases.map(({ crash }) => crash.reported.items.size)), 2);
-    for (const { crash, last, loss } of cases) {
-      const names = [...crash.left.keys()].map((path) => basename(path));
-      const missing = [...crash.reported.items].filter((name) => !names.includes(name));
-      assert.deepEqual(missing, [], `after ${last}, with the loss ${loss}`);
-    }
-  });
-});
+  },
+);
 
 const failingSyncs: readonly (readonly [job: string, step: string])[] = isLong
   ? Object.keys(FAILING_SYNCS).flatMap((step) => [
@@ -141,11 +145,11 @@ describe(
   },
 );
 
-describe('one master of two', { skip: shimMissing() }, () => {
+describe('one of two masters crashing', { skip: shimMissing() }, () => {
   const scratch = makeScratch();
   after(() => removeTree(scratch));
 
-  it('the other one loses nothing when it is killed at a call', async (context) => {
+  it('no results are lost when one of two masters is killed during a file operation', async (context) => {
     const shim = buildShim(scratch);
     const found: string[] = [];
     let kills = 0;

@@ -55,10 +55,10 @@ const complete = async (
   assertComplete(root as Ended, join(pair.backing, 'out'), ITEMS);
 };
 
-describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 }, () => {
+describe('modes of the fault-injecting file system', { skip: lyingMissing, concurrency: 2 }, () => {
   const pairOf = pairsForSuite();
 
-  it('lost: what was held is free for others, once, and its holder hears of it when it asks again', async (test) => {
+  it('in lost-lock mode, another client can take a held lock, and the former holder then sees contention', async (test) => {
     const pair = await pairOf(test);
     const [ours, theirs] = [pair.a, pair.b].map(({ point }) => new FileLocks(point));
     const first = await ours!.open('lock', { create: true });
@@ -80,7 +80,7 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
     await third.close();
   });
 
-  it('lost, again and again under a run: whoever notices stops, and every item has one result', async (test) => {
+  it('every item gets exactly one result when locks are repeatedly lost during a run', async (test) => {
     const pair = await pairOf(test);
     const job = begin(test, pair, ['--renew-interval', '1', '--member-ttl', '15']);
     await waitUntil(hasBegun(job.fixture, 4), 'some items');
@@ -105,7 +105,7 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
     ['ENOSPC', 'E_NO_SPACE'],
     ['EDQUOT', 'E_NO_SPACE'],
   ] as const)
-    it(`changes ${errno}: refused as ${code}, nothing changes, and reads go on`, async (test) => {
+    it(`writes that fail with ${errno} are reported as ${code} and change nothing, while reads still work`, async (test) => {
       const pair = await pairOf(test);
       const home = await openCoordinationDirectory(join(pair.a.point, 'd'), { create: true });
       await home.createOnce('views/1.json', Buffer.from('first\n'));
@@ -141,7 +141,7 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
     ...inLongForm({ changes: 'EROFS' }),
   ];
   for (const settings of refusals)
-    it(`changes ${settings.changes} in the middle of a run: both masters stop, and it is resumed`, async (test) => {
+    it(`both masters stop when writes fail with ${settings.changes} mid-run, and the job can be resumed`, async (test) => {
       const pair = await pairOf(test);
       const job = begin(test, pair, ['--renew-interval', '2', '--member-ttl', '6']);
       await waitUntil(hasBegun(job.fixture, 4), 'some items');

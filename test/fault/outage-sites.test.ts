@@ -19,7 +19,7 @@ const SCRIPT = `case $(cat "$1") in
   *4) seq 8000;;
 esac`;
 
-test('an outage at each file call of a real job in turn changes no result', async (t) => {
+test("a temporary failure at any file system call site does not affect a job's results", async (t) => {
   const fixture = makeFixture(t, ITEMS);
   const output = join(fixture.path, 'job/out');
   const preload = new URL(`../support/outage-at-each-site.js?${fixture.path}/job`, import.meta.url);

@@ -113,10 +113,10 @@ const complete = async ({ fixture, near, far }: Parted): Promise<void> => {
 const membersNow = ({ fixture }: Parted): number[] =>
   (viewRecords(fixture).at(-1)?.members ?? []).map(({ pid }) => pid);
 
-describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
+describe('a mount that stops responding', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();
 
-  test('P-174: for longer: the one cut off joins again once it is healed @gate', async (context) => {
+  test('P-174: a master dropped during a partition rejoins when its mount recovers @gate', async (context) => {
     const parted = await startParted(context, await pairs(context));
     const { far, near, heal, cut } = parted;
     cut();
@@ -132,7 +132,7 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
     assert.equal(ended.status, 0, ended.stderr);
   });
 
-  test('P-174: for ever: the one cut off is ended, and the other completes the job', async (context) => {
+  test('P-174: a permanently partitioned master is killed, and the other master completes the job', async (context) => {
     const parted = await startParted(context, await pairs(context));
     const { far, heal, cut } = parted;
     cut();

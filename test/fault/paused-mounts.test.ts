@@ -78,7 +78,7 @@ const awaitWarning = ({ words }: Running): Promise<void> =>
   waitUntil(() => words().includes('not responding'), 'the warning', WAIT_MS);
 
 describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 300_000 }, () => {
-  it('suspends the command, and is reported once, also by why', async (t) => {
+  it('a paused mount suspends the running command, and both run and why report the outage', async (t) => {
     const site = siteOf(t);
     const run = site.start('a', `run --quiet ${TIMING} ${site.command} ::: x`);
     await site.awaitStarts(1);
@@ -99,7 +99,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
     assert.match(why.stdout, /"cause":"outage","text":"[^"]*outage of \d/);
   });
 
-  it('does not keep a second Ctrl-C from ending the run', async (t) => {
+  it('a second Ctrl-C ends the run even while the mount is paused', async (t) => {
     const site = siteOf(t);
     const run = site.start('a', `run ${TIMING} ${site.command} ::: x`);
     await site.awaitStarts(1);
@@ -116,7 +116,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
     );
   });
 
-  it('ends the commands at the outage timeout, even with the log on that mount', async (t) => {
+  it('commands are killed at the outage timeout, even if the log is on the paused mount', async (t) => {
     const site = siteOf(t);
     const run = site.start('a', `run --outage-timeout 15 ${site.command} ::: x 2>log`);
     await site.awaitStarts(1);
@@ -132,7 +132,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
   });
 
   for (const when of ['after', 'before'])
-    it(`P-334: repairs a late write that lands ${when} the other host has finished${tagIf(when === 'after', '@mutants')}`, async (t) => {
+    it(`P-334: output is repaired if a dropped master overwrites it ${when} the other host has finished${tagIf(when === 'after', '@mutants')}`, async (t) => {
       const site = siteOf(t);
       const line = `master --create --join --output out ${TIMING} --makes {}.txt ${site.command} ::: x`;
       const cutOff = site.start('a', line);

@@ -198,14 +198,14 @@ const MOUNTS: readonly FileBreak[] = [
   },
 ];
 
-describe('files exchanged in flight', { concurrency: 3 }, () => {
+describe('files replaced during a run', { concurrency: 3 }, () => {
   for (const { masters, settings, items = ITEMS, ...broken } of FILES)
-    it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
+    it(`${masters} masters exit with 70 and report matching counts after a file is replaced: ${broken.name}`, async (context) => {
       const job = { masters, items, settings: { ...DEFAULTS, ...settings } };
       await breakJob(context, { ...broken, job });
     });
 
-  it('stops a master whose directory was replaced before it evicts a silent one', async (context) => {
+  it('a master whose directory was replaced exits with 70 instead of dropping a silent peer', async (context) => {
     const settings = { ...QUIET.settings, memberTtlMs: 60_000, renewIntervalMs: 3_600_000 };
     const job = new Job(context, { masters: 2, items: QUIET.items, settings });
     const [root, other] = job.masters;
@@ -222,9 +222,9 @@ describe('files exchanged in flight', { concurrency: 3 }, () => {
     assert.equal(other.renewals.metrics.failures, 1);
   });
 
-  describe('by mounts that one master sees', { skip: namespacesMissing() }, () => {
+  describe('mounts that change for only one master', { skip: namespacesMissing() }, () => {
     for (const { masters, settings, items = ITEMS, ...broken } of MOUNTS)
-      it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
+      it(`${masters} masters exit with 70 and report matching counts after a mount changes: ${broken.name}`, async (context) => {
         // The last master lives in a mount namespace of its own, where `place` is a mount.
         const prefix = (rank: number, place: string): string[] =>
           rank === masters - 1

@@ -59,11 +59,11 @@ const FAULTS: readonly Fault[] = [
   },
 ];
 
-describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, () => {
+describe('a lock that breaks during a run', { skip: shimMissing, concurrency: 2 }, () => {
   const shim = shimForSuite();
 
   for (const { name, masters, rule, ranks, text, hangs = false } of FAULTS)
-    it(`stops every master with 70 and the same counts: ${name}`, async (context) => {
+    it(`all masters exit with 70 and report matching counts when the lock breaks: ${name}`, async (context) => {
       const { dir } = await breakJob(context, {
         name,
         job: { masters, settings: hangs ? {} : NO_TIMEOUTS, preload: shim.environment.LD_PRELOAD },

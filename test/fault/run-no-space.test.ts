@@ -72,13 +72,13 @@ const fillAndResume = async (
 /** 100 kB of {out} that differs from item to item, and one line of standard output. */
 const LARGE = ['sh', '-c', 'yes "$(cat "$1")" | head -c 100000 >"$2/large" && cat "$1"', 'sh'];
 
-test('row 24: results fill it in mid-run @gate', async (t) => {
+test('row 24: a run stops when its results fill the disk, and resumes once there is space @gate', async (t) => {
   const small = smallWorld(t, 'size=1200k', [...LARGE, '{}', '{out}']);
   if (small === null) return;
   await fillAndResume(t, { ...small, words: { ...small.words, size: 3 } }, 'size=64m');
 });
 
-test('small results, the ledger and the logs fill it, and `why` says so', async (t) => {
+test('flockstep why reports a full disk when small results, the ledger and logs have filled it', async (t) => {
   const talk = ['sh', '-c', 'cat "$1"; yes "$(cat "$1")" | head -c 20000 >&2', 'sh', '{}'];
   const small = smallWorld(t, 'size=600k', talk);
   if (small === null) return;
@@ -89,13 +89,13 @@ test('small results, the ledger and the logs fill it, and `why` says so', async 
   });
 });
 
-test('it runs out of inodes in mid-run', async (t) => {
+test('a run stops when it runs out of inodes, and resumes once there are more', async (t) => {
   const files = 'for n in 1 2 3 4; do echo "$n $(cat "$1")" >"$2/$n"; done; cat "$1"';
   const small = smallWorld(t, 'size=32m,nr_inodes=140', ['sh', '-c', files, 'sh', '{}', '{out}']);
   if (small !== null) await fillAndResume(t, small, 'nr_inodes=10000');
 });
 
-test('commands find no room for what they make, time and again', async (t) => {
+test('commands that fail on a full disk do not use up their attempts, and the job can be resumed', async (t) => {
   // It takes away again what it could not finish, so that there is room to say that it failed.
   const command =
     'head -c 1000000 /dev/zero >"$2/large" && cat "$1" >>"$2/large" || { rm "$2/large"; exit 1; }';
@@ -107,7 +107,7 @@ test('commands find no room for what they make, time and again', async (t) => {
   await fillAndResume(t, { ...small, words }, 'size=64m');
 });
 
-test('somebody else fills it while commands run', async (t) => {
+test('a run stops when unrelated files fill the disk, and resumes once they are removed', async (t) => {
   const mount = mountSmall(t, 'size=4m');
   if (mount === null) return;
   const fixture = makeFixture(t, ITEMS);
@@ -122,7 +122,7 @@ test('somebody else fills it while commands run', async (t) => {
   assertComplete(await resume(fixture, words), output, ITEMS);
 });
 
-test('the last room goes to one master, which waits for the others in vain', async (t) => {
+test('a master that times out waiting for peers on a nearly full disk reports E_NO_SPACE', async (t) => {
   const small = smallWorld(t, 'size=2m', ['cat', '{}']);
   if (small === null) return;
   const { mount, fixture, words } = small;
@@ -135,7 +135,7 @@ for (const [what, options] of [
   ['not a byte', 'size=256k'],
   ['not an inode', 'size=4m,nr_inodes=24'],
 ] as const)
-  test(`${what} is left before the run begins`, async (t) => {
+  test(`a run fails with E_NO_SPACE if ${what} is left at startup, and succeeds once there is space`, async (t) => {
     const small = smallWorld(t, options, ['cat', '{}']);
     if (small === null) return;
     const { mount, fixture, words } = small;

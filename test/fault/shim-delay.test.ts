@@ -19,7 +19,7 @@ print((time.monotonic() - began) * 1000)
 describe('the fault shim', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  test('a signal does not shorten a delay', () => {
+  test('a signal does not shorten an injected delay', () => {
     shim.set([`open delay ${DELAY_MS} 1 /dev/zero$`]);
     const env = { ...process.env, ...shim.environment };
     const tookMs = Number(execFileSync('python3', ['-c', PROGRAM], { env, encoding: 'utf8' }));

@@ -50,7 +50,7 @@ const KINDS = Object.keys(SHORT) as Kind[];
 const ITEMS_PER_STRIKE = 60;
 const ITEM_SECONDS = 3;
 
-describe('crash points of changes of a view', { skip: shimMissing, concurrency: 4 }, () => {
+describe('crashes during a view change', { skip: shimMissing, concurrency: 4 }, () => {
   const shim = shimForSuite();
 
   /** In one job, so that the survivors of a strike serve the next one. */
@@ -78,8 +78,14 @@ describe('crash points of changes of a view', { skip: shimMissing, concurrency: 
 
   if (isLong)
     for (const kind of KINDS)
-      test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, (context) =>
-        everyTime(context, kind),
+      test(
+        `P-170: the survivors form a new view when its proposer dies at any file operation: ${kind}`,
+        LIMIT,
+        (context) => everyTime(context, kind),
       );
-  else test(`P-170: the proposer dies at an act of its own: ${KINDS.join(', ')}`, eachOnce);
+  else
+    test(
+      `P-170: the survivors form a new view when its proposer dies during each of: ${KINDS.join(', ')}`,
+      eachOnce,
+    );
 });

@@ -8,7 +8,7 @@ const DEPTH = 3;
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 
 for (const run of ['test', 'another'])
-  test(`P-19: run ${run} waits for the TTL of dead masters, longer than its join timeout`, () =>
+  test(`P-19: run ${run} waits for dead masters to expire even if the TTL exceeds its join timeout`, () =>
     simulate({ seed: 7, clients: 2 }, async (world) => {
       world.files.put('input/1', Buffer.from('1'));
       const plan = {
@@ -31,7 +31,7 @@ for (const run of ['test', 'another'])
       assert.ok(world.now - killedAtMs > plan.options.memberTtlMs);
     }));
 
-test('P-19: a master that is never there is waited for no longer than the join timeout', () =>
+test('P-19: a master waits only until the join timeout for a peer that never starts', () =>
   simulate({ seed: 8, clients: 2 }, async (world) => {
     world.files.put('input/1', Buffer.from('1'));
     const plan = {

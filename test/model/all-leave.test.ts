@@ -70,11 +70,11 @@ const play = async (seed: number): Promise<void> => {
   });
 };
 
-test('masters that all leave end soon, and one of them reports', async () => {
+test('when all masters are asked to leave, they exit promptly and one of them reports the outcome', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) await play(seed);
 });
 
-test('also when the last one is asked while root links the view without itself @mutants', () =>
+test('both masters exit promptly if the second is asked to leave while root is publishing its own departure @mutants', () =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     const { command, begun } = endless(world, 300);
     const options = { size: 2, memberTtlMs: TTL_MS };

@@ -9,7 +9,7 @@ const ITEMS = 4;
 /** Of the simulated files and pipes; the least pause of a loop that polls is 25 ms. */
 const ROOM_MS = 20;
 
-test('a lone master ends as soon as its last result is published', (context) =>
+test('a single master exits as soon as its last result is published', (context) =>
   simulate({ seed: 11, clients: 1 }, async (world) => {
     for (let item = 0; item < ITEMS; item += 1)
       world.files.put(`input/${item}`, Buffer.from([item]));

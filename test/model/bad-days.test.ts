@@ -6,7 +6,7 @@ import { amount } from '../support/long.ts';
 
 const SEEDS = amount('FLOCKSTEP_SEEDS', 5, 24);
 
-test('hosts sleep, calls fail and inputs kill masters: each input ends once, and only the struck end', async (context) => {
+test('under random stalls, file errors and crashes, each item finishes once and only affected masters exit', async (context) => {
   const tally = newBadDaysTally();
   for (let seed = 1; seed <= SEEDS; seed += 1) await runBadDays(seed, tally);
   context.diagnostic(JSON.stringify(tally));

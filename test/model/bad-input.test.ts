@@ -171,7 +171,7 @@ const KINDS: readonly Kind[] = [
 
 for (const { name, pattern, damages, isDispensable } of KINDS)
   for (const [index, [how, damage]] of Object.entries(damages).entries())
-    test(`the next run names ${name}: ${how}`, () =>
+    test(`the next run reports ${name} as damaged: ${how}`, () =>
       withJob(async (job, { files }) => {
         await job.stopAfterFirstItem();
         const path = job.lastLike(pattern);
@@ -197,7 +197,7 @@ for (const [what, rank, damage] of [
   ['a directory', 1, null],
   ['too large a file', 1, largerThan(REGISTER_BOUND)],
 ] as const)
-  test(`every master names a live register that is replaced by ${what} @mutants`, () =>
+  test(`every master reports the path of an active register that was replaced by ${what} @mutants`, () =>
     withJob(async (job, { files }) => {
       job.commandMs = 60_000;
       const masters = job.start(2);
@@ -220,7 +220,7 @@ const OF_LOCK_FILE: Damages = {
 };
 
 for (const [how, damage] of Object.entries(OF_LOCK_FILE))
-  test(`two clients name the lock file of their view: ${how}`, () =>
+  test(`masters on two clients report the path of a damaged lock file: ${how}`, () =>
     withJob(async (job) => {
       await job.complete(2);
       const earlier = job.lastLike(/\/cluster\.1\.0\.lock$/);
@@ -239,7 +239,7 @@ for (const [what, first, second, cause] of [
   ['were told different sizes', {}, { size: 3 }, /--size [23]|gave up/],
   ['were told different options', {}, { maxAttempts: 7 }, /different options|gave up/],
 ] as const)
-  test(`masters that ${what} all say so, and are not in the way of the next run @mutants`, () =>
+  test(`masters that ${what} all report the mismatch and do not block the next run @mutants`, () =>
     withJob(async (job) => {
       await assertRefused(job.start(2, first, second), 'E_RENDEZVOUS', cause);
       await job.complete(2);

@@ -76,7 +76,7 @@ const assertRecovers = async (batch: BatchWorld, world: SimulatedWorld): Promise
   assert.equal(batch.submissions, submissions, 'nothing is submitted after the end');
 };
 
-test('whatever the answers, and with commands that cross or die, no more batch jobs may work than are wanted', () =>
+test('active batch jobs never exceed the requested nodes, despite scheduler errors and racing or killed commands', () =>
   forSeeds(SEEDS, async (batch, world) => {
     batch.weather = WILD;
     batch.check = () => assert.ok(withValidTickets(batch) <= batch.wanted.nodes);
@@ -92,7 +92,7 @@ test('whatever the answers, and with commands that cross or die, no more batch j
     await assertRecovers(batch, world);
   }));
 
-test('if wrong answers are brief, the queue never has more batch jobs than are wanted, besides those that leave', () =>
+test('brief scheduler errors never leave more batch jobs queued than requested, apart from those exiting', () =>
   forSeeds(SEEDS, async (batch, world) => {
     batch.weather = BRIEF;
     batch.check = () => {
@@ -111,7 +111,7 @@ test('if wrong answers are brief, the queue never has more batch jobs than are w
     await assertRecovers(batch, world);
   }));
 
-test('no node is lost when the controller is down for a minute, or a resume crosses a master that leaves', () =>
+test('no node is lost when the scheduler is down for a minute or a resume races with a departing master', () =>
   forSeeds(SEEDS, async (batch, world) => {
     // Any command would make up for a lost node, so the nodes are counted before the next one.
     const hasAllNodes = async (): Promise<void> => {
@@ -135,7 +135,7 @@ test('no node is lost when the controller is down for a minute, or a resume cros
     await assertRecovers(batch, world);
   }));
 
-test('a successor is submitted again if the controller goes down just before its submission', () =>
+test('submitting the next batch job is retried if the scheduler goes down just beforehand', () =>
   simulate({ seed: 1, clients: 3 }, async (world) => {
     const batch = new BatchWorld(world, 1, false);
     await submitLine(batch);
@@ -149,7 +149,7 @@ test('a successor is submitted again if the controller goes down just before its
     batch.assertSound();
   }));
 
-test('a paused job ends up without any batch job, and fewer nodes keep those that run', () =>
+test('reducing the node count keeps running batch jobs first, and pausing removes all batch jobs', () =>
   forSeeds(SEEDS / 4, async (batch, world) => {
     batch.wanted = { ...batch.wanted, nodes: NODES_MAX };
     await submitLine(batch);
@@ -176,7 +176,7 @@ for (const [name, weather] of Object.entries({
   'forgets every batch job, and often does not answer': { ...CALM, forgetting: 1, failing: 0.5 },
   'shows no batch job': { ...CALM, emptying: 1, emptyMs: 1e9, failing: 0.5 },
 }))
-  test(`the submitting ends if the batch system ${name}`, () =>
+  test(`submission attempts are bounded if the batch system ${name}`, () =>
     forSeeds(SEEDS / 4, async (batch, world) => {
       await submitLine(batch);
       await world.until(() => batch.working.length > 0, WORK_MS, 'a start');
@@ -189,7 +189,7 @@ for (const [name, weather] of Object.entries({
       await assertRecovers(batch, world);
     }));
 
-test('at a limit on jobs that equals the nodes, the work goes on after the time limit', () =>
+test("work continues past the time limit when the scheduler's job limit equals the node count", () =>
   forSeeds(SEEDS / 2, async (batch, world) => {
     Object.assign(batch, { allowsRequeue: false, startsAtOnce: true, jobsMax: 2 });
     batch.wanted = { ...batch.wanted, nodes: 2 };
@@ -197,7 +197,7 @@ test('at a limit on jobs that equals the nodes, the work goes on after the time 
     await world.until(() => batch.starts > 3, 3 * WORK_MS, 'a third round');
   }));
 
-test('a node that may not use the batch system is given back at once', () =>
+test('a node that is denied access to the scheduler is released immediately', () =>
   forSeeds(1, async (batch, world) => {
     Object.assign(batch, { allowsRequeue: false, startsAtOnce: true, deniesNodes: true });
     await submitLine(batch);

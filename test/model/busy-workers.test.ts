@@ -116,7 +116,7 @@ for (const [who, victim, shards] of [
   ['root', async () => 0, null],
   ['the holder of the only shard’s lock', lockHolder, 1],
 ] as const)
-  test(`P-175: workers stay busy while ${who} is silent, and results wait`, async (context) => {
+  test(`P-175: workers stay busy and results are held back while ${who} is silent`, async (context) => {
     for (const seed of SEEDS) {
       const plan = { items: 160, workers: each(2), options: { ...RENEWING, shards } };
       await run(seed, plan, async (job) => {
@@ -139,7 +139,7 @@ for (const [who, victim, shards] of [
     }
   });
 
-test('P-135: no master holds leases back at the end, so no worker runs an extra round', async () => {
+test('P-135: masters do not hoard leases near the end of a job, so all workers stay busy', async () => {
   for (const seed of SEEDS)
     await run(seed, { items: 320, workers: each(8) }, async (job) => {
       assert.deepEqual(await job.exitCodes(), [0, 0, 0, 0]);
@@ -148,7 +148,7 @@ test('P-135: no master holds leases back at the end, so no worker runs an extra 
     });
 });
 
-test('P-195: few long items spread evenly, and start at once', async () => {
+test('P-195: a few long items start immediately and are spread evenly across masters', async () => {
   const execution = (): SimulatedExecution => ({ durationMs: 8_000 });
   for (const [items, counts] of [
     [12, [3, 3, 3, 3]],
@@ -174,7 +174,7 @@ test('P-135: a master releases its queued leases when a joiner has nothing to cl
   });
 });
 
-test('P-195: a large host takes what the small ones have no workers for', () =>
+test('P-195: a large host claims the items that a small host has no workers for', () =>
   run(
     1,
     { items: 12, workers: [1, 16], execution: () => ({ durationMs: 60_000 }) },
@@ -184,7 +184,7 @@ test('P-195: a large host takes what the small ones have no workers for', () =>
     },
   ));
 
-test('P-194: without a proof, a failure that may reach --max-failures stops further starts', () => {
+test('P-194: while the lock is unproved, no commands start after a failure that may reach --max-failures', () => {
   let exitStatus = 0;
   const options = { ...RENEWING, maxAttempts: 1, maxFailures: { count: 1 } };
   const plan = { items: 120, workers: [2, 2], options, execution: () => ({ exitStatus }) };
@@ -199,7 +199,7 @@ test('P-194: without a proof, a failure that may reach --max-failures stops furt
   });
 });
 
-test('P-97: a lock that is disproved in the next view discards the results that waited', () =>
+test('P-97: pending results are discarded if the lock proof fails in the next view', () =>
   run(1, { items: 160, workers: [2, 2, 2], options: RENEWING }, async (job) => {
     await job.workFor(5_000);
     job.silence(2);
@@ -214,7 +214,7 @@ test('P-97: a lock that is disproved in the next view discards the results that 
     assert.deepEqual([published(job.world).length, job.starts.length], [before, started]);
   }));
 
-test('P-174: a master that may have been evicted starts nothing until it is in a proved view', () =>
+test('P-174: a master that may have been dropped starts no commands until the lock is proved in a new view', () =>
   run(1, { items: 60, workers: [2, 2], options: { renewIntervalMs: 0 } }, async (job) => {
     await job.workFor(4_000);
     job.masters[1]?.master.pause(0.92 * DEFAULTS.memberTtlMs);

@@ -264,7 +264,7 @@ const tell = (cluster: Cluster): string => {
   );
 };
 
-test(`${MASTERS} masters, ${SLOTS} slots: mail, memory and journals stay within their bounds`, async (context) => {
+test(`${MASTERS} masters, ${SLOTS} slots: mailboxes, memory use and journals stay within their limits`, async (context) => {
   const plan: Plan = {
     seed: 'bounds',
     peersOf: (rank) =>

@@ -101,7 +101,7 @@ test(`${SEEDS} seeds: every item is published exactly once under delays, stale a
   assert.ok(completed > SEEDS / 2, `${completed} of ${SEEDS} worlds could be qualified`);
 });
 
-test(`${SEEDS} seeds: one master is killed; the others go on without it and complete the job`, async () => {
+test(`${SEEDS} seeds: when one master is killed, the others complete the job`, async () => {
   let tookOver = 0;
   for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
     const { size, clients, faults, kill } = planOf(seed);
@@ -140,7 +140,7 @@ test(`${SEEDS} seeds: one master is killed; the others go on without it and comp
 });
 
 for (const seed of [1, 2])
-  test(`a host crashes and loses what it had not synced; the job is completed, seed ${seed}`, () =>
+  test(`the job completes after a host crashes and loses its unsynced writes, seed ${seed}`, () =>
     simulate(
       { seed, clients: 3, skewedClocks: true, faults: { drawn: { visibilityMsMax: 100 } } },
       async (world) => {

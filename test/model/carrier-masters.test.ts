@@ -97,7 +97,7 @@ const usesOf = ({ frames }: Seen): string[] => frames.map(({ carrier }) => carri
 /** Without the first: it may have begun while nobody had compared long enough. */
 const settled = ({ elapsedMs }: Seen): number => Math.min(...elapsedMs.slice(1));
 
-test('a file rewritten in place is late: fresh names, and generations that do not wait for it', async () => {
+test('masters switch to the fresh-name write mode when in-place rewrites become visible late', async () => {
   const faults = lateIn({ rewrites: ALWAYS });
   for (const readsQuickly of [false, true]) {
     const seen = await runJob(faults, { readsQuickly });
@@ -108,24 +108,24 @@ test('a file rewritten in place is late: fresh names, and generations that do no
   await assert.rejects(runJob(faults, { carrier: 'in-place' }), /timed out waiting for/);
 });
 
-test('fresh names are late: registers stay in place', async () => {
+test('masters use the in-place write mode when new files become visible late', async () => {
   const seen = await runJob(lateIn({ names: ALWAYS }), { size: 3 });
   assert.deepEqual(usesOf(seen), ['in-place', 'in-place', 'in-place']);
   assert.ok(seen.frames.every(({ carrier }) => carrier.sees === 'in-place'));
 });
 
-test('neither is late: in place, and nothing is made any more', async () => {
+test('masters use the in-place write mode when all writes are visible promptly', async () => {
   const seen = await runJob({});
   assert.deepEqual(usesOf(seen), ['in-place', 'in-place']);
   assert.ok(seen.frames.every(({ carrier }) => carrier.sees === 'either'));
 });
 
-test('one client: in place, whatever others would see', async () => {
+test('masters that share one client use the in-place write mode even if other clients would see it late', async () => {
   const seen = await runJob(lateIn({ rewrites: ALWAYS }), { clientOf: () => 0 });
   assert.deepEqual(usesOf(seen), ['in-place', 'in-place']);
 });
 
-test('a member that may not make a name goes on in place, late but alive', async () => {
+test('a master that cannot create new files falls back to the in-place write mode', async () => {
   const faults = lateIn({ rewrites: ALWAYS });
   const seen = await runJob(
     {
@@ -148,13 +148,13 @@ test('a member that may not make a name goes on in place, late but alive', async
   assert.equal(seen.frames[0]?.carrier.uses, 'fresh-name');
 });
 
-test('each way can be forced', async () => {
+test('each register write mode can be forced', async () => {
   for (const carrier of ['in-place', 'fresh-name', 'both'] as const)
     assert.deepEqual(usesOf(await runJob({}, { carrier })), [carrier, carrier]);
 });
 
 for (const isQuick of [false, true])
-  test(`P-15 what is seen first of a master says already where its later frames stand, if its reads ${isQuick ? 'come from a cache' : 'reach a server'}`, async () => {
+  test(`P-15 a master uses both write modes before peers can discover it, if its reads ${isQuick ? 'come from a cache' : 'reach a server'}`, async () => {
     await simulate({ seed: 31, clients: 2, synthetic: false }, async (world) => {
       world.files.put('input/only', Buffer.from('the only item'));
       const shown: unknown[] = [];

@@ -87,7 +87,7 @@ const startMember = (world: SimulatedWorld, rank: number) => {
   return { master, events, calls, exit, mayPublish: () => lifecycles[0]?.hasValidProof };
 };
 
-test('P-97: three members meet, renew the proof, outlive their root, and fail closed on a broken lock @mutants', () =>
+test("P-97: without a job runner, members renew the proof, survive root's death and stop on a broken lock @mutants", () =>
   simulate({ seed: 1, clients: 3 }, async (world) => {
     const members = [0, 1, 2].map((rank) => startMember(world, rank));
     const allReport = async (

@@ -38,7 +38,7 @@ const blindTo = (ports: MasterPorts, hidden: string): MasterPorts => ({
   },
 });
 
-test('P-155: a founder or a joiner that lists what root has listed does not read the logs of all', () =>
+test("P-155: a master whose inputs match root's does not read every ledger shard", () =>
   inWorld(async (world) => {
     const ofFounder: Kinds = new Map();
     const ofJoiner: Kinds = new Map();
@@ -61,7 +61,7 @@ test('P-155: a founder or a joiner that lists what root has listed does not read
     assertImported(SIZE, ofJoiner, 0);
   }));
 
-test('P-155: an input that only the last of a crowd sees becomes an item', () =>
+test('P-155: in a large run, an input that only the last master can see becomes an item', () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, {
       items: 10,
@@ -72,7 +72,7 @@ test('P-155: an input that only the last of a crowd sees becomes an item', () =>
     await crowd.ended();
   }));
 
-test('P-184: who joins a crowd with other inputs under the same names adds them', () =>
+test('P-184: a master that joins a large run adds its inputs if they have the same names but different content', () =>
   inWorld(async (world) => {
     const elsewhere = (ports: MasterPorts): MasterPorts => ({
       ...ports,
@@ -90,7 +90,7 @@ test('P-184: who joins a crowd with other inputs under the same names adds them'
     await crowd.ended(2);
   }));
 
-test('P-186: when root and the next five are lost, not each of a crowd reads all registers', () =>
+test('P-186: losing root and the next five masters does not make every survivor read all registers', () =>
   inWorld(async (world) => {
     const kinds: Kinds = new Map();
     const crowd = new Crowd(world, { items: 40, itemMs: 5_000, around: watching(LAST, kinds) });
@@ -110,7 +110,7 @@ test('P-186: when root and the next five are lost, not each of a crowd reads all
     );
   }));
 
-test('P-175: commands begin while the lock of the next view is proved', () =>
+test('P-175: commands keep starting while the lock is being proved for the next view', () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, { items: 200, itemMs: 100 });
     const founders = crowd.found(2);
@@ -148,7 +148,7 @@ const watchingLocks = (ports: MasterPorts, report: (count: number) => void): Mas
   return ports;
 };
 
-test("P-175: a proof queues few lock calls at a time, so that the ledger's calls pass between them", () =>
+test('P-175: a proof queues at most four lock calls at a time so that it does not starve the ledger', () =>
   inWorld(async (world) => {
     const counts: number[] = [];
     const around = (ports: MasterPorts, client: number): MasterPorts =>
@@ -171,7 +171,7 @@ const stallingProof = (ports: MasterPorts, stallMs: number): MasterPorts => {
   return ports;
 };
 
-test('P-192: the eviction from a crowd waits for a slow probation, but not for one that hangs', () =>
+test("P-192: in a large run, dropping a master waits for a joiner's slow lock proof, but not for a hung one", () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, {
       items: 1,
@@ -194,7 +194,7 @@ test('P-192: the eviction from a crowd waits for a slow probation, but not for o
 
 const ARRIVALS = isLong ? 50 : 15;
 
-test(`P-192: ${ARRIVALS} masters that come one after another make few views`, (context) =>
+test(`P-192: ${ARRIVALS} masters that join one after another cause only a few view changes`, (context) =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, { items: isLong ? 1_000 : 150, itemMs: 3_000 });
     for (let count = 0; count < ARRIVALS; count += 1) {

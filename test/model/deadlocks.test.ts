@@ -15,7 +15,7 @@ const options = {
 };
 const REAL_MS = 2_500;
 
-test('a deadlock fails the operations and the cluster, and names who waits for what', async () => {
+test('a deadlock fails all pending operations and reports what each member is waiting for', async () => {
   const cluster = await startCluster({ masters: 3, options });
   const [first, second, third] = cluster.members;
   assert.ok(first && second && third);
@@ -36,14 +36,14 @@ test('a deadlock fails the operations and the cluster, and names who waits for w
   await assert.rejects(cluster.close(), expected);
 });
 
-test('a recovery that one member never begins is a deadlock', async () => {
+test('a deadlock is reported if one member never calls recover', async () => {
   const cluster = await startCluster({ masters: 2, options });
   const expected = /member 0 waits in recover; member 1 has not started an operation/;
   await assert.rejects(async () => cluster.members[0]?.recover(), expected);
   await assert.rejects(cluster.close(), expected);
 });
 
-test('a deadlock names the locks that members hold and await', async () => {
+test('a deadlock error lists the locks that each member holds and waits for', async () => {
   const cluster = await startCluster({ masters: 2, options });
   const expected = /member 0 holds lock "0" and waits in lock "1"; member 1 holds lock "1" and/;
   const programs = cluster.members.map(async (member, rank) => {
@@ -74,7 +74,7 @@ const DELAYS: Readonly<Record<string, Delay>> = {
 };
 
 for (const [name, delay] of Object.entries(DELAYS))
-  test(`a member that waits for ${name} is no deadlock`, async () => {
+  test(`a member waiting for ${name} is not reported as deadlocked`, async () => {
     const cluster = await startCluster({ masters: 2, options });
     const [first, second] = cluster.members;
     assert.ok(first && second);
@@ -82,7 +82,7 @@ for (const [name, delay] of Object.entries(DELAYS))
     await cluster.close();
   });
 
-test('while a real timer is pending, a warning shows the waits and the members can continue', async (context) => {
+test('a suspected deadlock only produces a warning while a real timer is pending', async (context) => {
   const timer = setInterval(() => {}, LONG_MS);
   context.after(() => clearInterval(timer));
   const cluster = await startCluster({ masters: 2, options });
@@ -95,7 +95,7 @@ test('while a real timer is pending, a warning shows the waits and the members c
   await cluster.close();
 });
 
-test('the procedures of memberOf give calls their types', async () => {
+test('call infers its types from the procedures returned by memberOf', async () => {
   const square = { effect: 'none', run: ({ x }: { x: number }) => x * x } as const;
   const cluster = await startCluster({ masters: 1, memberOf: () => ({ procedures: { square } }) });
   const answer = await cluster.members[0]?.call(0, 'square', { x: 7 });
@@ -104,7 +104,7 @@ test('the procedures of memberOf give calls their types', async () => {
   assert.equal(answer.result + 1, 50);
 });
 
-test('an operation after the end of the last member fails', async () => {
+test('an operation fails after the last member has left', async () => {
   const cluster = await startCluster({ masters: 1 });
   await cluster.members[0]?.leave();
   await assert.rejects(async () => cluster.members[0]?.barrier(), { code: 'E_CONTROL' });

@@ -70,7 +70,7 @@ const finish = async (members: readonly TestMember[]): Promise<string[]> => {
   return ran.toSorted();
 };
 
-test('P-320: a group has no shard through several views, and then runs the inputs of a joiner', () =>
+test('P-320: a group creates no ledger shards until a joiner brings inputs', () =>
   withGroup({}, async (cluster, world) => {
     const survivor = withRank(cluster, 1);
     withRank(cluster, 0).kill();
@@ -81,7 +81,7 @@ test('P-320: a group has no shard through several views, and then runs the input
     assert.deepEqual(await finish([survivor, await cluster.add()]), ['a']);
   }));
 
-test('P-321: members of a fixed view that publish at once open the ledger once', () =>
+test('P-321: members of a fixed-size group that publish concurrently open the ledger only once', () =>
   withGroup(
     { masters: 3, join: false, options: { failFast: true } },
     async ({ members }, world) => {
@@ -94,14 +94,14 @@ test('P-321: members of a fixed view that publish at once open the ledger once',
     },
   ));
 
-test('P-321: one item makes all owners fence their shards @mutants', () =>
+test('P-321: publishing the first item makes the owner of every shard write its first transaction @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 1).publish({ content: 'a' });
     await cluster.sleep(TTL_MS);
     assert.equal(ledgerPaths(world).filter((path) => path.endsWith('/1.json')).length, SHARDS);
   }));
 
-test('P-320: a stale listing brings back no retired segment, and a lost shard is not empty @mutants', () =>
+test('P-320: a stale listing does not recreate a retired segment, and a lost shard is not mistaken for no ledger @mutants', () =>
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
@@ -128,7 +128,7 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
     assert.equal(await lacksLedger(directory, job), false);
   }));
 
-test('P-320: a ledger that has lost all its shards is not empty', () =>
+test('P-320: a ledger that has lost all its shards is not mistaken for one that was never created', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 0).publish({ content: 'a' });
     await cluster.sleep(1_000);
@@ -140,7 +140,7 @@ test('P-320: a ledger that has lost all its shards is not empty', () =>
     assert.equal(await lacksLedger(ports.directory, await readJob(ports, epoch)), false);
   }));
 
-test('P-321: a ledger that a later view has opened stays closed for an earlier one @mutants', () =>
+test('P-321: a ledger opened in one view is not considered open in earlier views @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 0).publish({ content: 'a' });
     await cluster.sleep(1_000);
@@ -226,7 +226,7 @@ const strikeAt = async (
 
 for (const [name, fault] of Object.entries(FAULTS))
   for (const rank of [0, 1])
-    test(`P-321: rank ${rank} ${name} at each step of opening the ledger${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
+    test(`P-321: the group recovers if rank ${rank} ${name} at any step of opening the ledger${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
       let point = (2 * rank) % STRIDE;
       while (await strikeAt(fault, rank, point)) point += STRIDE;
       assert.ok(point > 3 * SHARDS, 'the sweep has passed the creation of the shards');

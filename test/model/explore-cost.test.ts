@@ -114,7 +114,7 @@ const costOf = (size: number, discarded: number): Promise<Kinds> =>
 
 const totalOf = (kinds: Kinds): number => [...kinds.values()].reduce((sum, count) => sum + count);
 
-test('calls for an execution do not depend on its discarded children, and grow little with the masters', async (t) => {
+test('file operations per execution do not depend on discarded children and grow slowly with the master count', async (t) => {
   const [two, discarding, eight] = [await costOf(2, 0), await costOf(2, 10), await costOf(8, 0)];
   for (const kinds of [two, discarding, eight])
     t.diagnostic([...kinds].map(([kind, count]) => `${kind} ${count.toFixed(1)}`).join(', '));

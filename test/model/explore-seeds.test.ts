@@ -132,7 +132,7 @@ class Campaign {
   }
 }
 
-test('seeds with new coverage run first, and a crashing one is reported before any', () =>
+test('seeds with new coverage run first, and a crashing seed is reported before any execution', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 40);
     await campaign.assertComplete(campaign.start(1));
@@ -143,7 +143,7 @@ test('seeds with new coverage run first, and a crashing one is reported before a
   }));
 
 for (const slow of [0, 1, 2])
-  test(`no worker starts while master ${slow} of three still measures`, () =>
+  test(`no worker starts while master ${slow} of three is still measuring seed coverage`, () =>
     simulate({ seed: slow, clients: 3 }, async (world) => {
       const campaign = new Campaign(world, 30);
       campaign.measureMs = (client) => (client === slow ? 200 : 1);
@@ -166,7 +166,7 @@ for (const victim of [0, 1])
       await campaign.assertComplete(masters.filter((_, rank) => rank !== victim));
     }));
 
-test('a stop ends a batch at once, and the next run measures only the rest', () =>
+test('a stop interrupts seed measurement immediately, and the next run measures only the remaining seeds', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 60);
     campaign.measureMs = () => (campaign.measured.length === 0 ? 5 : 1_000_000);
@@ -193,7 +193,7 @@ for (const size of [1, 2])
       assert.ok((campaign.executed[0]?.atMs ?? 0) > 60_000);
     }));
 
-test('the fuzzers get the first seeds at once, and slow measuring uses all workers', () =>
+test('the first seeds are exported to fuzzers early, and slow seed measurement uses all workers', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 156);
     campaign.measureMs = () => 1_000;
@@ -218,7 +218,7 @@ test('after a rebuild, no progress is shown before the corpus is measured again'
     assert.deepEqual(new Set(edges), new Set([1 + NEW.length]));
   }));
 
-test('--plateau does not end a run that still measures seeds', () =>
+test('--plateau does not stop a run while seeds are still being measured', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 100);
     campaign.measureMs = () => 200;
@@ -237,7 +237,7 @@ test('--stop-on-finding stops at a crashing seed before any execution', () =>
     await campaign.assertComplete(campaign.start(2, { explore }));
   }));
 
-test('seeds are measured from the smallest on, also if one shard gets its listing late', () =>
+test('seeds are measured smallest first, even if writes to one shard are slow', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 60);
     campaign.writeMs = (path) => (path.includes('/ledger/1/') ? 500 : 0);

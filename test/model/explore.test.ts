@@ -207,7 +207,7 @@ const at = (nth: number, strike: NonNullable<Plan['onEntry']>): NonNullable<Plan
 
 const NEVER = new Promise<void>(() => {});
 
-test('P-251: masters that race for the same coverage keep one child for it', async () => {
+test('P-251: only one child is kept when several masters find the same coverage concurrently', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     await simulate(
       { seed, clients: 3, faults: { drawn: { visibilityMsMax: 300 } } },
@@ -224,7 +224,7 @@ test('P-251: masters that race for the same coverage keep one child for it', asy
 });
 
 for (const moment of ['before', 'after'] as const)
-  test(`P-252: no child is lost with a host that loses power just ${moment} its entry`, async () => {
+  test(`P-252: no child is lost if a host loses power just ${moment} writing its coverage log entry`, async () => {
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
       await simulate({ seed, clients: 2 }, async (world) => {
         const campaign = new Campaign(world, 31);
@@ -243,7 +243,7 @@ for (const moment of ['before', 'after'] as const)
       });
   });
 
-test('P-252: the others finish the entry of a master that is stopped after linking it', () =>
+test('P-252: if a master stalls after writing a coverage log entry, another master finishes processing it', () =>
   simulate({ seed: 'late', clients: 2 }, async (world) => {
     const campaign = new Campaign(world, 31);
     let isLinked = false;
@@ -261,7 +261,7 @@ test('P-252: the others finish the entry of a master that is stopped after linki
     assert.equal(outcomeOf(await (masters[1] as Started).exit).error?.code, 'E_EVICTED');
   }));
 
-test('P-252: root adds the children that a lost master had left to it', async () => {
+test('P-252: root adds the children that a master had deferred to it before dying', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     await simulate({ seed, clients: 2 }, async (world) => {
       // With so many nodes waiting, the master defers the children of root's shards.
@@ -278,7 +278,7 @@ test('P-252: root adds the children that a lost master had left to it', async ()
     });
 });
 
-test('P-252: after all masters are killed, the next run finishes their entries', () =>
+test('P-252: after all masters are killed, the next run finishes processing their coverage log entries', () =>
   simulate({ seed: 'resume', clients: 2 }, async (world) => {
     const campaign = new Campaign(world, 31);
     const onEntry = at(4, async (link, { master }) => {
@@ -297,7 +297,7 @@ for (const lacks of [
   'coverage build',
   'sanitizer build',
 ] as const)
-  test(`a host that cannot start the ${lacks} uses up no input, and is named`, async () => {
+  test(`a host that cannot start the ${lacks} is reported and causes no input to fail`, async () => {
     // With long executions, the sound master claims nothing for more than a minute.
     const long = lacks === 'executor' ? [[1, 5, 90_000] as const] : [];
     for (const [rank, nodes, durationMs] of [[0, 15, 40] as const, ...long])
@@ -321,7 +321,7 @@ for (const lacks of [
   });
 
 for (const moment of ['before', 'after'] as const)
-  test(`the sanitizer build sees each kept input once, if a master is killed ${moment} an entry`, async () => {
+  test(`the sanitizer build runs each kept input once, even if a master dies ${moment} writing a log entry`, async () => {
     for (const nth of [1, 2, 3])
       await simulate({ seed: nth, clients: 2 }, async (world) => {
         const campaign = new Campaign(world, 15);
@@ -340,7 +340,7 @@ for (const moment of ['before', 'after'] as const)
       });
   });
 
-test('P-253: a master that starts reads one segment of the log, and one that follows reads on', () =>
+test('P-253: a new master reads only the last coverage log segment, and a lagging master catches up', () =>
   simulate({ seed: 'segments' }, async (world) => {
     const epoch = 'e'.repeat(64);
     const entries = 2 * SEGMENT_ENTRIES + 3;
@@ -377,7 +377,7 @@ test('P-253: a master that starts reads one segment of the log, and one that fol
     if (exit.kind === 'threw') throw exit.error;
   }));
 
-test('P-194: workers go on while children wait for a valid proof, and no child is lost', () =>
+test('P-194: workers keep running while children wait for a valid lock proof, and no child is lost', () =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     const campaign = new Campaign(world, 400);
     const [root, silent] = [0, 1].map((rank) =>
@@ -411,7 +411,7 @@ const STOPS: Readonly<Record<string, (master: Started) => void>> = {
 };
 
 for (const [name, stop] of Object.entries(STOPS))
-  test(`an execution that is ended by ${name} keeps its children, and stays open`, async () => {
+  test(`an execution interrupted by ${name} keeps its children, and its item stays unfinished`, async () => {
     for (const size of [1, 2])
       await simulate({ seed: size, clients: size }, async (world) => {
         const campaign = new Campaign(world, 3, 80_000);
@@ -433,7 +433,7 @@ for (const { name, measuringMs, done } of [
   { name: 'is done at last', measuringMs: 100, done: [0, 0, 1] },
   { name: 'stays open if its children are too slow', measuringMs: 60_000, done: [0, 0, 0] },
 ])
-  test(`P-169: an input that is too long for every run never fails, and ${name}`, () =>
+  test(`P-169: an input that outlasts every run's time limit is never marked failed, and ${name}`, () =>
     simulate({ seed: 1 }, async (world) => {
       const campaign = new Campaign(world, 1, 80_000);
       campaign.measuringMs = measuringMs;
@@ -457,7 +457,7 @@ test('a stop waits only seconds for children that are slow to measure', () =>
     assert.ok(world.now - stoppedMs < 6_000);
   }));
 
-test('--plateau names the coverage that the running executions have added', () =>
+test('the --plateau message reports new edges found by executions that were still running', () =>
   simulate({ seed: 1 }, async (world) => {
     const campaign = new Campaign(world, 31, 5_000);
     const options = { size: 1, explore: { ...EXPLORE, plateauMs: 1_000 } };
@@ -473,7 +473,7 @@ for (const { size, most } of [
   { size: 1, most: 25 },
   { size: 4, most: 78 },
 ])
-  test(`in a view of ${size}, a child with a new edge runs before the waiting items`, () =>
+  test(`with ${size} masters, a child that reaches a new edge runs before the waiting items`, () =>
     simulate({ seed: 1, clients: size }, async (world) => {
       // Each rung of a ladder leads to the next, and to children that lead nowhere and rank last.
       const campaign = new Campaign(world, RUNGS, 200);

@@ -68,7 +68,7 @@ const UNREADABLE: readonly (readonly [string, readonly FileOperation[]])[] = [
 
 for (const [name, operations] of UNREADABLE)
   // Who can neither read nor write is as good as dead: only --fail-fast ends the others too.
-  test(`a lost proof ends every master within its bound where the directory ${name}`, async () => {
+  test(`after a failed lock proof, every master exits in bounded time even if the directory ${name}`, async () => {
     const faults = { locks, errors: failing(operations, 1) };
     await simulate({ seed: 31, clients: 2, faults }, async (world) => {
       putInputs(world, 40);
@@ -116,7 +116,7 @@ const withCreateOnce = (
 };
 
 for (const seed of [33, 34, 35, 36])
-  test(`a directory whose writes never return holds nobody up (seed ${seed})`, async () => {
+  test(`hung writes do not prevent masters from exiting after a failed lock proof (seed ${seed})`, async () => {
     await simulate({ seed, clients: 2, faults: { locks } }, async (world) => {
       const ends = await withCreateOnce(
         world,
@@ -132,7 +132,7 @@ for (const seed of [33, 34, 35, 36])
     });
   });
 
-test('evidence of the first proof may take longer than a renewal', async () => {
+test("a run succeeds even if storing the first proof's evidence takes longer than a renewal", async () => {
   await simulate({ seed: 37, clients: 2 }, async (world) => {
     const ends = await withCreateOnce(
       world,
@@ -154,7 +154,7 @@ for (const [name, operations] of [
   ['reads', ['read', 'list']],
   ['register writes', ['register-write']],
 ] as const)
-  test(`P-98: a master whose ${name} fail ends alone, with the errno: 69`, async () => {
+  test(`P-98: a master whose ${name} fail exits with 69 and reports the errno, while root continues`, async () => {
     const faults = { errors: failing(operations, 1) };
     await simulate({ seed: 41, clients: 2, faults }, async (world) => {
       putInputs(world, 40);
@@ -170,7 +170,7 @@ for (const [name, operations] of [
     });
   });
 
-test('the failure leaves its evidence and its cause, each once', async () => {
+test('a failed renewal records its evidence and its cause exactly once', async () => {
   await simulate({ seed: 32, clients: 2, faults: { locks } }, async (world) => {
     putInputs(world, 40);
     const command = () => ({ durationMs: 1_000, stdout: 'x' });

@@ -114,7 +114,7 @@ class Consumer {
   }
 }
 
-test('followers of any pace know the ended items, also from a stored position', async () => {
+test('a ledger follower sees all finished items at any polling rate, even when resumed from a saved position', async () => {
   let retired = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = await begin(seed);
@@ -230,7 +230,7 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
   assert.equal(csvOf(shown, listing.samples().filter(isShown)), csvOf(shown, shown));
 };
 
-test('every listing equals the replay, whether the stored one is fresh, stale, damaged or gone', async (t) => {
+test('the result listing matches a full ledger replay, whether its cache is fresh, stale, damaged or missing', async (t) => {
   const output = temporaryDirectory(t);
   const built = t.mock.method(ListingBuilder.prototype, 'finish').mock;
   let fromStored = 0;
@@ -272,7 +272,7 @@ test('a poll reads each new transaction once, and nothing older', async () => {
   assert.equal(await consumer.poll(), 0);
 });
 
-test('a follower waits for a job, and tells a removed one from a replaced one', async () => {
+test('a ledger follower waits for a job to exist and distinguishes a removed job from a replaced one', async () => {
   const history = new JobHistory(1);
   const consumer = new Consumer(history);
   assert.equal(await consumer.poll(), 0);
@@ -296,7 +296,7 @@ test('a job whose first shard is gone counts as damaged, not as empty', async ()
   await assert.rejects(new Consumer(history).poll(), { code: 'E_DIRECTORY' });
 });
 
-test('a follower refuses a log that lacks its position, as one that was put back from a copy', async () => {
+test('a ledger follower rejects a log that lacks its saved position, as after a restore from backup', async () => {
   const history = await begin(1);
   const follower = new LedgerFollower(history.ports());
   await history.kill();

@@ -174,7 +174,7 @@ const killWhileRunning = async (world: SimulatedWorld): Promise<void> => {
 };
 
 test(
-  'P-140: gc frees the stages of a killed run, and the job resumes',
+  'P-140: gc removes the staging directories of a killed run, and the job can be resumed',
   inWorld(3, async (world) => {
     await killWhileRunning(world);
     assert.equal(await gcNow(world), 0);
@@ -185,7 +185,7 @@ test(
 );
 
 test(
-  'P-140: a master that stalls beyond its TTL runs an item again whose stage gc has removed',
+  'P-140: a master that stalls past its TTL reruns an item whose staging directory gc has removed',
   inWorld(2, async (world) => {
     const sleeper = startJoiner(world);
     await untilRunning(world);
@@ -198,7 +198,7 @@ test(
 );
 
 test(
-  'P-140: a stage stays if its master wakes and commits before the revocation',
+  'P-140: gc spares an attempt whose master wakes up and commits before the lease is revoked',
   inWorld(1, async (world) => {
     const sleeper = startJoiner(world);
     await untilRunning(world);
@@ -213,7 +213,7 @@ test(
 );
 
 test(
-  'P-140: stages stay whose grant the ledger does not show, as do those of another job @mutants',
+  'P-140: gc keeps staging directories that match no lease in the ledger or belong to another job @mutants',
   inWorld(1, async (world) => {
     await killWhileRunning(world);
     const [own = ''] = stages(world);
@@ -233,7 +233,7 @@ test(
 );
 
 test(
-  'P-141: a founder that stalls keeps its register and its epoch',
+  'P-141: gc removes no files of a master that stalls while creating a job',
   inWorld(1, async (world) => {
     let isStalled = false;
     const beforeView = async (): Promise<void> => {
@@ -253,7 +253,7 @@ test(
 const RETIRE = { retire: true, unfinished: true };
 
 test(
-  'P-142: a run that begins before the fence of a retirement keeps its job',
+  "P-142: gc fails with E_IN_USE if a run starts before the job's retirement is committed",
   inWorld(2, async (world) => {
     await assertEnds(startJoiner(world), 0);
     const gc = await startStalledGc(world, /^views/, RETIRE);
@@ -277,7 +277,7 @@ const STEPS = {
 
 for (const [step, part] of Object.entries(STEPS))
   test(
-    `P-142: a gc that retires a job and stalls at ${step} leaves the next job alone`,
+    `P-142: a gc that stalls at ${step} while retiring a job does not affect the next job`,
     inWorld(2, async (world) => {
       await killWhileRunning(world);
       const [old] = shared(world, layout.epochs);
@@ -298,7 +298,7 @@ for (const [step, part] of Object.entries(STEPS))
   );
 
 test(
-  'P-142: a master that wakes after the retirement ends, and leaves the next job alone',
+  'P-142: a master that wakes up after its job was retired exits without affecting the next job',
   inWorld(4, async (world) => {
     const sleeper = startJoiner(world);
     await untilRunning(world);
@@ -312,7 +312,7 @@ test(
 );
 
 test(
-  'P-142: a founder that wakes after the retirement begins a new job',
+  'P-142: a master that stalls during startup creates a new job if gc has retired the old one',
   inWorld(2, async (world) => {
     await assertEnds(startJoiner(world), 0);
     const [old] = shared(world, layout.epochs);
@@ -331,7 +331,7 @@ test(
 );
 
 test(
-  'P-143: the id of a retired job can be given again only when its ledger is gone',
+  'P-143: the ID of a retired job can be reused only after its ledger is removed',
   inWorld(1, async (world) => {
     const epoch = 'e'.repeat(64);
     await assertEnds(startJoiner(world, { epoch }), 0);
@@ -406,7 +406,7 @@ const storm = async (world: SimulatedWorld, retires: boolean): Promise<StartedGc
   return collections;
 };
 
-test('no result loses a file and no master fails, whenever gc and the masters stall or die', async () => {
+test('no result loses a file and no master fails when gc and masters stall or die at random', async () => {
   let revocations = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const visibility = { ...NO_FAULTS.visibility, names: LATE, removals: LATE };
@@ -437,7 +437,7 @@ for (const [part, isKept] of [
   [/^requests\//, true],
   [/^views\//, false],
 ] as const)
-  test(`P-142: a request while gc stalls before ${part.source} ${isKept ? 'keeps the job' : 'is refused'}`, () =>
+  test(`P-142: a request sent while a retiring gc stalls before ${part.source} ${isKept ? 'keeps the job' : 'is refused'}`, () =>
     simulate({ seed: 1, clients: CLIENTS }, async (world) => {
       world.files.put('input/a', Buffer.from('a'));
       await assertEnds(startJoiner(world), 0);

@@ -54,18 +54,18 @@ const everyOther = (): SimulatedCommand => {
   return () => ({ stdout: 'said', durationMs: 15, exitStatus: begun++ % 2 });
 };
 
-test('items of 15 ms of which half fail need a transaction for ten of them', async () => {
+test('15 ms items average at least ten per transaction, even when half of them fail', async () => {
   const { transactions, failed } = await count(1, {}, everyOther);
   assert.equal(failed, ITEMS / 2);
   assert.ok(transactions > 0 && transactions <= ITEMS / 10, `${transactions} transactions`);
 });
 
-test('failures that wait with successes between them let no master rest', async () => {
+test('batched failures that alternate with successes do not make a master back off', async () => {
   const { resting } = await count(2, {}, everyOther);
   assert.equal(resting, 0);
 });
 
-test('--max-failures is not passed while failures wait for others', async () => {
+test('--max-failures still stops the run promptly when failures are committed in batches', async () => {
   const { failed } = await count(1, { maxFailures: { count: 20 } }, everyOther);
   assert.ok(failed >= 20 && failed <= 22, `${failed} failed`);
 });

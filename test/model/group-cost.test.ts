@@ -64,7 +64,7 @@ const OPERATIONS: Record<string, (root: TestMember, other: TestMember) => Promis
 };
 
 for (const [name, operation] of Object.entries(OPERATIONS))
-  test(`${name} costs each member one write and at most one read in vain`, async (t) => {
+  test(`${name} costs each member one write and at most two reads`, async (t) => {
     const { root, other, costsOf } = await startPair(t);
     await operation(root, other);
     const costs = await costsOf(ROUNDS, async () => {
@@ -77,7 +77,7 @@ for (const [name, operation] of Object.entries(OPERATIONS))
     }
   });
 
-test('during calls, a main loop that wakes often adds hardly any reads', async (t) => {
+test('frequent main loop wakeups add few reads while RPC calls are in progress', async (t) => {
   const { mock } = t.mock.method(SimulatedWakeup.prototype, 'idle');
   const { cluster, other, costsOf } = await startPair(t);
   const wakeups = new Set(mock.calls.map((call) => call.this as SimulatedWakeup));

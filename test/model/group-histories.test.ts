@@ -52,13 +52,13 @@ for (const seed of SEEDS) {
   const scenario = drawScenario(seed);
   const isSplit = scenario.blows.some(({ kind }) => kind === 'kill-after-first-answer');
   const what = `${scenario.style}${isSplit ? ' with a split outcome' : ''}`;
-  test(`seed ${seed}: a group of the style ${what} keeps the four rules @mutants`, () =>
+  test(`seed ${seed}: a group running a random program (${what}) satisfies the four group guarantees @mutants`, () =>
     checkScenario(seed));
 }
 
 for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
   const draw = drawProgram(seed);
-  test(`seed ${seed} without faults: nothing fails or waits for ever with ${draw.program.name}${tagIf(seed === 8, '@mutants')}`, async () => {
+  test(`seed ${seed}: ${draw.program.name} neither fails nor hangs when no faults are injected${tagIf(seed === 8, '@mutants')}`, async () => {
     const { violations, cases } = await Stage.run(draw);
     if (violations.length > 0) assert.fail([...new Set(violations)].join('\n'));
     count(cases);
@@ -67,7 +67,7 @@ for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
 }
 
 if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
-  test('the seeds have reached every case', async (context) => {
+  test('the random group histories cover every expected case', async (context) => {
     assert.ok('barrier' in counts, 'the histories have been counted');
     const hasFewRefusals = (): boolean => refusedMounts <= triedSeeds.size / 20;
     // Any change of the product's timing gives a seed another history, which may miss a rare case.
@@ -84,7 +84,7 @@ if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
     assert.deepEqual(missingCases(), []);
   });
 
-test('one seed is one run', async () => {
+test('the same seed always produces the same group history', async () => {
   const scenario = drawScenario(FIRST_SEED);
   assert.deepEqual(await runScenario(scenario), await runScenario(scenario));
   const draw = drawProgram(FIRST_SEED);

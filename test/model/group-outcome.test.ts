@@ -23,7 +23,7 @@ const start = async (t: TestContext, masters: number) => {
   return { cluster, files, all, payloads, calls };
 };
 
-test('P-315: root answers a barrier once, with the same bytes in a group of any size', async (t) => {
+test('P-315: root posts a single barrier result whose content does not depend on the group size', async (t) => {
   const posts = t.mock.method(Bulletins.prototype, 'post').mock;
   for (const size of [2, 5]) {
     const { all, calls } = await start(t, size);
@@ -34,7 +34,7 @@ test('P-315: root answers a barrier once, with the same bytes in a group of any 
   assert.deepEqual(large, [small]);
 });
 
-test('P-314: a large outcome is one file, which root removes when all have read it', async (t) => {
+test('P-314: a large collective result is stored in one file, which root removes once all members have read it', async (t) => {
   const { cluster, all, payloads, calls } = await start(t, 3);
   const values = await all((member) => member.broadcast(member.rank === 0 ? MEDIUM : null));
   assert.deepEqual(values, [MEDIUM, MEDIUM, MEDIUM]);
@@ -45,7 +45,7 @@ test('P-314: a large outcome is one file, which root removes when all have read 
 });
 
 for (const fate of ['lives', 'dies'])
-  test(`P-314: a slow member gets an outcome whose file is damaged, if root ${fate} @mutants`, async (t) => {
+  test(`P-314: a slow member still gets a collective result when its file is damaged and root ${fate} @mutants`, async (t) => {
     const { cluster, files, payloads } = await start(t, 3);
     const [root, slow, quick] = cluster.members as [TestMember, TestMember, TestMember];
     const late = slow.broadcast(null);
@@ -58,7 +58,7 @@ for (const fate of ['lives', 'dies'])
     assert.equal(await late, MEDIUM);
   });
 
-test('P-314: a member gets an outcome whose file appears late, although root leaves at once @mutants', async (t) => {
+test('P-314: a member gets a collective result whose file appears late, even if root leaves immediately @mutants', async (t) => {
   const { cluster } = await start(t, 2);
   const [root, slow] = cluster.members as [TestMember, TestMember];
   const visibleAtMs = cluster.now + 1_200;
@@ -79,7 +79,7 @@ test('P-314: a member gets an outcome whose file appears late, although root lea
   assert.equal(value, MEDIUM);
 });
 
-test('P-314: members call a root that shows no bulletin', async (t) => {
+test('P-314: members fall back to RPC calls if they cannot see a collective result posted by root', async (t) => {
   t.mock.method(Bulletins.prototype, 'read', () => null);
   const { all } = await start(t, 2);
   assert.deepEqual(await all((member) => member.allreduce(member.rank, Math.max)), [1, 1]);

@@ -48,7 +48,7 @@ for (const [what, look] of Object.entries(LOOKS))
     assert.deepEqual(await Promise.all([a.allreduce(1, add), late]), [2, 2]);
   });
 
-test('P-300: reading the size again accepts a newcomer, but reading the rank does not', async (context) => {
+test('P-300: rereading size acknowledges a new member before the first collective, but reading rank does not', async (context) => {
   const { cluster, a } = await start(context, 1, { join: true });
   assert.equal(a.size, 1);
   const b = await cluster.add();
@@ -62,7 +62,7 @@ test('P-300: reading the size again accepts a newcomer, but reading the rank doe
   await assert.rejects(other.a.allreduce(1, add), failure('view'));
 });
 
-test('P-301: a receive from anybody outlasts a stopped worker for as long as another one computes', async (context) => {
+test('P-301: a wildcard receive keeps waiting after one worker leaves while another is still computing', async (context) => {
   const { cluster, a, b, c } = await start(context, 3);
   const [root, slow] = [a.communicator(), c.communicator()];
   await root.send(1, 0, 'stop');
@@ -90,7 +90,7 @@ const IDLE_WORKERS: Readonly<Record<string, (member: Cluster) => Promise<unknown
 };
 
 for (const [how, wait] of Object.entries(IDLE_WORKERS))
-  test(`P-301: a task that a finished worker has not answered fails the receive once the other waits ${how}`, async (context) => {
+  test(`P-301: a wildcard receive fails if one worker left without replying and the other is waiting ${how}`, async (context) => {
     const { cluster, a, b, c } = await start(context, 3);
     const root = a.communicator();
     await root.send(1, 0, 'a task');
@@ -103,7 +103,7 @@ for (const [how, wait] of Object.entries(IDLE_WORKERS))
     assert.ok(cluster.now - sinceMs >= 5_000);
   });
 
-test('P-301: a receive from anybody goes on among idle members if no finished one owes an answer', async (context) => {
+test('P-301: a wildcard receive keeps waiting among idle members if no departed member owes a reply', async (context) => {
   const { a, b, c } = await start(context, 3);
   const root = a.communicator();
   await b.leave();
@@ -113,7 +113,7 @@ test('P-301: a receive from anybody goes on among idle members if no finished on
   await assert.rejects(root.receive({}, { deadlineMs: 30_000 }), failure('deadline'));
 });
 
-test('P-301: a member that polls is idle once it has answered its task, and not before', async (context) => {
+test('P-301: a polling member counts as idle only after it has replied to its task', async (context) => {
   const { cluster, a, b, c } = await start(context, 3);
   const [root, worker] = [a.communicator(), c.communicator()];
   await Promise.all([1, 2].map((rank) => root.send(rank, 0, 'a task')));
@@ -156,7 +156,7 @@ for (const [how, end] of Object.entries(GOOD_ENDS))
     assert.deepEqual([await world.probe(), await world.probe()], [null, null]);
   });
 
-test('a receive from a finished member says so, and names its tag', async (context) => {
+test('a receive from a finished member fails with an error that names the member and the tag', async (context) => {
   const { a, b } = await start(context, 2);
   const expected = failure(
     'view',
@@ -172,7 +172,7 @@ for (const [how, words] of [
   ['leave', 'has finished'],
   ['kill', 'is gone'],
 ] as const)
-  test(`a collective and a send say that a member ${words}`, async (context) => {
+  test(`a collective and a send both report that a member ${words}`, async (context) => {
     const { a, b } = await start(context, 2);
     const world = a.communicator();
     const expected = failure('view', new RegExp(`member 1 .* ${words}`));
@@ -180,7 +180,7 @@ for (const [how, words] of [
     await assert.rejects(world.send(1, 0, 'late'), expected);
   });
 
-test('a filter that names its sender in another way is refused, and the result of a probe is a filter', async (context) => {
+test('receive rejects a malformed filter and accepts a probe result as a filter', async (context) => {
   const { a } = await start(context, 1);
   const world = a.communicator();
   await world.send(0, 3, 'own');
@@ -203,7 +203,7 @@ test('a probe fails if its sender is recovering or lost', async (context) => {
     await assert.rejects(world.probe(filter), failure('view'));
 });
 
-test('a rank that a communicator lacks is refused in every operation', async (context) => {
+test('send, receive and probe reject an out-of-range rank', async (context) => {
   const { a } = await start(context, 2);
   const world = a.communicator();
   for (const rank of [-1, 2]) {
@@ -217,7 +217,7 @@ test('a rank that a communicator lacks is refused in every operation', async (co
   }
 });
 
-test('an older communicator learns of a message that was dropped after a recovery', async (context) => {
+test('a communicator created before a recovery reports an error if one of its messages was dropped', async (context) => {
   const { a, b } = await start(context, 2);
   const older = a.communicator();
   const block = 'x'.repeat(30_000);
@@ -232,7 +232,7 @@ test('an older communicator learns of a message that was dropped after a recover
   });
 });
 
-test('P-304: slow calls hold up no collective or message, and a call that waits for its turn keeps its deadline @mutants', async (context) => {
+test('P-304: slow calls do not block collectives or messages, and a queued call still times out on schedule @mutants', async (context) => {
   const gate = deferred();
   const procedures = { slow: { effect: 'outside', run: () => gate.promise } } as const;
   const { cluster, a, b } = await start(context, 2, { memberOf: () => ({ procedures }) });
@@ -247,7 +247,7 @@ test('P-304: slow calls hold up no collective or message, and a call that waits 
   for (const answer of await Promise.all(calls)) assert.equal(answer.kind, 'replied');
 });
 
-test('P-302: quick operations write no state, a lasting one writes one, and a good end removes it', async (context) => {
+test("P-302: only long waits update a member's state file, and a clean exit removes the file", async (context) => {
   const { cluster, a, b, c, stateFiles, stateOf } = await start(context, 3);
   const first = stateFiles(a);
   for (let round = 0; round < 20; round += 1) {
@@ -278,7 +278,7 @@ test('P-302: quick operations write no state, a lasting one writes one, and a go
   assert.deepEqual(stateFiles(a), []);
 });
 
-test('P-302: the state of a lost member stays until a program has learnt of the loss and has finished', async (context) => {
+test("P-302: a dead member's state file remains until a program that has noticed the death finishes", async (context) => {
   const { cluster, a, b, c, stateFiles } = await start(context, 3);
   const world = a.communicator();
   c.kill();
@@ -290,7 +290,7 @@ test('P-302: the state of a lost member stays until a program has learnt of the 
   assert.deepEqual(stateFiles(c), []);
 });
 
-test('P-302: a program that finishes removes the states of members lost before it joined', async (context) => {
+test('P-302: a finishing program removes the state files of members that died before it joined', async (context) => {
   const { cluster, a, b, stateFiles } = await start(context, 2, { join: true });
   await cluster.sleep(1_000);
   a.kill();
@@ -302,7 +302,7 @@ test('P-302: a program that finishes removes the states of members lost before i
   assert.deepEqual([stateFiles(a).length, stateFiles(b).length], [0, 1]);
 });
 
-test('P-302: a member that polls computes, and says for what it polls', async (context) => {
+test('P-302: a polling member is recorded as computing, along with the member it is polling for', async (context) => {
   const { cluster, a, b, stateOf } = await start(context, 2);
   for (let turn = 0; turn < 10; turn += 1) {
     await a.communicator().probe({ from: 1 });

@@ -44,7 +44,7 @@ test('rank 0 reads all values and reduces them in rank order, and the others rea
   await checkIntact();
 });
 
-test('a reducer that uses its member runs on each, with unchanged values', async (t) => {
+test('a reducer that captures local state runs on every member with the original values', async (t) => {
   const { all, checkIntact } = await start(t);
   await all(async (member) => {
     const { rank } = member;
@@ -75,7 +75,7 @@ test('a reducer that uses its member runs on each, with unchanged values', async
   await checkIntact();
 });
 
-test('each member draws its own random numbers', async (t) => {
+test('a reducer that calls Math.random gives each member a different result', async (t) => {
   const { all } = await start(t);
   const drawn = await all((member) => member.allreduce<unknown>(large(1), () => Math.random()));
   assert.equal(new Set(drawn).size, SIZE);
@@ -88,14 +88,14 @@ const UNTRAVELLED: Record<string, () => unknown> = {
 };
 
 for (const [what, make] of Object.entries(UNTRAVELLED))
-  test(`every member gets a result that ${what}`, async (t) => {
+  test(`allreduce gives every member a result that ${what}`, async (t) => {
     const { all, checkIntact } = await start(t);
     const results = await all((member) => member.allreduce<unknown>(large(1), make));
     assert.deepEqual(results, Array.from({ length: SIZE }, make));
     await checkIntact();
   });
 
-test('a member with another reducer gets its own result', async (t) => {
+test('a member that passes a different reducer to allreduce gets its own result', async (t) => {
   const { all, checkIntact } = await start(t);
   const last = (_: Float64Array, right: Float64Array) => right;
   const results = await all((member) =>
@@ -105,7 +105,7 @@ test('a member with another reducer gets its own result', async (t) => {
   await checkIntact();
 });
 
-test('an exception of the reducer reaches every member, and leaves the group intact', async (t) => {
+test('an exception thrown by the reducer reaches every member and leaves the group usable', async (t) => {
   const { all, checkIntact } = await start(t);
   const fail = (): never => {
     throw new RangeError('no sum');
@@ -115,7 +115,7 @@ test('an exception of the reducer reaches every member, and leaves the group int
 });
 
 for (const fate of ['dies', 'stalls'])
-  test(`the round completes for the others if rank 0 ${fate} while it reduces`, async (t) => {
+  test(`allreduce completes for the other members if rank 0 ${fate} while reducing`, async (t) => {
     const { cluster } = await start(t);
     const [root] = cluster.members;
     // Only rank 0 copies a result.

@@ -53,7 +53,7 @@ const meanOf = ([, ...others]: number[]): number =>
   others.reduce((sum, count) => sum + count, 0) / others.length;
 
 for (const size of [4, 64])
-  test(`P-305: the file calls of a member in a group of ${size} stay within the same bounds`, async (t) => {
+  test(`P-305: file operations per member stay within fixed limits in a group of ${size}`, async (t) => {
     const { cluster, barrier, ring, callsOf } = await start(t, size);
     const second = () => cluster.sleep(1_000);
     const idle = meanOf(await callsOf(2, second));
@@ -73,7 +73,7 @@ for (const size of [4, 64])
     assert.ok(idleAgain < idle + 4, `${idleAgain} calls after the ring, and ${idle} before`);
   });
 
-test('P-306: on one host, a member reads a register only after a write, and misses none', async (t) => {
+test('P-306: on a single host, members read a register only after it changes and miss no update', async (t) => {
   const { cluster, members, barrier, ring, callsOf } = await start(t, 8, {
     clients: 1,
     faults: {},
@@ -95,7 +95,7 @@ const msToSend = async (from: TestMember, to: TestMember, now: () => number): Pr
   return now() - beganMs;
 };
 
-test('P-305: a first call is found through root, and without root too @mutants', async (t) => {
+test('P-305: the first message between two members arrives promptly, even while root is stalled @mutants', async (t) => {
   // In a smaller view, all members read all others anyway while root is silent.
   const { cluster, members } = await start(t, 18);
   const [root, caller, ...callees] = members as [TestMember, TestMember, ...TestMember[]];
@@ -119,12 +119,12 @@ test('P-305: a silent root does not make the members flood a slow server', async
   assert.ok(reads <= 20, `${reads} reads a second`);
 });
 
-test('P-290: the answers of a barrier among 16 members need no files', async (t) => {
+test('P-290: a barrier among 16 members creates no files', async (t) => {
   const { barrier, callsOf } = await start(t, 16);
   assert.deepEqual(new Set(await callsOf(3, barrier, 'link')), new Set([0]));
 });
 
-test('P-305: the members learn of the death of root after the member TTL', async (t) => {
+test("P-305: members detect root's death after the member TTL", async (t) => {
   const memberTtlMs = 30_000;
   const { cluster, members } = await start(t, 5, { options: { memberTtlMs } });
   const [root, ...others] = members as [TestMember, ...TestMember[]];
@@ -136,7 +136,7 @@ test('P-305: the members learn of the death of root after the member TTL', async
   assert.ok(cluster.now - killedMs < memberTtlMs + 1_000, `${cluster.now - killedMs} ms`);
 });
 
-test('P-308: messages that wait for one receiver travel together, in their order', async (t) => {
+test('P-308: messages queued for the same receiver are sent in batches and arrive in order', async (t) => {
   const { members, callsOf } = await start(t, 2);
   const [receiver, sender] = members.map((member) => member.communicator());
   assert.ok(receiver && sender);
@@ -153,7 +153,7 @@ test('P-308: messages that wait for one receiver travel together, in their order
   assert.equal(await receiver.probe(), null);
 });
 
-test('P-308: a send that has timed out behind a full inbox never arrives, and the later ones do @mutants', async (t) => {
+test('P-308: a message that times out waiting for a full inbox is never delivered, but later messages are @mutants', async (t) => {
   const { cluster, members } = await start(t, 2);
   const [receiver, sender] = members.map((member) => member.communicator());
   assert.ok(receiver && sender);
@@ -171,7 +171,7 @@ test('P-308: a send that has timed out behind a full inbox never arrives, and th
   await Promise.all(sends);
 });
 
-test('a large message whose send was given up on its way arrives with its value @mutants', async (t) => {
+test('a large message arrives intact even if its send timed out in transit @mutants', async (t) => {
   const { cluster, members } = await start(t, 2);
   const [receiver, sender] = members as [TestMember, TestMember];
   const value = Buffer.alloc(100_000, 7);
@@ -183,7 +183,7 @@ test('a large message whose send was given up on its way arrives with its value 
   assert.deepEqual((await receiver.communicator().receive({ tag: 0 })).data, value);
 });
 
-test('P-192: members that finish together end without another view', async (t) => {
+test('P-192: members that finish together exit without a view change', async (t) => {
   const { cluster, files, all } = await start(t, 8, { clients: 1 });
   const ends = await all(async (member) => {
     await cluster.sleep(100 * member.rank);

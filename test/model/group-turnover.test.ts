@@ -42,7 +42,7 @@ for (const seed of range(amount('FLOCKSTEP_SEEDS', 2, 40)))
     );
   });
 
-test('P-260: a call that a leaving member committed but never answered stays unknown', async (context) => {
+test('P-260: a call has an unknown outcome if a departing member committed it but never replied', async (context) => {
   const applying = deferred();
   const mail = {
     effect: 'marked',
@@ -63,7 +63,7 @@ test('P-260: a call that a leaving member committed but never answered stays unk
   assert.equal((await answer).kind, 'unknown');
 });
 
-test('P-260: a member that leaves with an item keeps serving calls', async (context) => {
+test('P-260: a departing member keeps serving calls while it still holds an item', async (context) => {
   const memberOf = () => ({ procedures: { take } });
   const cluster = await startCluster({ masters: 2, inputs: { a: 'one' }, memberOf });
   context.after(() => cluster.close());

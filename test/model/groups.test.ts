@@ -29,7 +29,7 @@ const resultOf = <T>(answer: CallResult<T>): T => {
   return answer.result;
 };
 
-test('a death between two collectives fails the next one, and recovery says who is gone', async (context) => {
+test("a member's death between collectives fails the next one, and recover reports who died", async (context) => {
   const { cluster, a, b, c } = await start(context, 3);
   assert.deepEqual(await all([a, b, c], (each) => each.allreduce(each.rank, Math.max)), [2, 2, 2]);
   a.kill();
@@ -42,7 +42,7 @@ test('a death between two collectives fails the next one, and recovery says who 
   assert.deepEqual(await all([b, c], (each) => each.allreduce(1, add)), [2, 2]);
 });
 
-test('collectives that a program began together all fail after a death', async (context) => {
+test('all concurrent collectives fail after a member dies', async (context) => {
   const { cluster, a, b, c } = await start(context, 3);
   c.kill();
   await cluster.sleep(3 * TTL_MS);
@@ -54,7 +54,7 @@ test('collectives that a program began together all fail after a death', async (
   );
 });
 
-test('members that join before the first collective cause no failure, and a later one does', async (context) => {
+test('a join fails a collective only if it happens after the first collective', async (context) => {
   const { cluster, a } = await start(context, 1, { join: true });
   const b = await cluster.add();
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
@@ -71,7 +71,7 @@ test('members that join before the first collective cause no failure, and a late
   );
 });
 
-test('a refused value fails the round for all, unless every member refuses', async (context) => {
+test("an unsupported value breaks the group's collectives unless every member passes one", async (context) => {
   const { a, b } = await start(context, 2);
   await all([a, b], (each) => assert.rejects(each.exchange(new Date()), { code: 'E_USAGE' }));
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
@@ -83,7 +83,7 @@ test('a refused value fails the round for all, unless every member refuses', asy
   await all([a, b], (each) => assert.rejects(each.exchange(2), failure('broken')));
 });
 
-test('a program that ends because of its own failure is gone, which the others may repeat', async (context) => {
+test('the other members can retry a collective after the member that made it fail leaves', async (context) => {
   const { a, b, c } = await start(context, 3);
   await assert.rejects(c.exchange(new Map()), { code: 'E_USAGE' });
   void c.leave();
@@ -91,7 +91,7 @@ test('a program that ends because of its own failure is gone, which the others m
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
 });
 
-test('members that name different roots get an error, and so does a scatter of too few values', async (context) => {
+test('broadcast fails if members specify different roots, and scatter fails with too few values', async (context) => {
   const { a, b } = await start(context, 2);
   await all([a, b], (each) =>
     assert.rejects(each.broadcast(1, 1 - each.rank), failure('mismatch')),
@@ -101,7 +101,7 @@ test('members that name different roots get an error, and so does a scatter of t
   await assert.rejects(b.scatter(null), failure('broken'));
 });
 
-test('large values arrive in every operation, and leave no file', async (context) => {
+test('every group operation delivers large values and leaves no files behind', async (context) => {
   const large = (seed: number) => ({ seed, numbers: new Float64Array(9_000).fill(seed) });
   const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
   const { cluster, a, b, c, valueFiles } = await start(context, 3, {
@@ -137,7 +137,7 @@ test('a value is copied when it is passed, so the program may change it at once'
 });
 
 for (const damage of ['changed', 'cut short', 'removed'])
-  test(`a value whose file is ${damage} is an error, and recovery says that a member is behind @mutants`, async (context) => {
+  test(`a broadcast fails if its payload file is ${damage}, and recover then reports a mismatch @mutants`, async (context) => {
     const { cluster, world, a, b, valueFiles } = await start(context, 2);
     const sent = a.broadcast(new Uint8Array(50_000));
     await cluster.sleep(500);
@@ -177,7 +177,7 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   assert.equal((await fromLast).data, 'again');
 });
 
-test('a recovery ends the wait for a recovering member, and separates the messages before it @mutants', async (context) => {
+test('recovery fails receives from a recovering member and keeps earlier messages on the old communicator @mutants', async (context) => {
   const { a, b, c, d } = await start(context, 4);
   const [middle, last] = [c.communicator(), d.communicator()];
   await last.send(2, 0, 'border of the failed round');
@@ -194,7 +194,7 @@ test('a recovery ends the wait for a recovering member, and separates the messag
   assert.equal((await middle.receive({ from: 3 })).data, 'border of the failed round');
 });
 
-test('a call outlives a third member, and a rank never reaches another member unnoticed', async (context) => {
+test("a call survives an unrelated member's death, and a rank is never silently redirected to another member", async (context) => {
   const gate = deferred();
   let runs = 0;
   const memberOf = (rank: number): { procedures: Procedures } => ({
@@ -216,7 +216,7 @@ test('a call outlives a third member, and a rank never reaches another member un
   assert.equal(resultOf(await d.call(b.rank, 'getRank', {})), 1);
 });
 
-test('a procedure that throws has run once, and one that misses its deadline ends by its class', async (context) => {
+test('a procedure that throws is not retried, and one that times out is retried only if it has no side effects', async (context) => {
   const runs: string[] = [];
   const hang = (name: string) => () => new Promise(() => runs.push(name));
   const procedures: Procedures = {
@@ -246,7 +246,7 @@ test('a procedure that throws has run once, and one that misses its deadline end
   assert.ok('published' in resultOf(await a.call(1, 'flockstep.statistics', {})));
 });
 
-test('the next member of a rank goes on with its state, and applies a stored effect once', async (context) => {
+test('a member that takes over a rank inherits its procedure state and applies a stored effect only once', async (context) => {
   const marks: string[] = [];
   const memberOf = (rank: number): { procedures: Procedures } => ({
     procedures: {
@@ -277,7 +277,7 @@ test('the next member of a rank goes on with its state, and applies a stored eff
   assert.equal(new Set(marks).size, 2);
 });
 
-test('leaving gives 0 if no item is left, and 75 if one is', async (context) => {
+test('leave returns exit status 0 if all items are finished, and 75 otherwise', async (context) => {
   const { a, b, c } = await start(context, 3);
   assert.deepEqual(await c.leave(), { exitCode: 0, error: null });
   await a.publish({ content: 'open' });
@@ -286,7 +286,7 @@ test('leaving gives 0 if no item is left, and 75 if one is', async (context) => 
   assert.deepEqual(await a.leave(), { exitCode: 0, error: null });
 });
 
-test('an item whose loop has thrown gets another attempt, unless the program ends it soon', async (context) => {
+test('an item is retried if its for-await loop throws, but can still be completed after a break', async (context) => {
   const { a, b } = await start(context, 2, { inputs: { one: '1' } });
   await assert.rejects(async () => {
     for await (const item of a) throw new Error(item.name ?? '');
@@ -297,7 +297,7 @@ test('an item whose loop has thrown gets another attempt, unless the program end
   assert.equal(await kept.complete(), 'published');
 });
 
-test('a member that is disposed of fails the attempts of its items', async (context) => {
+test('disposing of a member fails the attempts on the items it has claimed', async (context) => {
   const options = { maxAttempts: 1 };
   const { a } = await start(context, 1, { inputs: { one: '1' }, options });
   await a.claim();
@@ -305,7 +305,7 @@ test('a member that is disposed of fails the attempts of its items', async (cont
   assert.equal((await a.ended).exitCode, 1);
 });
 
-test('a member that gives up a recovery as it completes learns of its mismatch at the next attempt', async (context) => {
+test('a member that aborts recover just as it completes gets the mismatch error on its next attempt', async (context) => {
   const { cluster, a, b } = await start(context, 2);
   // The root completes each step while the other member is stopped, before it can withdraw.
   const miss = async (step: (each: Cluster, options: object) => Promise<unknown>) => {

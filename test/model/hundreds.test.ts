@@ -12,7 +12,7 @@ const LIFE_MS_MAX = isLong ? 240_000 : 200_000;
 const BUSY_SHARE_MIN = 0.9;
 const PAUSE_MS_MAX = 5_000;
 
-test(`${PLAN.masters} masters on as many hosts: begin, renew, lose ${PLAN.lost}, take ${PLAN.joining}, end`, async (context) => {
+test(`a job on ${PLAN.masters} hosts keeps its workers busy while ${PLAN.lost} masters die and ${PLAN.joining} join`, async (context) => {
   const { endedMs, pauseMs, busyShare } = await runHundreds(PLAN, (line) =>
     context.diagnostic(line),
   );

@@ -73,7 +73,7 @@ const idleRates = async (size: number): Promise<(Counts | null)[]> =>
   });
 
 for (const size of SIZES)
-  test(`${size} masters on hosts of their own: what an idle one costs`, async (context) => {
+  test(`an idle master performs the expected number of file operations in a run on ${size} hosts`, async (context) => {
     const rates = await idleRates(size);
     context.diagnostic(`per second: ${JSON.stringify(rates.slice(0, 3))}`);
     for (const [rank, rate] of rates.entries()) {

@@ -30,7 +30,7 @@ const rerun = async (
 const warningsOf = ({ notices }: Trial): string[] =>
   notices.splice(0).filter((text) => text.startsWith('warning'));
 
-test('`compareCode: false` keeps the rounds, also after a run that has begun anew', () =>
+test('iterate with compareCode: false resumes the stored rounds, even after an edit has caused a restart', () =>
   withTrial({ masters: 1 }, async (trial) => {
     assert.equal(await rerun(trial, addA, 3), 'aaa');
     assert.equal(await rerun(trial, addB, 1), 'b');
@@ -46,7 +46,7 @@ test('`compareCode: false` keeps the rounds, also after a run that has begun ane
     assert.match(warningsOf(trial).join(), /the step function has changed/);
   }));
 
-test('`compareCode: false` continues the last computation, and not a longer one before it', () =>
+test('iterate with compareCode: false resumes the latest computation, not a longer earlier one', () =>
   withTrial({ masters: 1 }, async (trial) => {
     await rerun(trial, addA, 3);
     await rerun(trial, addB, 1);
@@ -54,7 +54,7 @@ test('`compareCode: false` continues the last computation, and not a longer one 
     assert.equal(await rerun(trial, addC, 3, { compareCode: false }), 'bcc');
   }));
 
-test('a run that has overtaken the computation before it goes on, and says so once', () =>
+test('iterate resumes a restarted computation that has overtaken the old one, and prints a notice', () =>
   withTrial({ masters: 1 }, async (trial) => {
     await rerun(trial, addA, 1);
     await rerun(trial, addB, 2);
@@ -66,7 +66,7 @@ test('a run that has overtaken the computation before it goes on, and says so on
     assert.deepEqual(trial.notices, ['the computation resumes from the stored state of round 3']);
   }));
 
-test('another first state is named by its fields', () =>
+test('iterate reports which fields of the initial state have changed', () =>
   withTrial({ masters: 1 }, async ({ cluster, notices }) => {
     for (const first of [
       { n: 0, a: 0, b: 0 },
@@ -79,7 +79,7 @@ test('another first state is named by its fields', () =>
     assert.match(notices.join(), /\(`a` differs, `c` is new, `b` is gone\).*round 1.*former first/);
   }));
 
-test('other arguments and an edited main file give one warning, until a state is stored with them', () =>
+test('iterate warns about changed arguments and an edited main file until it stores a new state', () =>
   withTrial({ masters: 1 }, async (trial) => {
     await rerun(trial, addA, 1);
     const changed = { words: ['--rate=2'], helper: 'edited' };
@@ -94,7 +94,7 @@ test('other arguments and an edited main file give one warning, until a state is
     assert.deepEqual(warningsOf(trial), []);
   }));
 
-test('running members with other arguments compute together, with a warning', () =>
+test('members started with different arguments iterate together but print a warning', () =>
   withTrial({ masters: 1 }, async (trial) => {
     const late = startedWith(await trial.cluster.add(), ['--rate=2']);
     const early = trial.run(startedWith(trial.cluster.members[0] ?? assert.fail(), []));
@@ -105,7 +105,7 @@ test('running members with other arguments compute together, with a warning', ()
     );
   }));
 
-test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
+test('a newer member cannot join an iterate run of 0.2.0 members, which continue unaffected', () =>
   withTrial({ masters: 1 }, async ({ cluster }) => {
     const older = cluster.members[0] ?? assert.fail();
     const send = older['group'].iterate.bind(older['group']);
@@ -121,7 +121,7 @@ test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
     assert.match(await running, /^a+$/);
   }));
 
-test('only numbers and booleans are stored as text, and a value beyond the limit still counts', () => {
+test('iterate records only numeric and boolean variables in plain text, and detects changes past the count limit', () => {
   const said: string[] = [];
   const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
   const secrets = [

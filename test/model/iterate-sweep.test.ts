@@ -109,7 +109,7 @@ const CATCH_MUTANTS = new Set([
 
 for (const [name, fault] of Object.entries(FAULTS))
   for (const bytes of [FILE, ...inLongForm(0)])
-    test(`${name} at each step of a round, with a state of ${bytes} bytes${tagIf(CATCH_MUTANTS.has(name), '@mutants')}`, async (context) => {
+    test(`iterate survives a fault (${name}) at each step of a round, with a state of ${bytes} bytes${tagIf(CATCH_MUTANTS.has(name), '@mutants')}`, async (context) => {
       const changed = await strikeAt(fault, bytes, -1);
       const isStored = (point: number): boolean => changed[point]?.includes('iterations/') === true;
       const points = [...changed.keys()].filter(

@@ -27,7 +27,7 @@ const damage = ({ world }: Trial, path: string | undefined): void => {
   world.files.put(path ?? '', bytes);
 };
 
-test('a member that joins gets the state, and the round is repeated with it', () =>
+test('a member that joins during iterate receives the state, and the current round is repeated', () =>
   withTrial({ masters: 2, bytes: FILE }, async (trial) => {
     let late: Promise<Outcome> | undefined;
     trial.onStep = async (_member, round, rank) => {
@@ -42,7 +42,7 @@ test('a member that joins gets the state, and the round is repeated with it', ()
     assert.deepEqual([trial.notices, trial.files('.value').length], [[], 2]);
   }));
 
-test('a finished computation runs no round, and goes on if `until` wants more', () =>
+test('rerunning a finished iterate runs no rounds unless the until callback asks for more', () =>
   withTrial({ masters: 2 }, async (trial) => {
     const outcomes = await trial.runAll();
     const { length } = trial.begun;
@@ -55,20 +55,20 @@ test('a finished computation runs no round, and goes on if `until` wants more', 
     assert.ok(trial.files('.json').length <= 8);
   }));
 
-test('a first state that is the last one needs no round', () =>
+test('iterate runs no rounds if the initial state already meets the stop condition', () =>
   withTrial({ masters: 2 }, async (trial) => {
     trial.assertWhole(await trial.runAll(upTo(0)), 0);
     assert.deepEqual(trial.begun, []);
   }));
 
-test('the answer of rank 0 to `until` counts', () =>
+test('the until callback of rank 0 decides when iterate stops', () =>
   withTrial({ masters: 3 }, async (trial) => {
     const { members } = trial.cluster;
     const runs = members.map((member) => trial.run(member, upTo(ROUNDS - member.rank)));
     trial.assertWhole(await Promise.all(runs));
   }));
 
-test('another version begins anew and says so, and the former one is kept', () =>
+test("a new version restarts iterate with a notice and keeps the previous version's state", () =>
   withTrial({ masters: 1 }, async (trial) => {
     const outcomes = await trial.runAll();
     const version = { data: Float64Array.of(1, 2) };
@@ -83,7 +83,7 @@ test('another version begins anew and says so, and the former one is kept', () =
     assert.deepEqual(trial.begun, []);
   }));
 
-test('a member with another version is refused and leaves, and the others go on', () =>
+test('iterate rejects a joiner with a different version, and the other members continue', () =>
   withTrial({ masters: 2 }, async (trial) => {
     let other: Promise<Outcome> | undefined;
     trial.onStep = async (_member, round) => {
@@ -98,7 +98,7 @@ test('a member with another version is refused and leaves, and the others go on'
     assert.match(message, /this one has another version;/);
   }));
 
-test('a member that joins in the second computation takes the last state of the first', () =>
+test('a member that joins during the second iterate call gets the final state of the first call', () =>
   withTrial({ masters: 2 }, async (trial) => {
     const firsts = await trial.runAll();
     trial.begun.length = 0;
@@ -117,7 +117,7 @@ test('a member that joins in the second computation takes the last state of the 
   }));
 
 for (const rank of [0, 2])
-  test(`an exception on rank ${rank} ends all members, and the same call resumes`, () =>
+  test(`an exception on rank ${rank} fails iterate on all members, and calling it again resumes the computation`, () =>
     withTrial({ masters: 3 }, async (trial) => {
       const thrown = Object.assign(new RangeError('bad input'), { code: 'MINE' });
       trial.onStep = (_member, round, own) => round === 3 && own === rank && Promise.reject(thrown);
@@ -171,7 +171,7 @@ for (const [what, onStep, message] of [
       assert.equal(trial.begun.length, 2);
     }));
 
-test('a ring of messages is repeated after a death, without a message of the failed round', () =>
+test('a round that is repeated after a member dies receives no messages from the failed round', () =>
   withTrial({ masters: 4 }, async ({ cluster }) => {
     const victim = cluster.members.find(({ rank }) => rank === 1);
     const runs = cluster.members.map((member) =>
@@ -195,7 +195,7 @@ test('a ring of messages is repeated after a death, without a message of the fai
     );
   }));
 
-test('with an interval, survivors lose no round, and the last state is stored', () =>
+test("with storeIntervalMs, a member's death loses no rounds, and the final state is stored", () =>
   withTrial({ masters: 2, bytes: FILE, options: { storeIntervalMs: 1e6 } }, async (trial) => {
     const [victim, survivor] = trial.cluster.members.toSorted((a, b) => a.rank - b.rank);
     trial.onStep = (member, round) => round === 3 && member === victim && victim.kill();
@@ -205,7 +205,7 @@ test('with an interval, survivors lose no round, and the last state is stored', 
     trial.assertWhole([outcome, await trial.run(await restart(trial))]);
   }));
 
-test('a member that is alone writes a state only when it is due, or when another joins', () =>
+test('a single member stores its state only when the interval elapses or another member joins', () =>
   withTrial({ masters: 1, bytes: FILE, options: { storeIntervalMs: 1e6 } }, async (trial) => {
     let late: Promise<Outcome> | undefined;
     trial.onStep = async (_member, round) => {
@@ -220,7 +220,7 @@ test('a member that is alone writes a state only when it is due, or when another
     trial.assertWhole([longer, await trial.run(await restart(trial), upTo(7))], 7);
   }));
 
-test('a member that joins and begins a collective learns that the others are in iterate', () =>
+test("a joiner's collective fails with E_EXCHANGE if the other members are already in iterate", () =>
   withTrial({ masters: 1 }, async (trial) => {
     let refused: Promise<unknown> | undefined;
     trial.onStep = async (_member, round) => {
@@ -234,7 +234,7 @@ test('a member that joins and begins a collective learns that the others are in 
   }));
 
 for (const suffix of ['.json', '.value'] as const) {
-  test(`after damage to the newest ${suffix} file, the state before is taken with a notice`, () =>
+  test(`iterate falls back to the previous state and prints a notice if the newest ${suffix} file is damaged`, () =>
     withTrial({ masters: 1, bytes: FILE }, async (trial) => {
       await trial.runAll();
       damage(trial, trial.files(suffix).at(-1));
@@ -246,7 +246,7 @@ for (const suffix of ['.json', '.value'] as const) {
       );
     }));
 
-  test(`damage to all ${suffix} files is an error`, () =>
+  test(`iterate fails with E_RECORD if all its ${suffix} files are damaged`, () =>
     withTrial({ masters: 1, bytes: FILE }, async (trial) => {
       await trial.runAll();
       for (const path of trial.files(suffix)) damage(trial, path);
@@ -256,7 +256,7 @@ for (const suffix of ['.json', '.value'] as const) {
     }));
 }
 
-test('a member that cannot read the state is no failure of the others', () => {
+test('a member that cannot read the state does not make iterate fail on the other members', () => {
   const program = { position: 1, first: '', step: '', version: '', earlier: '' };
   const reader = { type: 'standing', program, damaged: 'a.value' } as const;
   const failure = { message: 'a member recovers', isConsequence: true };
@@ -265,7 +265,7 @@ test('a member that cannot read the state is no failure of the others', () => {
   assert.equal(decideAfterMeeting([other, { type: 'standing', program }], other).kind, 'failed');
 });
 
-test('a member that joins once the last state is stored holds up nobody', () =>
+test('a member that joins after the final state is stored does not block the others', () =>
   withTrial({ masters: 2 }, async (trial) => {
     const late: Outcome[] = [];
     const runs = trial.cluster.members.map((member) => {
@@ -280,7 +280,7 @@ test('a member that joins once the last state is stored holds up nobody', () =>
     trial.assertWhole([...(await Promise.all(runs)), ...late]);
   }));
 
-test('a step may await its collectives late, although a death fails them all', () =>
+test('an iterate step may start several collectives before awaiting them, even if a member dies', () =>
   withTrial({ masters: 2 }, async ({ cluster }) => {
     const runs = cluster.members.map((member) =>
       member.iterate<number>(
@@ -297,7 +297,7 @@ test('a step may await its collectives late, although a death fails them all', (
     assert.equal(await Promise.any(runs), 2);
   }));
 
-test('a bound step needs a version', () =>
+test('iterate requires a version if the step is a bound function', () =>
   withTrial({ masters: 1 }, async ({ cluster }) => {
     const member = cluster.members[0] ?? assert.fail();
     const step = ((by: number, state: number) => state + by).bind(null, 1);
@@ -305,7 +305,7 @@ test('a bound step needs a version', () =>
     assert.equal(await member.iterate(0, step, { until: Boolean, version: 1 }), 1);
   }));
 
-test('a full disk ends all members with its error, and the stored state stays', () =>
+test('a full disk fails iterate with E_NO_SPACE on all members and preserves the stored state', () =>
   withTrial({ masters: 2 }, async (trial) => {
     const { faults } = trial.world;
     const failure = faults.failure.bind(faults);
@@ -321,7 +321,7 @@ test('a full disk ends all members with its error, and the stored state stays', 
     trial.assertWhole(await trial.runAll());
   }));
 
-test('a map after a computation is another map if the last state differs', () =>
+test('a map that follows iterate is recomputed if the final state has changed', () =>
   withTrial({ masters: 1 }, async (trial) => {
     const run = async (member: Cluster, rounds: number): Promise<number[]> => {
       const last = await member.iterate<number>(0, (it) => it + 1, { until: (it) => it >= rounds });
@@ -332,7 +332,7 @@ test('a map after a computation is another map if the last state differs', () =>
   }));
 
 for (let seed = 1; seed <= amount('FLOCKSTEP_SEEDS', 2, 300); seed += 1)
-  test(`members come and go under drawn faults, seed ${seed}`, () => {
+  test(`iterate completes while members join and die under random faults, seed ${seed}`, () => {
     const faults = { drawn: { visibilityMsMax: 200, budget: 5 } };
     const settings = { masters: 2, seed, faults, bytes: (seed % 2) * FILE, options: upTo(10) };
     return withTrial(settings, async (trial) => {

@@ -59,7 +59,7 @@ const failuresOf = (masters: readonly Started[]): string[] =>
     .flatMap((event) => (event.kind === 'attempt-failed' ? [event.reason] : []));
 
 for (const seed of [1, 2, 3])
-  test(`contents that show 6 s late fail no item (seed ${seed})`, () =>
+  test(`no item fails when its content takes 6 s to become visible on another host (seed ${seed})`, () =>
     simulate({ seed, clients: 2 }, async (world) => {
       world.files.put('input/1', Buffer.from('1'));
       for (const { exitCode, summary } of await Promise.all(startLate(world))) {
@@ -71,7 +71,7 @@ for (const seed of [1, 2, 3])
       assert.ok(world.now > LATE_MS);
     }));
 
-test('a content that is gone fails its item in the end, and only that one', () =>
+test('a deleted content file eventually fails only the item that needs it', () =>
   simulate({ seed: 6, clients: 2 }, async (world) => {
     world.files.put('input/1', Buffer.from('1'));
     const masters = startMasters(world, 2, {

@@ -27,7 +27,7 @@ const rows = Object.entries(KINDS).flatMap(([what, rewrites]) =>
 );
 
 for (const { what, rewrites, seed } of rows)
-  test(`masters whose ${what} show 5 s late meet, prove and finish (seed ${seed})`, () =>
+  test(`masters complete a job when ${what} take 5 s to become visible (seed ${seed})`, () =>
     simulate({ seed, clients: 2 }, async (world) => {
       world.files.put('input/1', Buffer.from('1'));
       makeLate(world, rewrites);

@@ -265,7 +265,7 @@ const worlds: [string, Partial<Faults>][] = [
 ];
 
 for (const [name, faults] of worlds)
-  test(`logs that are cut and retired all the time: ${name}`, async () => {
+  test(`the ledger stays consistent under continuous compaction: ${name}`, async () => {
     let refused = 0;
     let snapshots = 0;
     let retired = 0;

@@ -135,12 +135,12 @@ const cancelFromOutside = async (history: History): Promise<void> => {
   await log?.submit({ kind: 'applied', position: view });
 };
 
-test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged @mutants', async (t) => {
+test('cached ledger reads match a full replay after crashes and with missing, stale or damaged delta files @mutants', async (t) => {
   const totals = { deaths: 0, skipped: 0, retired: 0, images: 0, restored: 0, regranted: 0 };
   const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
   for (let seed = first; seed < first + SEEDS; seed++)
-    await t.test(`seed ${seed}`, async () => {
+    await t.test(`cached ledger reads match a full replay, seed ${seed}`, async () => {
       const history = new History(seed);
       const { world } = history;
       const seen = new Map<string, Uint8Array>();
@@ -190,7 +190,7 @@ const added = async (world: World, view: number, batches: readonly number[][]): 
   await ledger.stop();
 };
 
-test('a reader replays only what no delta covers, and the next master writes the missing ones', async () => {
+test('a reader replays only transactions that no delta file covers, and the next master fills the gaps', async () => {
   const world = new World(1);
   const replayed = async (): Promise<number> => (await read(world, { shards: 1 })).replayed;
   await added(world, 1, [[1], [2], [3], [4]]);
@@ -201,7 +201,7 @@ test('a reader replays only what no delta covers, and the next master writes the
   assert.equal(await replayed(), 0);
 });
 
-test('a delta does not count once its last transaction was moved away or replaced @mutants', async () => {
+test('a ledger delta file is ignored if its last transaction was removed or replaced @mutants', async () => {
   const world = new World(1);
   const size = async () => (await read(world, { shards: 1 })).states[0]?.items.size;
   await added(world, 1, [[1], [2, 3, 4]]);
@@ -212,7 +212,7 @@ test('a delta does not count once its last transaction was moved away or replace
   assert.equal(await size(), 2);
 });
 
-test('an import ends with one image, which counts only while it is whole and of this log', async () => {
+test('an import writes one cached ledger image, which is ignored if it is corrupt or does not match the log', async () => {
   const world = new World(1);
   const ledger = world.ledger({ incarnation: incarnationOf(1), shards: 1, packedItemsMin: 0 });
   await ledger.recover();
@@ -239,7 +239,7 @@ test('an import ends with one image, which counts only while it is whole and of 
   assert.deepEqual(await found(), { items: 1, replayed: 2 });
 });
 
-test('a master begins from the image, and writes none until many runs have kept the items', async () => {
+test('a master starts from the cached ledger image and rewrites it only after many unchanged runs', async () => {
   const world = new World(1);
   const items = Array.from({ length: 200 }, (_, index) => newItem(index));
   const run = async (view: number): Promise<number> => {
@@ -265,7 +265,7 @@ test('a master begins from the image, and writes none until many runs have kept 
   assert.ok(view > 50 && view < 100, `the next image came before run ${view}`);
 });
 
-test('only a snapshot with packs needs the capability, and it makes the deltas before it go', async () => {
+test('a snapshot removes earlier delta files, and requires the packed-items capability only if it packs items', async () => {
   for (const packedItemsMin of [10, 11]) {
     const world = new World(1);
     const files = { snapshotEvery: 1, stretchBytes: 1, packedItemsMin };

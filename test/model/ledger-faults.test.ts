@@ -209,7 +209,7 @@ const worlds: [string, Partial<Faults>][] = [
 ];
 
 for (const [name, faults] of worlds)
-  test(`four views, some leavers die and some go on, ${SEEDS} seeds: ${name}`, async () => {
+  test(`the ledger stays consistent across four views while dropped masters keep writing, ${SEEDS} seeds: ${name}`, async () => {
     let refused = 0;
     for (let seed = 1; seed <= SEEDS; seed++)
       try {

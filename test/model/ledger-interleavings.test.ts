@@ -211,7 +211,7 @@ const programs: readonly (readonly Instruction[])[] = [
   [claimOne, release, claimOne, complete],
 ];
 
-test('two writers, every interleaving: no grant and no completion twice', () => {
+test('no interleaving of two ledger writers leases or completes an item twice', () => {
   let states = 0;
   for (const first of programs)
     for (const second of programs) {
@@ -222,13 +222,13 @@ test('two writers, every interleaving: no grant and no completion twice', () => 
   assert.ok(states > 500, `only ${states} states`);
 });
 
-test('a writer of a newer view against one who sleeps: the same', () => {
+test('no item is leased or completed twice when a writer from a newer view races with a stalled writer', () => {
   for (const first of programs)
     for (const second of programs)
       assert.deepEqual([...run(first, second, { takeover: true }).violations], []);
 });
 
-test('the search sees a double grant when a number can be linked twice', () => {
+test('the interleaving search detects a duplicate lease if transactions can be overwritten', () => {
   const search = run([claimOne, complete], [claimOne, complete], { overwrite: true });
   assert.ok(search.violations.has('granted twice'), `${search.states} states`);
   assert.equal(itemOf(0).length, 64);

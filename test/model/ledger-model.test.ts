@@ -229,7 +229,7 @@ class Runner {
   }
 }
 
-test('the ledger and the reference agree on every outcome and every state', () => {
+test('the ledger matches a reference model on random request sequences', () => {
   fc.assert(
     fc.property(fc.array(actions, { maxLength: 60 }), (sequence) => {
       const runner = new Runner();

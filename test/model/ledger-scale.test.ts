@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { measureScale } from '../support/ledger-scale.ts';
 import { amount } from '../support/long.ts';
 
-test('many done items: few bytes, no file and no object for each, a start that reads little', async (t) => {
+test('a ledger with many done items stays within its limits on memory, files, disk space and startup reads', async (t) => {
   const items = amount('FLOCKSTEP_SCALE_ITEMS', 50_000, 1_000_000);
   const facts = await measureScale(items);
   t.diagnostic(JSON.stringify(facts));

@@ -39,12 +39,12 @@ const assertAll = ({ outcomes, results }: End, names: readonly string[]): void =
 };
 
 for (const size of isLong ? [2, 3, 8] : [2, 3]) {
-  test(`${size} masters run an input that is added while they look`, async () => {
+  test(`${size} masters run an input that is added during the input scan`, async () => {
     const end = await runWith(size, (listings) => listings.put('new', 'text'));
     assertAll(end, [...NAMES, 'new']);
   });
 
-  test(`${size} masters run an input that one host shows late, and one that it never shows`, async () => {
+  test(`${size} masters run inputs that one host sees late or not at all`, async () => {
     const end = await runWith(size, (listings, now) => {
       listings.put('late', 'text', new Map([[STALE, now + LATE_MS]]));
       listings.put('never', 'text', new Map([[STALE, Infinity]]));
@@ -52,7 +52,7 @@ for (const size of isLong ? [2, 3, 8] : [2, 3]) {
     assertAll(end, [...NAMES, 'late', 'never']);
   });
 
-  test(`${size} masters tell of an input that is removed while they look, or pass over it`, async () => {
+  test(`${size} masters skip or report as failed an input that is removed during the input scan`, async () => {
     const { outcomes, results } = await runWith(size, (listings) => listings.remove('c'));
     const others = NAMES.filter((name) => name !== 'c');
     assert.deepEqual([...results.keys()].toSorted(), others);
@@ -62,13 +62,13 @@ for (const size of isLong ? [2, 3, 8] : [2, 3]) {
     }
   });
 
-  test(`${size} masters run the last content of an input that is replaced while they look`, async () => {
+  test(`${size} masters use the latest content of an input that is replaced during the input scan`, async () => {
     const end = await runWith(size, (listings) => listings.put('c', 'other text'));
     assertAll(end, NAMES);
     assert.deepEqual(end.results.get('c'), [contentDigest(Buffer.from('other text'))]);
   });
 
-  test(`${size} masters do not lose an input of which two hosts show different contents`, async () => {
+  test(`${size} masters do not lose an input whose content differs between hosts`, async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const replace = (listings: Listings): void => {
         for (const name of NAMES) listings.put(name, `other ${name}`, new Map([[STALE, Infinity]]));

@@ -11,7 +11,7 @@ import { amount } from '../support/long.ts';
 const SEEDS = amount('FLOCKSTEP_SEEDS', 4, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 
-test(`${SEEDS} seeds: every input that a living host saw, and that stayed, has one result`, async (context) => {
+test(`${SEEDS} seeds: every input that a surviving host has seen gets one result unless it was removed`, async (context) => {
   const tally = newListingsTally();
   const failed: string[] = [];
   for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)

@@ -149,7 +149,7 @@ const drawFaults = (seed: number): FaultPlan => {
 
 const firstSeed = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 2, 200); seed += 1)
-  test(`P-265: no two current members hold a lock, and tokens increase (seed ${seed})`, async (context) => {
+  test(`P-265: no two current members hold the same lock at once, and tokens increase (seed ${seed})`, async (context) => {
     const cluster = await startCluster({
       masters: 4,
       clients: 3,

@@ -83,7 +83,7 @@ const expectEnded = (outcomes: readonly MasterOutcome[], status: number, text: R
 for (const kind of LOCK_KINDS) {
   const cause = kind === 'names' ? NAME_WON_TWICE : GRANTED_TWICE;
 
-  test(`P-103: ${kind} is proved, renewed and bound into evidence while the other kinds hang`, () =>
+  test(`P-103: ${kind} locking is proved, renewed and recorded in the evidence even if other lock types hang`, () =>
     inWorld(
       [{ mode: 'hang', kinds: LOCK_KINDS.filter((other) => other !== kind) }],
       async (world) => {
@@ -101,12 +101,12 @@ for (const kind of LOCK_KINDS) {
       },
     ));
 
-  test(`P-45: a mount that breaks ${kind} is refused at the start`, () =>
+  test(`P-45: a run exits with 65 at startup if ${kind} locking is broken on the mount`, () =>
     inWorld(breaking(kind), async (world) =>
       expectEnded(await found(world, kind, kind), 65, cause),
     ));
 
-  test(`P-97: a mount that breaks ${kind} later ends the job within the bound`, () =>
+  test(`P-97: a run exits with 70 in bounded time if ${kind} locking breaks mid-run`, () =>
     inWorld([], async (world) => {
       const ending = found(world, kind, kind);
       await world.sleep(3_000);
@@ -122,7 +122,7 @@ for (const kind of LOCK_KINDS) {
 
 // A broken mount fails both checks, so each would hide the absence of the other.
 for (const name of ['race', 'holder'])
-  test(`P-105: two winners of the ${name}'s name alone are refused`, () => {
+  test(`P-105: the proof of --lock names fails if two masters can both create the ${name} file`, () => {
     const epoch = 'e'.repeat(64);
     const path = `epochs/${epoch}/cluster.1.0-${name}`;
     return inWorld([{ mode: 'always-grant', kinds: ['names'], path }], async (world) => {
@@ -132,25 +132,25 @@ for (const name of ['race', 'holder'])
     });
   });
 
-test('P-104: auto keeps flock where it works', () =>
+test('P-104: --lock auto uses flock when it works', () =>
   inWorld([], async (world) => expectDone(await found(world, 'auto', 'auto'), 'flock')));
 
 for (const [name, mode] of [
   ['local', 'client-local'],
   ['missing', { errno: 'ENOSYS' }],
 ] as const) {
-  test(`P-104: auto changes to fcntl where flock is ${name}`, () =>
+  test(`P-104: --lock auto falls back to fcntl when flock is ${name}`, () =>
     inWorld([{ mode, kinds: ['flock'] }], async (world) =>
       expectDone(await found(world, 'auto', 'auto', 'auto'), 'fcntl'),
     ));
 
-  test(`P-104: auto ends with 65 and names the remedy where both kernel locks are ${name}`, () =>
+  test(`P-104: --lock auto exits with 65 and suggests --lock names when flock and fcntl are both ${name}`, () =>
     inWorld([{ mode }], async (world) =>
       expectEnded(await found(world, 'auto', 'auto'), 65, /--lock names/),
     ));
 }
 
-test('P-104: auto does not hide a flock that fails in another way', () =>
+test('P-104: --lock auto reports an EIO from flock instead of falling back to fcntl', () =>
   inWorld([{ mode: { errno: 'EIO' }, kinds: ['flock'] }], async (world) =>
     expectEnded(await found(world, 'auto', 'auto'), 65, /EIO/),
   ));
@@ -174,7 +174,7 @@ test('P-104: a verified flock that fails in a later view is not replaced by fcnt
     assert.notEqual(outcomes[2]?.exitCode, 0);
   }));
 
-test('P-104: a job that began on one host changes to fcntl when the second host joins', () =>
+test('P-104: a single-host job switches to fcntl when a second host joins and flock proves to be host-local', () =>
   inWorld(FLOCK_LOCAL, async (world) => {
     const first = start(world, 0, JOINS);
     await world.sleep(1_000);
@@ -185,7 +185,7 @@ for (const [kind, lock, rules] of [
   ['fcntl', 'auto', FLOCK_LOCAL],
   ['names', 'names', BOTH_LOCAL],
 ] as const)
-  test(`P-104: a joiner adopts ${kind}, and one that asks for flock is refused alone`, () =>
+  test(`P-104: a joiner adopts the job's ${kind} lock, and a joiner that requires flock is rejected`, () =>
     inWorld(rules, async (world) => {
       const members = found(world, lock, lock);
       await world.sleep(1_000);
@@ -197,7 +197,7 @@ for (const [kind, lock, rules] of [
       assert.match(error?.message ?? '', /--lock/);
     }));
 
-test('P-197: a joiner whose mount lets it create names twice is refused alone', () =>
+test('P-197: a joiner whose mount lacks exclusive file creation is rejected without stopping the job', () =>
   inWorld([{ mode: 'always-grant', kinds: ['names'], client: 2 }], async (world) => {
     const members = found(world, 'names', 'names');
     await world.sleep(1_000);
@@ -205,7 +205,7 @@ test('P-197: a joiner whose mount lets it create names twice is refused alone', 
     expectDone(await members, 'names');
   }));
 
-test('P-24: founders that ask for different kinds are refused', () =>
+test('P-24: masters that start a run with different --lock values are rejected', () =>
   inWorld([], async (world) => {
     for (const { error } of await found(world, 'flock', 'names')) {
       assert.equal(error?.code, 'E_RENDEZVOUS');

@@ -31,7 +31,7 @@ const run = (isRemoved: (start: number) => boolean) =>
     return { statuses, names, starts: [...starts.values()] };
   });
 
-test('P-76: an attempt that has lost its stage is not published, and does not count', async () => {
+test('P-76: an attempt whose staging directory was removed is neither published nor counted', async () => {
   assert.deepEqual(await run((start) => start === 1), {
     statuses: [0, 0],
     names: Array(ITEMS).fill('whole'),
@@ -39,7 +39,7 @@ test('P-76: an attempt that has lost its stage is not published, and does not co
   });
 });
 
-test('P-76: an item that always loses its stage fails after one free start on each master', async () => {
+test('P-76: an item that always loses its staging directory fails after at most one uncounted attempt per master', async () => {
   const { statuses, names, starts } = await run(() => true);
   assert.deepEqual([statuses, names], [[1, 1], []]);
   assert.ok(Math.max(...starts) <= MASTERS + 1, String(starts));

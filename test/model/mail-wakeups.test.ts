@@ -25,7 +25,7 @@ test('P-188: during calls, the main loop runs about ten times a second', async (
   assert.ok(calls > 20 && turns >= 2 && turns < 10, `${turns} iterations for ${calls} calls`);
 });
 
-test("a peer's new state, a nudge and a new caller are news for the main loop", () => {
+test("the main loop wakes for a peer's state change, an explicit wakeup or a new caller, but not for RPC traffic", () => {
   const findsOnlyMail = ({ patch = {}, isNudged = false, calling = [1] }): boolean => {
     const frame = { stop: null, calls: [1], sequence: 1 };
     const peer = {

@@ -32,7 +32,7 @@ const claimAll = async (member: TestMember): Promise<(string | null)[]> => {
   return names;
 };
 
-test('a map shares its calls, runs each once, and gives every member all results in order', async (t) => {
+test('map distributes its calls, runs each once and returns all results in order on every member', async (t) => {
   const cluster = await start(t, { masters: 3, clients: 3 });
   const ran: number[][] = [[], [], []];
   const values = range(60).map((index) => (index % 5) - 2);
@@ -55,7 +55,7 @@ test('a map shares its calls, runs each once, and gives every member all results
   assert.ok(ran.every(({ length }) => length > 0));
 });
 
-test('a map goes on when a member dies, and a late member gets the results without a call', async (t) => {
+test('map continues when a member dies, and a late joiner gets the results without recomputing them', async (t) => {
   for (const seed of range(2)) {
     const cluster = await start(t, { masters: 3, clients: 3, join: true, seed });
     const ran: number[] = [];
@@ -92,7 +92,7 @@ test('a map gets every result although hosts see new files late', async (t) => {
   }
 });
 
-test('a map runs as many calls at once as its concurrency says, whatever `workers` is', async (t) => {
+test('the concurrency option limits parallel map calls, regardless of the workers option', async (t) => {
   const cluster = await start(t, { masters: 1, options: { workers: 1 } });
   const [member] = cluster.members as [TestMember];
   for (const concurrency of [1, 4]) {
@@ -107,7 +107,7 @@ test('a map runs as many calls at once as its concurrency says, whatever `worker
   }
 });
 
-test('a map returns values as the function has made them, and refuses what would change', async (t) => {
+test('map returns values unchanged and rejects those that would not survive serialization', async (t) => {
   const [member] = (await start(t, { masters: 1 })).members as [TestMember];
   const values = [undefined, null, -0, '', '\ud800\0{}', 'é'.repeat(50_000), Buffer.from('ab')];
   assert.deepEqual(await member.map(values, (value) => value), values);
@@ -125,7 +125,7 @@ test('a map returns values as the function has made them, and refuses what would
   await assert.rejects(member.map([1], square, { concurrency: 0 }), { code: 'E_USAGE' });
 });
 
-test('a map cannot begin within a call', async (t) => {
+test('a map callback cannot start another map', async (t) => {
   const cluster = await start(t, { masters: 1 });
   const [member] = cluster.members as [TestMember];
   const outer = member.map([1], async () => {
@@ -135,7 +135,7 @@ test('a map cannot begin within a call', async (t) => {
   await assert.rejects(outer, /cannot start another map/);
 });
 
-test('several maps with one function and the same values do not mix, in a loop or at once', async (t) => {
+test('sequential or concurrent maps with the same function and values keep their results separate', async (t) => {
   const cluster = await start(t, { masters: 2 });
   let calls = 0;
   const all = await onAll(cluster, async (member) => {
@@ -148,7 +148,7 @@ test('several maps with one function and the same values do not mix, in a loop o
   assert.equal(calls, 12);
 });
 
-test('several maps give members that disagree about the values their own results', async (t) => {
+test('members that pass different values to map each get their own results', async (t) => {
   const cluster = await start(t, { masters: 2 });
   const all = await onAll(cluster, (member, rank) => member.map([1, 2 + rank, 5], square));
   assert.deepEqual(all, [
@@ -157,7 +157,7 @@ test('several maps give members that disagree about the values their own results
   ]);
 });
 
-test('several maps take no published item, and a claim takes none of their calls', async (t) => {
+test('map never consumes published items, and claim never returns map calls', async (t) => {
   const cluster = await start(t, { masters: 2, inputs: { a: 'one', b: 'two' } });
   const [mapping, claiming] = cluster.members as [TestMember, TestMember];
   const slowly = async (value: number): Promise<number> => {
@@ -173,7 +173,7 @@ test('several maps take no published item, and a claim takes none of their calls
   assert.equal((await mapping.ended).exitCode, 0);
 });
 
-test('several maps keep the job open beside a claim of the same member', async (t) => {
+test('a pending map keeps the job open while the same member is claiming items', async (t) => {
   const cluster = await start(t, { masters: 1 });
   const [member] = cluster.members as [TestMember];
   const mapped = member.map(range(5), square);
@@ -181,7 +181,7 @@ test('several maps keep the job open beside a claim of the same member', async (
   assert.deepEqual(await mapped, range(5).map(square));
 });
 
-test('a call that throws is tried again', async (t) => {
+test('a map call that throws is retried', async (t) => {
   const [member] = (await start(t, { masters: 1 })).members as [TestMember];
   let attempts = 0;
   const results = await member.map([7], (value) => {
@@ -218,7 +218,7 @@ test('a call that throws rejects the map with its error on every member, and a l
   );
 });
 
-test('a call that exceeds its time rejects the map with its index', async (t) => {
+test("a call that times out rejects the map with an error that carries the call's index", async (t) => {
   const cluster = await start(t, { masters: 1, options: { timeoutMs: 1_000 } });
   const [member] = cluster.members as [TestMember];
   await assert.rejects(
@@ -227,7 +227,7 @@ test('a call that exceeds its time rejects the map with its index', async (t) =>
   );
 });
 
-test('a map rejects with the cause if its member ends', async (t) => {
+test('map rejects with E_INTERRUPTED and the reason when its member is stopped', async (t) => {
   const [member] = (await start(t, { masters: 1 })).members as [TestMember];
   await assert.rejects(
     member.map(range(10), () => void member.stop()),
@@ -280,7 +280,7 @@ test('a call that is claimed while its map is aborted goes to another member', a
   }
 });
 
-test('an aborted map leaves calls that no later map or claim gets, and the job ends', async (t) => {
+test('leftover calls of an aborted map reach no later map or claim and do not keep the job open', async (t) => {
   const cluster = await start(t, { masters: 2 });
   let calls = 0;
   await onAll(cluster, async (member) => {

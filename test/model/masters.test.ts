@@ -4,7 +4,7 @@ import { simulate } from '../../src/testing/sim/index.ts';
 import { startMasters, treeCommand } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 
-test('a simulated cluster explores a tree to the end, whatever its size', async () => {
+test('one, two or three simulated masters process a whole tree of feedback items', async () => {
   for (const size of [1, 2, 3]) {
     await simulate({ seed: size, clients: size }, async (world) => {
       world.files.put('input/root', Buffer.from('1'));

@@ -82,7 +82,7 @@ const BROKEN: Readonly<Record<string, readonly [Job, number]>> = {
 };
 
 for (const [title, [job, most]] of Object.entries(BROKEN))
-  test(`the job stops early: ${title}`, async () => {
+  test(`--max-failures stops the job early: ${title}`, async () => {
     const { code, started } = await run(job);
     assert.equal(code, 'E_FAILURES');
     assert.ok(started <= most, `${started} items started`);
@@ -104,12 +104,12 @@ const MENDED: Readonly<Record<string, Job>> = {
 };
 
 for (const [title, job] of Object.entries(MENDED))
-  test(`the job goes on: ${title}`, async () => {
+  test(`--max-failures does not stop the job: ${title}`, async () => {
     const { code, done } = await run({ ...job, inputs: 16 });
     assert.deepEqual([code, done], [undefined, 16]);
   });
 
-test('a command that always needs a second attempt waits only for a few delays', async () => {
+test('with --max-failures, a job whose items all need two attempts waits for only a few retry delays', async () => {
   const { done, ms } = await run({
     retryDelaysMs: [3_000],
     durationMs: 30,
@@ -119,7 +119,7 @@ test('a command that always needs a second attempt waits only for a few delays',
   assert.ok(ms < 7 * 3_000, `${ms} ms`);
 });
 
-test('a few bad items at the start do not reach a percentage', async () => {
+test('a few failures at the start do not trigger a --max-failures percentage', async () => {
   const { code, done } = await run({
     ...RETRIES_LAST,
     maxFailures: { percent: 10 },
@@ -128,7 +128,7 @@ test('a few bad items at the start do not reach a percentage', async () => {
   assert.deepEqual([code, done], [undefined, 96]);
 });
 
-test('a short outage does not use up the attempts', async () => {
+test("a short period in which all commands fail does not exhaust any item's attempts", async () => {
   const { code, done } = await run({
     ...RETRIES_LAST,
     durationMs: 50,
@@ -137,7 +137,7 @@ test('a short outage does not use up the attempts', async () => {
   assert.deepEqual([code, done], [undefined, 100]);
 });
 
-test('a percentage stays the cause although the last successes lower it again', async () => {
+test('a run stopped by a --max-failures percentage reports E_FAILURES even if late successes lower the rate', async () => {
   const { code, done = 0 } = await run({
     maxFailures: { percent: 10 },
     maxAttempts: 1,

@@ -75,7 +75,7 @@ const byIncarnation = (all: readonly Candidate[]): Candidate[] =>
 for (const hasRanks of [true, false]) {
   const how = hasRanks ? 'with ranks' : 'without ranks';
 
-  test(`P-190: ${how}, a meeting of 64 costs a master about as much as one of 4`, async (t) => {
+  test(`P-190: ${how}, the startup cost per master is about the same for 64 masters as for 4`, async (t) => {
     const costWith = (size: number) =>
       simulate(WORLD, (world) => {
         const { startMany, costOf } = meetingOf(world, size, hasRanks);
@@ -89,7 +89,7 @@ for (const hasRanks of [true, false]) {
       assert.ok(many[kind] <= 1.5 * few[kind], kind);
   });
 
-  test(`P-188: ${how}, 15 masters wait cheaply, and meet the last one soon after it starts`, (t) =>
+  test(`P-188: ${how}, 15 masters wait for the 16th with few file operations and detect it promptly`, (t) =>
     simulate(WORLD, async (world) => {
       const { start, startMany, costOf } = meetingOf(world, 16, hasRanks);
       const early = startMany(15);
@@ -112,7 +112,7 @@ for (const hasRanks of [true, false]) {
     }));
 }
 
-test('P-190: without ranks, a large run meets although its first candidates were killed', () =>
+test('P-190: without ranks, a large run starts even if the first candidates for root are killed', () =>
   simulate(WORLD, async (world) => {
     const { startMany } = meetingOf(world, 17, false);
     const early = byIncarnation(startMany(16));
@@ -123,7 +123,7 @@ test('P-190: without ranks, a large run meets although its first candidates were
     assert.ok(elapsedMs > 1_000 && elapsedMs < 8_000, `${elapsedMs} ms`);
   }));
 
-test('P-21: without ranks, a large run meets although its gatherer and a follower are not replaced', () =>
+test('P-21: without ranks, a large run starts even if the coordinating master and a peer die and are not replaced', () =>
   simulate(WORLD, async (world) => {
     const { start, startMany } = meetingOf(world, 17, false);
     const early = byIncarnation(startMany(16));
@@ -133,13 +133,13 @@ test('P-21: without ranks, a large run meets although its gatherer and a followe
     assert.ok(elapsedMs < 8_000, `${elapsedMs} ms`);
   }));
 
-test('a master that follows a gatherer says at its timeout how many have started', () =>
+test('a non-root master reports how many masters have started when its join timeout expires', () =>
   simulate(WORLD, async (world) => {
     const { start } = meetingOf(world, 17, true);
     await timeUntil(world, [start(0), start(1, 1_000)], /17 masters of run test \(started: 2\)/);
   }));
 
-test('P-23: the backoff does not delay the end of the wait for a silent member', () =>
+test('P-23: polling backoff does not extend the wait for a silent member beyond its TTL', () =>
   simulate(WORLD, async (world) => {
     const { startMany } = meetingOf(world, 1, true);
     const aloneMs = await timeUntil(world, startMany(1));

@@ -30,7 +30,7 @@ const code = (expected: string, reason?: string) => (error: FlockstepError) => {
 /** File calls and timers of a start. It takes about 1 230. */
 const START_EVENTS_MAX = 1_500;
 
-test('eight members in memory start in a moment', (context) =>
+test('eight simulated members start in less than one heartbeat interval', (context) =>
   withCluster({ masters: 8 }, async ({ world }) => {
     assert.ok(world !== null);
     const { events, virtualMs } = world.scheduler.statistics;
@@ -39,7 +39,7 @@ test('eight members in memory start in a moment', (context) =>
     assert.ok(events < START_EVENTS_MAX, `${events} events`);
   }));
 
-test('items are shared, outputs become items with feedback, and the end comes by itself', () =>
+test('members share the items, feed outputs back as new items and exit when no work is left', () =>
   withCluster(
     { masters: 3, inputs: { a: '1', b: '2', c: '3' }, options: { feedback: true }, clients: 3 },
     async (cluster) => {
@@ -76,7 +76,7 @@ test('items are shared, outputs become items with feedback, and the end comes by
     },
   ));
 
-test('an item is ended once: failed, retried, released, taken back', () =>
+test('a claimed item can be released, failed or timed out, and cannot be completed afterwards', () =>
   withCluster(
     { masters: 1, inputs: { a: '1' }, options: { maxAttempts: 2, timeoutMs: 5_000 } },
     async ({ members: [member], sleep }) => {
@@ -101,7 +101,7 @@ test('an item is ended once: failed, retried, released, taken back', () =>
     },
   ));
 
-test('exchanges give everybody the same, in rank order, whatever the sizes', () =>
+test('collectives give every member the same values in rank order, for small and large payloads', () =>
   withCluster({ masters: 5, clients: 2 }, async (cluster) => {
     const exchanged = await each(cluster, (member) => member.exchange({ rank: member.rank }));
     for (const payloads of exchanged)
@@ -136,7 +136,7 @@ test('exchanges give everybody the same, in rank order, whatever the sizes', () 
       );
   }));
 
-test('an exchange that cannot complete fails by name: deadline, another kind, cancelled', () =>
+test('a failed collective reports its reason: timeout, mismatched operation or cancellation', () =>
   withCluster({ masters: 2 }, async ({ members: [first, second] }) => {
     assert.ok(first !== undefined && second !== undefined);
     await assert.rejects(first.barrier({ deadlineMs: 500 }), code('E_EXCHANGE', 'deadline'));
@@ -165,7 +165,7 @@ test('an exchange that cannot complete fails by name: deadline, another kind, ca
     await item.complete();
   }));
 
-test('members call procedures of each other', async () => {
+test("members can call each other's procedures", async () => {
   const asked: string[] = [];
   await withCluster(
     {
@@ -203,7 +203,7 @@ test('members call procedures of each other', async () => {
   );
 });
 
-test('a member that is killed is dropped: what waited for it fails by name, its item goes to others', () =>
+test('when a member is killed, operations that wait for it fail and its item is reassigned', () =>
   withCluster(
     { masters: 3, options: { memberTtlMs: 4_000 }, inputs: { a: 'a' } },
     async ({ members: [first, second, third] }) => {
@@ -314,7 +314,7 @@ const judge = (received: Map<number, Sent[]>, count: number): void => {
   }
 };
 
-test('messages of one sender arrive in order and once, whatever the file system delays', async (context) => {
+test('messages from one sender arrive exactly once and in order despite file system delays', async (context) => {
   const seeds = isLong ? 200 : 3;
   for (let seed = 1; seed <= seeds; seed += 1) judge(await talk(seed), 6);
   context.diagnostic(`${seeds} seeds`);
@@ -353,7 +353,7 @@ test('an inbox is bounded, and a sender blocks while it is full', () =>
   }));
 
 for (const lost of [0, 2])
-  test(`when member ${lost} is lost, the others know the new view as their operations fail`, () =>
+  test(`when member ${lost} dies, the others already see the new group size when their operations fail`, () =>
     withCluster(
       { masters: 3, clients: 3, seed: 1, options: { memberTtlMs: 4000 } },
       async (cluster) => {
@@ -374,7 +374,7 @@ for (const lost of [0, 2])
       },
     ));
 
-test('a state that JSON cannot hold fails its call, and the stored one stays', () => {
+test('a call fails and leaves the stored state unchanged if the new state cannot be stored as JSON', () => {
   const keep = {
     effect: 'journal',
     initialState: 0,
@@ -396,7 +396,7 @@ test('a state that JSON cannot hold fails its call, and the stored one stays', (
   );
 });
 
-test('a value that JSON would change is refused, and a refused completion leaves the item held', () =>
+test('broadcast rejects values that JSON cannot represent, and a rejected complete leaves the item claimed', () =>
   withCluster({ masters: 1, inputs: { a: '1' } }, async ({ members: [member] }) => {
     assert.ok(member !== undefined);
     for (const value of [new Date(0), [new Set()], new Map([[1, 2]])])

@@ -35,7 +35,7 @@ const hold = async (member: TestMember, name: string) => {
   return { ...(await entered.promise), release };
 };
 
-test('a deadline of 0 tries once, and a lock is free as soon as its block has ended', async (context) => {
+test('withLock with a deadline of 0 tries only once, and the lock is released when the callback ends', async (context) => {
   const { root, second, third } = await start(context);
   const held = await hold(second, 'a');
   for (const member of [root, second, third]) await assert.rejects(take(member, 'a', 0), DEADLINE);
@@ -49,7 +49,7 @@ test('a deadline of 0 tries once, and a lock is free as soon as its block has en
   assert.ok((await take(root, 'a', 0)) > held.token);
 });
 
-test('names are compared exactly, and invalid arguments are refused', async (context) => {
+test('withLock compares lock names exactly and rejects invalid arguments', async (context) => {
   const { root, second } = await start(context);
   for (const name of [
     'a',
@@ -77,7 +77,7 @@ test('names are compared exactly, and invalid arguments are refused', async (con
   await assert.rejects(root.withLock('b', {} as never), { code: 'E_USAGE' });
 });
 
-test('a lock is refused inside its own block, but not in a task that outlives the block', async (context) => {
+test('withLock rejects reentrant locking, but allows it from a task that outlives the callback', async (context) => {
   const { root, second } = await start(context);
   const over = deferred();
   const { later } = await root.withLock('a', async () => {
@@ -92,7 +92,7 @@ test('a lock is refused inside its own block, but not in a task that outlives th
   await later;
 });
 
-test('a cancelled or expired wait leaves no lock behind, even if it crosses the grant', async (context) => {
+test('a cancelled or timed-out withLock leaves no lock held, even if it races with the grant', async (context) => {
   const { cluster, root, second, third } = await start(context);
   const held = await hold(root, 'a');
   await assert.rejects(take(second, 'a', SETTLE_MS), DEADLINE);
@@ -110,7 +110,7 @@ test('a cancelled or expired wait leaves no lock behind, even if it crosses the 
 });
 
 for (const end of ['kill', 'leave'] as const)
-  test(`P-267: holders and the order of waiters survive a join and root's ${end} @mutants`, async (context) => {
+  test(`P-267: lock holders and the order of waiters are preserved across a join and the loss of root (${end}) @mutants`, async (context) => {
     const { cluster, root, second, third } = await start(context);
     const names = Array.from({ length: 60 }, (_, index) => `${index}`);
     const held = await Promise.all(names.map((name) => hold(third, name)));
@@ -129,7 +129,7 @@ for (const end of ['kill', 'leave'] as const)
   });
 
 for (const who of ['root', 'second'] as const)
-  test(`P-269: the block of an evicted holder fails, even if it ends first (${who}) @mutants`, async (context) => {
+  test(`P-269: withLock rejects with E_EVICTED even if the callback ends before the eviction is noticed (${who}) @mutants`, async (context) => {
     const members = await start(context);
     const [early, late] = [await hold(members[who], 'a'), await hold(members[who], 'b')];
     members[who].pause(5 * TTL_MS);
@@ -140,7 +140,7 @@ for (const who of ['root', 'second'] as const)
     await assert.rejects(late.release(), (error) => error === late.signal.reason);
   });
 
-test('a member that leaves aborts its blocks before their locks pass on', async (context) => {
+test('a departing member aborts its withLock callbacks before other members get the locks', async (context) => {
   const { second, third } = await start(context);
   const held = await hold(second, 'a');
   const waiting = assert.rejects(take(second, 'a'), { code: 'E_INTERRUPTED' });
@@ -152,7 +152,7 @@ test('a member that leaves aborts its blocks before their locks pass on', async 
   await assert.rejects(take(second, 'a'), { code: 'E_INTERRUPTED' });
 });
 
-test('a leaving member holds its lock while its block cleans up', async (context) => {
+test('a departing member keeps its lock until the withLock callback has finished cleaning up', async (context) => {
   const { cluster, second, third } = await start(context);
   const held = await hold(second, 'a');
   const waiter = third.withLock('a', () => cluster.now);
@@ -163,7 +163,7 @@ test('a leaving member holds its lock while its block cleans up', async (context
   assert.ok((await waiter) >= releasedAtMs);
 });
 
-test('a stopping member can lock until its items are done, and then aborts its blocks', async (context) => {
+test('a stopping member can take locks until its items are done, and then aborts its withLock callbacks', async (context) => {
   const { cluster, root, second } = await start(context);
   await second.publish({ content: 'input' });
   const [item, last] = [await second.claim(), await hold(root, 'b')];
@@ -174,7 +174,7 @@ test('a stopping member can lock until its items are done, and then aborts its b
   await item?.complete({});
 });
 
-test('a successor that finishes leaves no sign of an interruption', async (context) => {
+test("no member state files remain after a group takes over a dead member's lock and finishes", async (context) => {
   const { cluster, root, second, third } = await start(context);
   await hold(second, 'a');
   second.kill();
@@ -183,7 +183,7 @@ test('a successor that finishes leaves no sign of an interruption', async (conte
   assert.deepEqual(cluster.world?.files.pristineNames(`shared/epochs/${root.epoch}/members`), []);
 });
 
-test('a failed proof aborts the holder', async (context) => {
+test('a failed lock proof aborts a running withLock callback', async (context) => {
   const { second } = await start(context, {
     options: { renewIntervalMs: 10_000 },
     faults: { locks: [{ mode: 'always-grant', fromMs: 20_000 }] },
@@ -205,7 +205,7 @@ test('a holder keeps its lock through an outage of five minutes', async (context
   assert.ok((await waiter) >= releasedAtMs);
 });
 
-test('P-266: tokens increase after all members were killed, with --lock names', async (context) => {
+test('P-266: with --lock names, lock tokens keep increasing after all members are killed', async (context) => {
   const { cluster, second } = await start(context, { options: { lock: 'names' } });
   const { token } = await hold(second, 'a');
   for (const member of cluster.members) member.kill();

@@ -101,7 +101,7 @@ const eachSiteOnce = (struck: Set<string>, step = 1): ((outage: Outage) => boole
   };
 };
 
-test('P-98: an outage of two seconds ends no master, at whichever call it begins @mutants', async (t) => {
+test('P-98: no master exits after a two-second outage that starts at any file operation @mutants', async (t) => {
   const struck = new Set<string>();
   for (let isNew = true; isNew;) {
     const { statuses, outages, about } = await run(OUTAGE_MS, eachSiteOnce(struck));
@@ -121,7 +121,7 @@ test('P-98: an outage of two seconds ends no master, at whichever call it begins
     );
 });
 
-test('P-98: an outage without end takes only its own master, at whichever call it begins', async () => {
+test('P-98: a permanent outage that starts at any file operation stops only the affected master', async () => {
   const struck = new Set<string>();
   for (;;) {
     const { statuses, outages, about } = await run(Infinity, eachSiteOnce(struck, isLong ? 1 : 24));

@@ -11,7 +11,7 @@ const MASTERS = 3;
 const ITEMS = 80;
 const TTL_MS = 30_000;
 
-test('an overview has totals, rate and heartbeats, and is removed with its view', () =>
+test("root's job overview contains totals, rate and heartbeats, and is removed when its view ends", () =>
   simulate({ seed: 3, clients: MASTERS + 1 }, async (world) => {
     putInputs(world, ITEMS);
     const masters = startMasters(world, MASTERS, {
@@ -50,7 +50,7 @@ test('an overview has totals, rate and heartbeats, and is removed with its view'
     assert.deepEqual(left, []);
   }));
 
-test('root tells at once that it writes less often from now on', () =>
+test('root promptly updates the job overview when it lengthens its heartbeat interval', () =>
   simulate({ seed: 4 }, async (world) => {
     const quickUntilMs = 8_000;
     world.files.put('input/only', Buffer.from('the only item'));

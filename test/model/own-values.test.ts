@@ -15,7 +15,7 @@ const addInPlace = (left: Float64Array, right: Float64Array): Float64Array => {
   return left;
 };
 
-test('a member does not read the file of its own value', async (context) => {
+test('a member takes its own contribution to a collective from memory, not from the file', async (context) => {
   const cluster = await startCluster({ masters: 2 });
   context.after(() => cluster.close());
   assert.ok(cluster.world !== null);
@@ -33,7 +33,7 @@ test('a member does not read the file of its own value', async (context) => {
   }
 });
 
-test('rank 0 takes a new state from memory, as a copy, and stores only its SHA-256', async (context) => {
+test('rank 0 copies a new iterate state from memory and records a SHA-256 for it, not a CRC-32', async (context) => {
   const cluster = await startCluster({ masters: 1 });
   context.after(() => cluster.close());
   assert.ok(cluster.world !== null);
@@ -64,7 +64,7 @@ test('rank 0 takes a new state from memory, as a copy, and stores only its SHA-2
 });
 
 for (const isAnnounced of [true, false])
-  test(`a value travels with ${isAnnounced ? 'a CRC-32 if all agents' : 'a SHA-256 unless all agents'} announce CRC-32`, async (context) => {
+  test(`a transferred value is checked with ${isAnnounced ? 'a CRC-32 if all agents' : 'a SHA-256 unless all agents'} support CRC-32`, async (context) => {
     const announce = context.mock.method(Crc32Support.prototype, 'announce');
     if (!isAnnounced) announce.mock.mockImplementationOnce(() => undefined);
     const cluster = await startCluster({ masters: 2 });
@@ -86,7 +86,7 @@ for (const isAnnounced of [true, false])
   });
 
 for (const masters of [2, 3])
-  test(`with ${masters} members, the program and the reducer may change their arrays`, async (context) => {
+  test(`allreduce with ${masters} members is correct even if the program or the reducer mutates its arrays`, async (context) => {
     const cluster = await startCluster({ masters });
     context.after(() => cluster.close());
     // In isolation on rank 0, this one fails only after it has changed its argument.

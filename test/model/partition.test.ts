@@ -64,7 +64,7 @@ const parted = (seed: number, lengthMs: number): Promise<Ending> =>
   });
 
 for (const share of isLong ? [0.3, 0.6] : [0.6])
-  test(`sides that do not see each other for ${share} of the TTL go on together`, async (context) => {
+  test(`a partition that lasts ${share} of the TTL drops no master`, async (context) => {
     for (const seed of SEEDS) {
       const { ends, isComplete, views, areAllIn } = await parted(seed, share * TTL_MS);
       context.diagnostic(`seed ${seed}: ${ends.join(', ')}; ${views} views`);
@@ -75,7 +75,7 @@ for (const share of isLong ? [0.3, 0.6] : [0.6])
   });
 
 for (const times of [2, ...inLongForm(5)])
-  test(`sides that do not see each other for ${times} times the TTL: one side is dropped, and all finish together or stop`, async (context) => {
+  test(`a partition that lasts ${times} times the TTL drops one side, and masters exit with 0 only if the job is complete`, async (context) => {
     for (const seed of SEEDS) {
       const { ends, isComplete, views, kept } = await parted(seed, times * TTL_MS);
       context.diagnostic(

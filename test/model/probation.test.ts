@@ -95,7 +95,7 @@ const BAD_MOUNTS: readonly LockMode[] = [
 ];
 
 for (const mode of BAD_MOUNTS)
-  test(`P-197: a joiner whose locks are ${JSON.stringify(mode)} is refused alone, by name`, (t) =>
+  test(`P-197: a joiner with faulty locks (${JSON.stringify(mode)}) is rejected with an error that names its host`, (t) =>
     simulate({ seed: 1, clients: 3, faults: { locks: [{ mode, client: 2 }] } }, async (world) => {
       const job = new Job(world, 2, mode === 'hang' ? 25_000 : 6_000);
       await job.atWork();
@@ -112,7 +112,7 @@ for (const mode of BAD_MOUNTS)
       );
     }));
 
-test('P-197: the option of a bad mount is named with its host, also if that is the lone member', (t) =>
+test('P-197: a join error names the faulty mount option and its host, even if that host is the only member', (t) =>
   simulate(
     { seed: 2, clients: 3, faults: { locks: [{ mode: 'client-local', client: 0 }] } },
     async (world) => {
@@ -129,7 +129,7 @@ test('P-197: the option of a bad mount is named with its host, also if that is t
     },
   ));
 
-test('P-197: between two mounts of one kind, neither host is blamed', (t) =>
+test('P-197: a join error blames neither host if both have the same mount type and options', (t) =>
   simulate(
     { seed: 3, clients: 2, faults: { locks: [{ mode: 'client-local', client: 0 }] } },
     async (world) => {
@@ -159,7 +159,7 @@ const loneAmong = (seed: number, bad: FaultPlan['locks'], joiners: readonly numb
     return messages.filter((message) => !message.includes('either mount may be at fault'));
   });
 
-test('P-197: a lone member against which two clients fail at once is the suspect', async (t) => {
+test('P-197: the only member is blamed if two joiners on different clients fail the lock proof against it', async (t) => {
   for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', 1, 20); seed += 1) {
     const blaming = await loneAmong(seed, [{ mode: 'client-local', client: 0 }], [1, 2]);
     assert.equal(blaming.length, 1);
@@ -168,13 +168,13 @@ test('P-197: a lone member against which two clients fail at once is the suspect
   }
 });
 
-test('P-197: neither one client that fails twice nor errors of the joiners make root the suspect', async () => {
+test('P-197: root is not blamed when one client fails the lock proof twice or joiners get I/O errors', async () => {
   assert.deepEqual(await loneAmong(1, [{ mode: 'client-local', client: 1 }], [1, 1]), []);
   const failing = [1, 2].map((client) => ({ mode: { errno: 'EIO' }, client }) as const);
   assert.deepEqual(await loneAmong(1, failing, [1, 2]), []);
 });
 
-test('P-197: joiners whose own options keep their locks local do not make root the suspect', () => {
+test('P-197: root is not blamed when joiners fail the lock proof because they mounted with nolock', () => {
   const locks = [1, 2].map((client) => ({ mode: 'client-local', client }) as const);
   return simulate({ seed: 3, clients: 3, faults: { locks } }, async (world) => {
     const job = new Job(world, 1);
@@ -187,7 +187,7 @@ test('P-197: joiners whose own options keep their locks local do not make root t
   });
 });
 
-test('P-196: a joiner on the client of a member needs no probation, unless its probes failed', () =>
+test("P-196: a joiner on a member's client needs no separate lock proof, but is rejected if its probes fail", () =>
   simulate({ seed: 4, clients: 2 }, async (world) => {
     const job = new Job(world, 2, 12_000);
     await job.atWork();
@@ -203,7 +203,7 @@ test('P-196: a joiner on the client of a member needs no probation, unless its p
     assert.equal(job.views, 2);
   }));
 
-test('P-192: of many joiners at once, the good ones share one view and each bad one is refused', () => {
+test('P-192: when many masters join at once, one view change admits the healthy ones and the rest are rejected', () => {
   const [first, clients] = [2, 22];
   const bad = [3, 11, 21];
   const locks = bad.map((client) => ({ mode: 'client-local', client }) as const);
@@ -222,7 +222,7 @@ test('P-192: of many joiners at once, the good ones share one view and each bad 
 });
 
 for (const afterMs of [0, 60, 120])
-  test(`P-196: a joiner that dies ${afterMs} ms into its probation costs no view and holds up no other`, () =>
+  test(`P-196: a joiner that dies ${afterMs} ms into its lock proof causes no view change and blocks no other joiner`, () =>
     simulate({ seed: 6, clients: 4 }, async (world) => {
       const job = new Job(world, 2);
       await job.atWork();
@@ -237,7 +237,7 @@ for (const afterMs of [0, 60, 120])
       assert.equal(job.views, 2);
     }));
 
-test('P-196: if root dies during a probation, the next root examines the joiner', () =>
+test("P-196: if root dies during a joiner's lock proof, the next root repeats the proof", () =>
   simulate({ seed: 7, clients: 3 }, async (world) => {
     const job = new Job(world, 2, 9_000);
     await job.atWork();
@@ -253,7 +253,7 @@ test('P-196: if root dies during a probation, the next root examines the joiner'
   }));
 
 for (const lock of ['fcntl', 'names'] as const)
-  test(`P-196: in a job that locks by ${lock}, the probation tests that kind and no other`, (t) => {
+  test(`P-196: a joiner is tested only for the lock type that the job uses (${lock})`, (t) => {
     const others = (['flock', 'fcntl'] as const).filter((kind) => kind !== lock);
     const locks = [
       { mode: 'always-grant', client: 2, kinds: [lock] },
@@ -270,7 +270,7 @@ for (const lock of ['fcntl', 'names'] as const)
     });
   });
 
-test('P-196: the second client of a lone master decides for fcntl where flock is local', () => {
+test("P-196: a single-master job switches to fcntl when a joiner's proof shows that flock is host-local", () => {
   const locks = [{ mode: 'client-local', kinds: ['flock'] }] as const;
   return simulate({ seed: 9, clients: 3, faults: { locks } }, async (world) => {
     const job = new Job(world, 1);
@@ -283,7 +283,7 @@ test('P-196: the second client of a lone master decides for fcntl where flock is
   });
 });
 
-test('P-196: of two joiners that each have only one kind of lock, the later one is refused', () => {
+test('P-196: if one joiner supports only flock and another only fcntl, the later one is rejected', () => {
   const locks = [
     { mode: 'client-local', client: 1, kinds: ['flock'] },
     { mode: 'client-local', client: 2, kinds: ['fcntl'] },
@@ -297,7 +297,7 @@ test('P-196: of two joiners that each have only one kind of lock, the later one 
   });
 });
 
-test('P-196: a member that insists on flock keeps out a joiner that has only fcntl', () => {
+test('P-196: a joiner that supports only fcntl is rejected if a member requires flock', () => {
   const locks = [{ mode: 'client-local', client: 1, kinds: ['flock'] }] as const;
   return simulate({ seed: 11, clients: 2, faults: { locks } }, async (world) => {
     const job = new Job(world, 1, 12_000);
@@ -313,7 +313,7 @@ test('P-196: a member that insists on flock keeps out a joiner that has only fcn
   });
 });
 
-test('P-19: a slow probation does not count towards the join timeout', () =>
+test("P-19: a joiner's slow lock proof does not count towards the join timeout", () =>
   simulate({ seed: 12, clients: 2 }, async (world) => {
     const job = new Job(world, 1, 25_000);
     await job.atWork();

@@ -138,7 +138,7 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { condition, masters, generation = 0n, error, mutant } of CASES)
-  test(`the proof depends on this: ${condition}`, async () => {
+  test(`the lock proof's outcome changes if this condition is removed: ${condition}`, async () => {
     const errorWith = async (change: Mutant): Promise<string> => {
       const changed = masters.map((plan) => ({
         ...plan,

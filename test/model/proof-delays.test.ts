@@ -56,7 +56,7 @@ const stop = async (masters: Started[]): Promise<void> => {
 };
 
 for (const slow of [2, 0])
-  test(`the client of rank ${slow} becomes slow and recovers, whatever the clocks show`, () =>
+  test(`proof timings show when the client of rank ${slow} slows down and recovers, despite clock skew`, () =>
     simulate({ seed: 1, clients: 3, skewedClocks: true }, async (world) => {
       let lagMs = 0;
       const masters = start(world, 3, (rank) => (rank === slow ? lagMs : 0));
@@ -93,7 +93,7 @@ for (const slow of [2, 0])
       await stop(masters);
     }));
 
-test('only the delays of the last proofs are kept, and a job does without them', () =>
+test('only recent proof timings are kept, and a failure to store them does not stop the job', () =>
   simulate({ seed: 2, clients: 2 }, async (world) => {
     const masters = start(world, 2);
     const files = (): string[] => world.files.paths().filter((path) => /delays\/.*json/.test(path));

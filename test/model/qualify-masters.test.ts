@@ -72,7 +72,7 @@ const auditOf = (world: SimulatedWorld) => {
   return auditDirectory({ directory, output: null });
 };
 
-test('two clients: verified on every master, each generation told and kept once', async () => {
+test('qualify on two clients succeeds on every master and records each proof once', async () => {
   await simulate({ seed: 11, clients: 2 }, async (world) => {
     const masters = start(world, 3, { options: { renewals: 5 }, clientOf: (rank) => rank % 2 });
     for (const outcome of await ended(masters)) {
@@ -103,7 +103,7 @@ test('two clients: verified on every master, each generation told and kept once'
   });
 });
 
-test('[P-66] locks that are mandatory, refused to their own holder too, are proved as any other', async () => {
+test('[P-66] qualify verifies mandatory locks, which refuse a second request even from their holder', async () => {
   const locks: LockRule[] = [{ mode: 'mandatory', path: 'epochs/' }];
   const plan = { options: { renewals: 16 }, clientOf: (rank: number) => rank % 3 };
   let refusedReads = 0;
@@ -119,7 +119,7 @@ test('[P-66] locks that are mandatory, refused to their own holder too, are prov
   assert.equal(refusedReads, 0, 'no descriptor is opened while another one holds the lock');
 });
 
-test('one client: exit 1 on every master, and nothing to renew', async () => {
+test('qualify on a single client exits with 1 on every master and performs no renewals', async () => {
   await simulate({ seed: 12, clients: 1 }, async (world) => {
     const masters = start(world, 2, { options: { renewals: 3 }, clientOf: () => 0 });
     for (const { exitCode, error, summary } of await ended(masters)) {
@@ -141,7 +141,7 @@ const FAULTS: readonly (readonly [string, LockMode, RegExp])[] = [
 
 for (const [name, mode, text] of FAULTS)
   for (const fromMs of [0, 1_500])
-    test(`a lock that is ${name} from ${fromMs} ms: 65 on every master`, async () => {
+    test(`qualify exits with 65 on every master if the lock is ${name} after ${fromMs} ms`, async () => {
       const locks: LockRule[] = [{ mode, path: 'epochs/', fromMs }];
       await simulate({ seed: 13, clients: 3, faults: { locks } }, async (world) => {
         const outcomes = await ended(start(world, 3, { options: { renewals: 100_000 } }));
@@ -159,7 +159,7 @@ for (const [name, mode, text] of FAULTS)
       });
     });
 
-test('a master that dies takes the verdict with it: 65, not a verified lock', async () => {
+test('qualify exits with 65 if a master dies before the renewals are complete', async () => {
   await simulate({ seed: 14, clients: 2 }, async (world) => {
     const masters = start(world, 2, { options: { renewals: 100_000 } });
     await world.until(
@@ -174,7 +174,7 @@ test('a master that dies takes the verdict with it: 65, not a verified lock', as
   });
 });
 
-test('a request to stop ends all masters with 75', async () => {
+test('a stop request makes all qualify masters exit with 75', async () => {
   await simulate({ seed: 15, clients: 2 }, async (world) => {
     const masters = start(world, 2, { options: { renewals: 100_000 } });
     await world.until(
@@ -189,7 +189,7 @@ test('a request to stop ends all masters with 75', async () => {
 
 const always = (ms: number): Delay => ({ probability: 1, minMs: ms, maxMs: ms });
 
-test('late writes are measured and called late; the verdict on the lock stays', async () => {
+test('qualify reports slow write visibility but still verifies the lock', async () => {
   const visibility = { ...NO_FAULTS.visibility, names: always(700) };
   await simulate({ seed: 16, clients: 2, faults: { visibility } }, async (world) => {
     for (const outcome of await ended(start(world, 2))) {
@@ -214,7 +214,7 @@ test('late writes are measured and called late; the verdict on the lock stays', 
   });
 });
 
-test('in a directory with an unfinished job: a view of its own, and the job goes on', async () => {
+test('an unfinished job can still be resumed after qualify has run in its directory', async () => {
   await simulate({ seed: 18, clients: 2 }, async (world) => {
     putInputs(world, 30);
     const command = () => ({ durationMs: 400, stdout: 'x' });
@@ -251,7 +251,7 @@ test('in a directory with an unfinished job: a view of its own, and the job goes
   });
 });
 
-test('a qualification before there is any job leaves nothing that a run could trip over', async () => {
+test('a new job runs normally in a directory that qualify has already used', async () => {
   await simulate({ seed: 19, clients: 2 }, async (world) => {
     for (const { exitCode } of await ended(start(world, 2, { options: { renewals: 3 } })))
       assert.equal(exitCode, 0);
@@ -262,7 +262,7 @@ test('a qualification before there is any job leaves nothing that a run could tr
   });
 });
 
-test('masters of a job and of a qualification refuse each other by name', async () => {
+test('a qualify master refuses to join the masters of a job and explains why', async () => {
   await simulate({ seed: 20, clients: 2 }, async (world) => {
     world.files.put('input/0', Buffer.from('item'));
     const jobs = startMasters(world, 2, { command: () => ({}), options: { run: 'check' } });
@@ -275,7 +275,7 @@ test('masters of a job and of a qualification refuse each other by name', async 
   });
 });
 
-test('masters on overlays of their own do not meet: 65, and why', async () => {
+test('qualify exits with 65 and blames the overlay mount when masters on it cannot find each other', async () => {
   await simulate({ seed: 3, clients: 1 }, async (world) => {
     const endOf = (type: string) =>
       world.createMaster({ client: 0 }).run((ports) => {

@@ -128,7 +128,7 @@ const isRunning = (events: Started['events']): boolean =>
   events.some((event) => event.kind === 'progress' && event.active > 0);
 
 for (const { what, mostMs, commandMs = 10 * QUIET_MS, act } of CASES)
-  test(`after a long silence ${what}`, async (context) => {
+  test(`after a long idle period, ${what}`, async (context) => {
     const found = await times(commandMs, act);
     context.diagnostic(`after ${found.join(', ')} ms`);
     assert.ok(Math.max(...found) <= mostMs, `${found.join(', ')} ms, at most ${mostMs}`);

@@ -61,7 +61,7 @@ for (const [who, plan] of [
   ['root', { sleeper: 0 }],
   ['a master started with join', { options: JOINING }],
 ] as const)
-  test(`P-198: ${who} that was away for longer than the TTL works again`, () =>
+  test(`P-198: ${who} that stalled for longer than the TTL rejoins and resumes work`, () =>
     inWorld(async (world) => {
       const { sleeper, other, starts } = await atWork(world, { items: 24, ...plan });
       sleeper.master.pause(AWAY_MS);
@@ -77,7 +77,7 @@ for (const [who, plan] of [
     }));
 
 for (const exitStatus of [0, 1])
-  test(`P-198: if the job ended with ${exitStatus} meanwhile, so does the master, and nothing runs again`, () =>
+  test(`P-198: a dropped master exits with ${exitStatus} and reruns nothing if the job already finished with that status`, () =>
     inWorld(async (world) => {
       const options = { rerun: 'all', retryFailed: true, maxAttempts: 2 } as const;
       const { sleeper, other, starts } = await atWork(world, { items: 4, options, exitStatus });
@@ -90,7 +90,7 @@ for (const exitStatus of [0, 1])
       assert.deepEqual([starts.length, viewsIn(world)], before);
     }));
 
-test('P-198: a job that was stopped meanwhile stays stopped', (t) =>
+test('P-198: a dropped master does not restart a job that was stopped in its absence', (t) =>
   inWorld(async (world) => {
     const { sleeper, other } = await atWork(world, { items: 24 });
     sleeper.master.pause(2 * AWAY_MS);
@@ -101,7 +101,7 @@ test('P-198: a job that was stopped meanwhile stays stopped', (t) =>
     golden(t, error?.message ?? '');
   }));
 
-test('P-198: if the others were killed meanwhile, the master finishes their selection alone', () =>
+test('P-198: a dropped master finishes the job alone if the others were killed in its absence', () =>
   inWorld(async (world) => {
     const { sleeper, other } = await atWork(world, { items: 16 });
     sleeper.master.pause(2 * AWAY_MS);
@@ -113,7 +113,7 @@ test('P-198: if the others were killed meanwhile, the master finishes their sele
     assert.deepEqual(selections, ['1', '1.listed']);
   }));
 
-test('P-198: a master whose mount broke while it was away is refused on its return', () =>
+test('P-198: a dropped master cannot rejoin if locking on its mount has broken in the meantime', () =>
   inWorld(async (world) => {
     const { sleeper, other } = await atWork(world, { items: 16 });
     sleeper.master.pause(AWAY_MS);

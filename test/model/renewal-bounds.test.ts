@@ -54,7 +54,7 @@ const FAULTS: readonly (readonly [name: string, strike: Strike, text: RegExp, gr
 
 for (const [name, strike, text, graceMs = 0] of FAULTS)
   for (const size of [2, 3])
-    test(`P-97: ${size} masters end with 70 within the bound: ${name}`, () =>
+    test(`P-97: ${size} masters exit with 70 in bounded time after a fault: ${name}`, () =>
       simulate({ seed: 1, clients: size }, async (world) => {
         putInputs(world, 6);
         const masters = startMasters(world, size, {

@@ -186,7 +186,7 @@ const SLACK = 10;
 const SIZES = [2, 4, 8, ...inLongForm(16)];
 const { length: phases } = PHASE_NAMES;
 
-test('a generation costs root O(M) and a peer O(1) calls per phase', async (context) => {
+test('each phase of a proof with M masters costs root O(M) file operations and every other master O(1)', async (context) => {
   const lines: string[] = [];
   for (const size of SIZES) {
     const [root, ...peers] = await generationOf(size);

@@ -37,7 +37,7 @@ const TIMEOUT_MS = 1_000;
 /** That of simulated masters. */
 const CLUSTER_TIMEOUT_MS = 20_000;
 
-test('the proof is renewed while commands run; every master counts the same generations', async () => {
+test('the proof is renewed while commands run, and every master reports the same renewal count', async () => {
   await simulate({ seed: 5, clients: 3 }, async (world) => {
     putInputs(world, 12);
     const masters = startMasters(world, 3, { command: slow(1_000), options });
@@ -58,7 +58,7 @@ test('the proof is renewed while commands run; every master counts the same gene
   });
 });
 
-test('a change of view: told once all the same, earlier views apart', async () => {
+test('renewal statistics are reported once after a view change, with earlier views counted separately', async () => {
   await simulate({ seed: 9, clients: 3 }, async (world) => {
     putInputs(world, 30);
     const masters = startMasters(world, 3, { command: slow(1_000), options });
@@ -103,7 +103,7 @@ const oldManifest = (epoch: string): Uint8Array => {
   });
 };
 
-test('a job that was stopped goes on with other options, whatever an old manifest says', async () => {
+test('a stopped job resumes with new renewal options and ignores an old stored configuration', async () => {
   await simulate({ seed: 10, clients: 2 }, async (world) => {
     putInputs(world, 30);
     const run = async (change: object, generations: number): Promise<[string, number]> => {
@@ -139,7 +139,7 @@ test('a job that was stopped goes on with other options, whatever an old manifes
   });
 });
 
-test('one client has nothing to renew', async () => {
+test('a run on a single client performs no renewals', async () => {
   await simulate({ seed: 6, clients: 1 }, async (world) => {
     for (let index = 0; index < 4; index++)
       world.files.put(`input/${index}`, Buffer.from(`${index}`));
@@ -161,7 +161,7 @@ const FAULTS: readonly (readonly [string, LockMode, RegExp])[] = [
 ];
 
 for (const [name, mode, text] of FAULTS) {
-  test(`a lock that breaks in flight (${name}) stops every master with 70 and the same counts`, async () => {
+  test(`all masters exit with 70 and report matching counts when the lock breaks mid-run (${name})`, async () => {
     const breakAtMs = 2_500;
     // Only the lock that the proof is about; the ledger's short locks stay honest.
     const locks = [{ mode, path: 'epochs/', fromMs: breakAtMs }];
@@ -190,7 +190,7 @@ for (const [name, mode, text] of FAULTS) {
   });
 }
 
-test('a generation that nobody had a part in leaves evidence too', async () => {
+test('a renewal that fails to start in time still records evidence', async () => {
   await simulate({ seed: 8, clients: 2 }, async (world) => {
     putInputs(world, 40);
     // Where members may change, the view would be suspended and the lock proved in another one.

@@ -58,7 +58,7 @@ const printed = (events: readonly MasterEvent[]): string => {
 };
 
 for (const failFast of [false, true])
-  test(`root begins no renewal that its time limit cannot hold (fail-fast: ${failFast}) @mutants`, () =>
+  test(`root starts no renewal that might not finish before its time limit (fail-fast: ${failFast}) @mutants`, () =>
     simulate({ seed: 1, clients: 2 }, async (world) => {
       const maxTime = { ms: 30_000, why: 'the test says so' };
       const masters = start(world, 2, { maxTime, failFast });
@@ -81,7 +81,7 @@ for (const failFast of [false, true])
       assert.ok(nextLeftMs <= DEADLINE_MS + 1_000, `another one had ${nextLeftMs} ms`);
     }));
 
-test('after a failed renewal every master prints and counts the same figures', () =>
+test('every master reports the same statistics after a failed renewal', () =>
   simulate({ seed: 2, clients: 3 }, async (world) => {
     const masters = start(world, 3);
     await world.until(() => masters.every((it) => it.renewed().length === 1), 30_000, 'a renewal');
@@ -111,7 +111,7 @@ test('after a failed renewal every master prints and counts the same figures', (
     ]);
   }));
 
-test('a failed first proof of a later view is reported as its generation 0', () =>
+test('a failed first proof after a view change is reported as generation 0', () =>
   simulate({ seed: 3, clients: 3 }, async (world) => {
     const masters = start(world, 3, { renewIntervalMs: 60_000 });
     await world.until(() => masters.every((it) => it.renewed().length === 1), 90_000, 'a renewal');
@@ -131,7 +131,7 @@ test('a failed first proof of a later view is reported as its generation 0', () 
     }
   }));
 
-test('a member of a group ends with the counts of the failed renewal', async (context) => {
+test("a group member's exit result includes the renewal counts when a renewal fails", async (context) => {
   const cluster = await startCluster({ masters: 2, clients: 2, options: TIMING });
   context.after(() => cluster.close());
   const { world, members } = cluster;
@@ -146,7 +146,7 @@ test('a member of a group ends with the counts of the failed renewal', async (co
   }
 });
 
-test('open and later operations fail with the code and the cause of the failure', async (context) => {
+test('after the lock breaks, pending and later group operations fail with E_CONTROL and the cause', async (context) => {
   const cluster = await startCluster({ masters: 2, clients: 2, options: TIMING });
   context.after(() => cluster.close());
   const [first, second] = cluster.members;
@@ -159,7 +159,7 @@ test('open and later operations fail with the code and the cause of the failure'
   await assert.rejects(first.barrier(), { ...error, details: { failedRenewal } });
 });
 
-test('a call whose reply is late is counted as sent again, and as answered from the cache', () =>
+test('a call with a late reply is counted as resent by the caller and as a cache replay by the server', () =>
   simulate({ seed: 4, clients: 2 }, async (world) => {
     const [root, peer] = start(world, 2, { renewIntervalMs: 0, memberTtlMs: 600_000 });
     assert.ok(root && peer);

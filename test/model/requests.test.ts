@@ -33,7 +33,7 @@ const EVENTS = [
   'master E_INTERRUPTED',
 ];
 
-test('random commands and gc do what their exit statuses say, whoever stalls or dies', async (context) => {
+test('exit statuses of random control commands and gc match their effects, even when processes stall or die', async (context) => {
   const tally: Tally = new Map();
   for (let seed = 1; seed <= SEEDS; seed += 1) await runRequests(seed, tally);
   context.diagnostic(describeTally(tally));
@@ -65,7 +65,7 @@ const atEachPoint = async (attempt: (point: number) => Promise<boolean>): Promis
 };
 
 test(
-  'a command stores its request at most once, whichever file call fails or kills it',
+  'a request is stored at most once, even if its command fails or dies at any file operation',
   inJob({}, async (job) => {
     await runAndStop(job);
     const statuses = new Set<unknown>();
@@ -88,7 +88,7 @@ test(
 );
 
 test(
-  'a cancel that stalls before any of its records is not repeated after a later retry',
+  'a stalled cancel is not applied again after a later retry request',
   inJob({}, async (job) => {
     await runAndStop(job);
     const items = [sha256('d')];
@@ -111,7 +111,7 @@ test(
 );
 
 test(
-  'a disk that fills during a probation does not refuse the joiner',
+  'a joiner is not rejected if the disk fills temporarily during its lock proof',
   inJob({ durationMs: () => 20_000 }, async (job) => {
     const { world, history, troubles } = job;
     job.startMaster(0);
@@ -140,7 +140,7 @@ const untilFailed = (job: SteeredJob): Promise<void> =>
   job.until('the failures', () => BAD.every((item) => job.history.phaseOf(item) === 'failed'));
 
 test(
-  'a retry that the next root completes does not reopen an item that has failed again',
+  'a retry request completed by a new root does not reopen an item that has already failed again',
   inJob(FAILING, async (job) => {
     const { history } = job;
     const root = job.startMaster(0, { size: 3, rank: 0 }).process;
@@ -179,7 +179,7 @@ test(
 
 for (const kind of ['pause', 'stop'] as const)
   test(
-    `a master that waits for its view obeys a ${kind} that its host sees late`,
+    `a master waiting to join obeys a ${kind} request that becomes visible late on its host`,
     inJob({ visibilityMs: 2_000 }, async (job) => {
       const { world } = job;
       await runAndStop(job);
@@ -199,7 +199,7 @@ for (const kind of ['pause', 'stop'] as const)
   );
 
 test(
-  'a stop does not stop a run that begins later',
+  'a stop request does not affect a run that starts later',
   inJob({}, async (job) => {
     await runAndStop(job);
     assert.equal(await statusOf(job, { kind: 'stop' }), 0);

@@ -77,7 +77,7 @@ const gapsOf = (attempts: readonly Attempt[]): number[] =>
 
 const failsOnce: Program = (_, number) => ({ exitStatus: number === 1 ? 1 : 0 });
 
-test('only the chosen failures get another attempt, and one that is not the command’s always does', async () => {
+test('--retry-on limits retries to the listed causes, but a failure to start the command is always retried', async () => {
   const endings = [
     { exitStatus: 75 },
     { exitStatus: 1 },
@@ -113,7 +113,7 @@ test('only the chosen failures get another attempt, and one that is not the comm
     });
 });
 
-test('an item that was lost with its host runs again at once, whatever is retried', () =>
+test('an item whose master died is rerun immediately, regardless of the retry options', () =>
   inWorld('lost', async (world) => {
     const job = jobIn(world, 1, (_, number) => ({ durationMs: number === 1 ? Infinity : 1 }));
     const options = { retryOn: [75], retryDelaysMs: [HOUR], maxAttempts: 1 };
@@ -124,7 +124,7 @@ test('an item that was lost with its host runs again at once, whatever is retrie
     assert.ok(job.attempts.length > 1 && world.now < MINUTE);
   }));
 
-test('a waiting item holds no worker, keeps the job open, and takes the waits in turn', () =>
+test('retry delays apply in order, and a waiting item keeps the job open without occupying a worker', () =>
   inWorld('waits', async (world) => {
     const job = jobIn(world, 4, (input, number) => ({
       exitStatus: Number(input === 0 && number < 4),
@@ -140,14 +140,14 @@ test('a waiting item holds no worker, keeps the job open, and takes the waits in
       assertWaited(gaps[at] ?? 0, delayMs);
   }));
 
-test('the last failure is not followed by a wait', () =>
+test("no retry delay follows an item's last attempt", () =>
   inWorld('last', async (world) => {
     const job = jobIn(world, 1, () => ({ exitStatus: 1 }));
     assert.deepEqual(await endsOf(job.start(0, { maxAttempts: 1, retryDelaysMs: [HOUR] })), [1]);
     assert.ok(world.now < MINUTE);
   }));
 
-test('a wait outlives the master that began it, whatever the clock of the other host says', async () => {
+test('a retry delay is still honoured after its master dies, despite clock skew between hosts', async () => {
   for (const skewMs of [HOUR, -HOUR])
     await inWorld('skew', async (world) => {
       const job = jobIn(world, 1, failsOnce);
@@ -162,7 +162,7 @@ test('a wait outlives the master that began it, whatever the clock of the other 
     });
 });
 
-test('a resumed job waits for the rest on the same host, and for the whole time on another', async () => {
+test('a resumed job waits out the remaining retry delay on the same host, and the full delay on another', async () => {
   for (const [host, snapshotEvery] of [
     [0, 1000],
     [1, 1000],
@@ -188,7 +188,7 @@ test('a resumed job waits for the rest on the same host, and for the whole time 
     });
 });
 
-test('a resumed job waits no longer than its own option says, and says that it waits', async () => {
+test('a resumed job caps a pending retry delay at its new setting and reports the wait', async () => {
   for (const retryDelaysMs of [[40_000, HOUR], [0], []])
     await inWorld('shortened', async (world) => {
       const job = jobIn(world, 1, failsOnce);
@@ -206,7 +206,7 @@ test('a resumed job waits no longer than its own option says, and says that it w
     });
 });
 
-test('both lists reach their last values with one attempt allowed, and end there', () =>
+test('memory and time limits escalate to their last values even when only one attempt is allowed', () =>
   inWorld('lists', async (world) => {
     const needs = [
       { memoryBytes: 25, durationMs: 1500 },
@@ -237,7 +237,7 @@ test('both lists reach their last values with one attempt allowed, and end there
     assert.ok(reasonsOf(master).includes('exceeded its time of 2s (--timeout)'));
   }));
 
-test('a raised item keeps its value and all its attempts for other failures, also in the next run', () =>
+test('a raised memory limit costs the item no attempt and still applies in the next run', () =>
   inWorld('kept', async (world) => {
     const job = jobIn(world, 1, () => ({ memoryBytes: 15, exitStatus: 1 }));
     const options = {
@@ -258,7 +258,7 @@ test('a raised item keeps its value and all its attempts for other failures, als
 
 const GROWING = { memoryPerItemBytes: [10, 40], enforceMemory: true, workers: 4 };
 
-test('no host is overbooked while raised and small items compete, and no raised item starves', async () => {
+test('items with raised memory limits neither overcommit a host nor starve behind smaller items', async () => {
   for (const size of [1, 2])
     await inWorld(`compete ${size}`, async (world) => {
       const job = jobIn(world, 60, (input) => ({
@@ -287,7 +287,7 @@ test('no host is overbooked while raised and small items compete, and no raised 
     });
 });
 
-test('a raised item goes to the host that can hold it', () =>
+test('an item whose memory limit was raised runs on a host that has enough memory', () =>
   inWorld('larger', async (world) => {
     const job = jobIn(world, 12, () => ({ memoryBytes: 35, durationMs: 500 }));
     const masters = [20, 40].map((memoryCapacityBytes, rank) =>
@@ -303,7 +303,7 @@ test('a raised item goes to the host that can hold it', () =>
     assert.ok(!masters.some(({ events }) => events.some(({ kind }) => kind === 'resting')));
   }));
 
-test('an item whose next value fits no host is named at once, and fails after the others', () =>
+test('an item whose next memory limit fits no host is reported immediately and fails after the others finish', () =>
   inWorld('too large', async (world) => {
     const job = jobIn(world, 3, (input) =>
       input === 0 ? { memoryBytes: 35 } : { durationMs: 9000 },
@@ -315,7 +315,7 @@ test('an item whose next value fits no host is named at once, and fails after th
     assert.match(reasonsOf(master).join(), /^ran out of memory, and now fits no host/);
   }));
 
-test('a host that fails every item leaves them to one whose commands take minutes', () =>
+test('a host that fails every item leaves them to a healthy host, even if commands there take minutes', () =>
   inWorld('long', async (world) => {
     const job = jobIn(world, 6, (_input, _number, host) =>
       host === 0 ? { durationMs: 90_000 } : { exitStatus: 127 },
@@ -325,7 +325,7 @@ test('a host that fails every item leaves them to one whose commands take minute
     assert.deepEqual(await endsOf(...masters), [0, 0]);
   }));
 
-test('a failing host ends the items that only it can hold, once the others hold nothing', () =>
+test('a failing host finishes the items that fit no other host once the other masters are idle', () =>
   inWorld('only there', async (world) => {
     const job = jobIn(world, 8, (input, _number, host) => {
       if (input > 0) return { memoryBytes: 35, exitStatus: 1 };

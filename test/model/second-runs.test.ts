@@ -11,7 +11,7 @@ const MODEL = resolve(import.meta.dirname, '../../../test/support/second-runs/mo
 const FIRST = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const SEEDS = amount('FLOCKSTEP_SEEDS', 8, 1000);
 
-test(`${SEEDS} sequences of runs do what the manual says`, (context) => {
+test(`${SEEDS} random sequences of edits and reruns behave as the manual describes`, (context) => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [MAIN, `${FIRST}`, `${SEEDS}`], {
     encoding: 'utf8',
   });
@@ -20,7 +20,7 @@ test(`${SEEDS} sequences of runs do what the manual says`, (context) => {
   context.diagnostic(stdout.trim());
 });
 
-test('the model is short and imports nothing of the product', () => {
+test('the reference model for reruns has at most 150 lines and imports no product code', () => {
   const text = readFileSync(MODEL, 'utf8');
   assert.ok(text.split('\n').length - 1 <= 150);
   assert.deepEqual(text.match(/(?<= from ')[^']+/g), ['./directories.ts', './terms.ts']);

@@ -19,7 +19,7 @@ const without = (name: string, corpus: CorpusPort): CorpusPort => {
   return corpus;
 };
 
-test('P-164: every descendant of a named input runs, and no other, whenever a master dies', async () => {
+test('P-164: a resumed run processes exactly the descendants of the selected inputs, even if a master dies', async () => {
   let killed = 0;
   for (let seed = 1; seed <= SEEDS; seed++)
     await simulate({ seed, clients: 3 }, async (world) => {

@@ -164,7 +164,7 @@ const pauseAll = async (site: Site, seed: number, lateMs = 0): Promise<void> => 
   );
 };
 
-test('P-330: a pause of all hosts restarts no command, whenever it begins', () =>
+test('P-330: no command is restarted when all hosts stall at a random point', () =>
   onSite(async (site, seed) => {
     await pauseAll(site, seed);
     await site.assertSurvived();
@@ -177,7 +177,7 @@ test('P-333: a host that recovers 100 s after its peer is not evicted @mutants',
     assert.equal(site.evictions, 0);
   }));
 
-test('P-331: a grace period for locks restarts no command, whenever it begins', () =>
+test("P-331: no command is restarted when the server's lock grace period begins at a random point", () =>
   onSite(async (site) => {
     await site.atRandomCall(300, () => (site.locksHangUntilMs = site.world.now + 150_000));
     await site.assertSurvived();
@@ -206,7 +206,7 @@ test('P-183: fail-fast with an outage timeout still ends the job when a host die
     { ...ONCE, failFast: true, outageTimeoutMs: 600_000 },
   ));
 
-test('P-332: the permits of a host that is cut off end before its eviction, for good @mutants', () =>
+test('P-332: a partitioned host permanently loses permission to run its commands before it is dropped @mutants', () =>
   onSite(async (site, seed) => {
     const { world } = site;
     const cutOff = site.hosts[seed % 2]?.master;
@@ -225,7 +225,7 @@ test('P-332: the permits of a host that is cut off end before its eviction, for 
     assert.equal(published(world).length, ITEMS);
   }));
 
-test('P-332: a heartbeat that begins in time and ends too late needs a new view @mutants', () =>
+test('P-332: a heartbeat write that starts on time but completes too late forces a new view @mutants', () =>
   onSite(
     async (site) => {
       await site.atWork();
@@ -241,7 +241,7 @@ test('P-332: a heartbeat that begins in time and ends too late needs a new view 
     { ...ONCE, renewIntervalMs: 0 },
   ));
 
-test('P-97: a lock that is broken after the outage ends every master, and no command resumes @mutants', () =>
+test('P-97: if the lock is broken after an outage, every master exits with 70 and no command resumes @mutants', () =>
   onSite(async (site) => {
     const { world } = site;
     await site.atWork();
@@ -255,7 +255,7 @@ test('P-97: a lock that is broken after the outage ends every master, and no com
     assert.ok(site.starts.every(({ atMs }) => atMs < brokenAtMs));
   }));
 
-test('P-333: a host that dies in the outage is evicted after the extra time', () =>
+test('P-333: a host that dies during an outage is dropped after the recovery grace period', () =>
   onSite(async (site) => {
     await site.atWork();
     site.pause(60_000);
@@ -272,7 +272,7 @@ for (const [when, status] of [
   ['at startup', 65],
   ['during the job', 70],
 ] as const)
-  test(`P-331: locks that stop answering ${when} end the job with ${status} after the outage timeout`, () =>
+  test(`P-331: if locks hang ${when}, the run exits with ${status} after the outage timeout`, () =>
     onSite(
       async (site) => {
         if (status === 70) await site.atWork();
@@ -294,7 +294,7 @@ test('P-330: with a shortened TTL, a lock that hangs ends the job in the first r
     { ...ONCE, memberTtlMs: 20_000 },
   ));
 
-test('an immediate stop does not wait for the locks to answer', () =>
+test('an immediate stop does not wait for hung lock calls', () =>
   onSite(async (site) => {
     await site.atWork();
     site.locksHangUntilMs = 1e9;
@@ -304,7 +304,7 @@ test('an immediate stop does not wait for the locks to answer', () =>
     assert.ok(site.world.now < 55_000 + clusterTimeoutMs);
   }, ONCE));
 
-test('P-200: through a staggered outage, each call of a group runs once and no collective fails', async () => {
+test('P-200: each group call runs once and no collective fails when hosts recover from an outage at different times', async () => {
   const ROUNDS = 8;
   for (const seed of SEEDS) {
     const random = new SeededRandom(`${seed}`);

@@ -37,7 +37,7 @@ const evidence = (world: SimulatedWorld) => ({
 
 const drawn = { drawn: { visibilityMsMax: 300, budget: 20 } };
 
-test('the same seed gives the same trace byte for byte, another seed another one', async () => {
+test('a simulation trace is identical for the same seed and differs between seeds', async () => {
   const digests = new Set<string>();
   for (const seed of ['a', 'b']) {
     const options = { seed, faults: drawn, skewedClocks: true };
@@ -52,14 +52,14 @@ test('the same seed gives the same trace byte for byte, another seed another one
   assert.equal(digests.size, 2);
 });
 
-test('runs at the same time in one process do not disturb each other', async () => {
+test('concurrent simulations in one process do not affect each other', async () => {
   const options = (seed: number): WorldOptions => ({ seed, faults: drawn });
   const alone = [await explore(options(1)), await explore(options(2))];
   const together = await Promise.all([explore(options(1)), explore(options(2))]);
   assert.deepEqual(together, alone);
 });
 
-test('the seed alone tells what was drawn: plan, clocks, and what happened', async () => {
+test("a simulation's description lists its seed, clocks, fault plan and events", async () => {
   const { described } = await explore({ seed: 'told', faults: drawn, skewedClocks: true });
   assert.match(described, /^seed told, 2 clients, 2 masters\n/);
   assert.match(described, /master-0: client 0, clock drawn \{"originMs":[0-9]+,"rate":[0-9.]+/);
@@ -68,7 +68,7 @@ test('the seed alone tells what was drawn: plan, clocks, and what happened', asy
   assert.match(described, /[0-9]+ events in [0-9.]+ virtual ms$/);
 });
 
-test('without the whole trace its digest is the same, and its end is kept', () => {
+test('a truncated trace keeps its latest lines and has the same digest as the full trace', () => {
   const whole = new Trace({ keepAll: true });
   const ended = new Trace({ keepAll: false });
   for (let index = 0; index < 10_000; index += 1)
@@ -82,7 +82,7 @@ test('without the whole trace its digest is the same, and its end is kept', () =
   assert.notEqual(ended.digest(), whole.digest());
 });
 
-test('a simulated master has what the runtime asks for', () =>
+test('a simulated master provides the interfaces that the runtime requires', () =>
   simulate({ seed: 'ports' }, async (world) => {
     const ports: MasterPorts = world.createMaster({
       client: 0,

@@ -158,7 +158,7 @@ const REACHED = [
   'DEADSESSION',
 ];
 
-test(`${RUNS} runs: the invariants hold after each command, crashes included`, (context) => {
+test(`${RUNS} random runs: the RPC server's invariants hold after every operation and crash`, (context) => {
   const seen = new Map<string, number>();
   const reached = new Map<string, number>();
   const look = (runner: Runner): void => {
@@ -194,7 +194,7 @@ const SABOTAGES: readonly Sabotage[] = [
 ];
 
 for (const sabotage of SABOTAGES)
-  test(`the model finds: ${sabotage}`, () => {
+  test(`the RPC model test detects an injected bug: ${sabotage}`, () => {
     const { failed } = fc.check(property(sabotage), {
       numRuns: 600,
       seed: SEED,

@@ -257,7 +257,7 @@ const scripts: fc.Arbitrary<Script> = fc.array(fc.array(works, { minLength: 1, m
   maxLength: 2,
 });
 
-test(`${RUNS} orders of waits: each call has its effect once, and is answered when that is durable`, async () => {
+test(`${RUNS} random schedules: each call takes effect once and is answered only after the effect is durable`, async () => {
   await fc.assert(
     fc.asyncProperty(fc.scheduler(), scripts, async (scheduler, script) => {
       const scene = new Scene(scheduler);

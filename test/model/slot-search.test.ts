@@ -103,7 +103,7 @@ const judgeRow = (row: Expectation, findings: Findings): void => {
 
 const register = (row: Expectation, run: () => Findings): void => {
   const verdict = row.expected.length === 0 ? 'nothing' : row.expected.join(', ');
-  void test(`${row.name}: ${verdict}`, (context) => {
+  void test(`exhaustive search of RPC slot states, ${row.name}: ${verdict}`, (context) => {
     const findings = run();
     tell(context, row, findings);
     judgeRow(row, findings);
@@ -114,7 +114,7 @@ for (const row of RESTART_ROWS)
   register(row, () => search(restartModel(row.variant), row.expected));
 for (const row of RESIZE_ROWS) register(row, () => search(resizeModel(row.variant), row.expected));
 
-void test('the search is not vacuous: every invariant can be falsified, every move is made', (context) => {
+void test('the state search exercises every action and can detect a violation of every invariant', (context) => {
   if (rowsRun < RESTART_ROWS.length + RESIZE_ROWS.length)
     return context.skip('only when all rows have run');
   const invariants = new Set(Object.values(INVARIANTS));
@@ -122,7 +122,7 @@ void test('the search is not vacuous: every invariant can be falsified, every mo
   assert.deepEqual([...taken].toSorted(), [...ACTIONS].toSorted());
 });
 
-void test('the search finds the way out when there is one, and its lack when there is none', () => {
+void test('the state search reports states from which no good state is reachable without a fault', () => {
   // 0 -> 1 -> 2 -> 1, 0 -fault-> 3; from 3 only a fault leads on.
   const ways: readonly (readonly [number, number, boolean])[] = [
     [0, 1, false],

@@ -32,7 +32,7 @@ const run = (faults: Partial<FaultPlan>, clusterTimeoutMs: number): Promise<Mast
   });
 
 for (const [name, faults] of SLOW)
-  test(`${name}: 75 and the option that gives more time`, async () => {
+  test(`${name}: a lock proof that times out exits with 75 and suggests --cluster-timeout`, async () => {
     for (const { exitCode, error } of await run(faults, 2_000)) {
       assert.deepEqual([exitCode, error?.code], [75, 'E_SLOW'], error?.message);
       assert.match(error?.message ?? '', /too slow: after \d+\.\d s .*--cluster-timeout 2\.0 s/);

@@ -86,7 +86,7 @@ const patient: SimulatedCommand = (input) =>
     ? { durationMs: Infinity }
     : { stdout: 'done', durationMs: 300 };
 
-test('an item that was lost twice runs alone, and fails only if it kills its master', () =>
+test('an item whose master has died twice runs in isolation, and fails only if it keeps killing masters', () =>
   simulate({ seed: 'others', clients: 3 }, async (world) => {
     const stage = new Stage(world, [...innocents.slice(0, 3), 'deadly', ...innocents.slice(3)]);
     const options = { size: 6, maxAttempts: 2 };
@@ -107,7 +107,7 @@ test('an item that was lost twice runs alone, and fails only if it kills its mas
     assert.deepEqual(company.slice(2), [0, 0]);
   }));
 
-test('nothing runs beside an item that was lost twice, neither what was begun before nor what comes meanwhile', () =>
+test('a master runs nothing else alongside an item whose two previous masters died', () =>
   simulate({ seed: 'beside', clients: 3 }, async (world) => {
     const names = Array.from({ length: 12 }, (_, index) => `${index}`);
     const stage = new Stage(world, names);
@@ -157,7 +157,7 @@ const missing: SimulatedCommand = () => ({
   stderr: 'sh: 1:\nprogram: not found\n',
 });
 
-test('a host without the program makes no item fail, and its master says so and rests', () =>
+test('a master whose host lacks the program reports this and backs off without failing any item', () =>
   simulate({ seed: 'one', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     const options = { size: 3, maxAttempts: 2 };
@@ -181,7 +181,7 @@ test('a host without the program makes no item fail, and its master says so and 
     assert.deepEqual([resting.reason, resting.said], ['exit status 127', 'program: not found']);
   }));
 
-test('where every host is without the program the items fail, and nobody waits', () =>
+test('items fail promptly if the program is missing on every host', () =>
   simulate({ seed: 'all', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     for (const rank of [0, 1, 2]) stage.start({ size: 3, maxAttempts: 3, rank }, missing);
@@ -192,7 +192,7 @@ test('where every host is without the program the items fail, and nobody waits',
     assert.ok(world.now < 60_000, `${world.now} ms`);
   }));
 
-test('an item that fails waits for a busy master no longer than a while', () =>
+test('a retry waits only a limited time for a different master to become free', () =>
   simulate({ seed: 'busy', clients: 2 }, async (world) => {
     const stage = new Stage(world, ['long', 'bad']);
     const command: SimulatedCommand = (input) =>

@@ -55,7 +55,7 @@ const startTogether = (size: number): Promise<Start> =>
 const most = (counts: readonly Counts[], kind: keyof Counts): number =>
   Math.max(...counts.map((each) => each[kind]));
 
-test('row 37: masters that start at one moment make calls in proportion to their number, not to its square', async (context) => {
+test('row 37: file operations per master grow at most linearly with the number of masters starting at once', async (context) => {
   const [few, many] = [await startTogether(FEW), await startTogether(MANY)];
   for (const { counts, elapsedMs } of [few, many]) {
     const figures = ['changes', 'registerWrites', 'registerReads', 'looks'] as const;

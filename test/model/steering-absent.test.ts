@@ -127,7 +127,7 @@ for (const request of ['stop', 'pause'] as const) {
       assert.equal(job.starts.length, started);
     }));
 
-  test(`P-244: ${request} gives up after a short TTL, and binds the master that wakes later`, () =>
+  test(`P-244: ${request} stops waiting after the TTL, and a stalled master still obeys it on waking`, () =>
     inJob({ memberTtlMs: 4_000 }, async (job, world) => {
       const masters = await job.working(1);
       masters[0]?.master.pause(60_000);
@@ -139,7 +139,7 @@ for (const request of ['stop', 'pause'] as const) {
       await job.assertObeyed(request, masters, 90_000);
     }));
 
-  test(`P-244: ${request} is unconfirmed while one of two masters is stalled, and binds both`, () =>
+  test(`P-244: ${request} is unconfirmed while one of two masters is stalled, but both obey it`, () =>
     inJob({ memberTtlMs: 120_000 }, async (job) => {
       const masters = await job.working(2);
       masters[1]?.master.pause(40_000);
@@ -148,7 +148,7 @@ for (const request of ['stop', 'pause'] as const) {
       await job.assertObeyed(request, masters, 60_000);
     }));
 
-  test(`P-244: ${request} reaches the members of a dead root long before they replace it`, () =>
+  test(`P-244: the surviving members obey ${request} before they replace a dead root`, () =>
     inJob({ memberTtlMs: 120_000 }, async (job) => {
       const [root, ...others] = await job.working(3);
       root?.master.kill();
@@ -161,7 +161,7 @@ for (const request of ['stop', 'pause'] as const) {
       await job.assertObeyed(request, others, 200_000);
     }));
 
-  test(`P-244: ${request} acts while the view is suspended and commands go on`, () =>
+  test(`P-244: ${request} takes effect while masters are running commands without a valid lock proof`, () =>
     inJob(
       { memberTtlMs: 120_000, renewIntervalMs: 5_000, clusterTimeoutMs: 3_000 },
       async (job, world) => {
@@ -177,7 +177,7 @@ for (const request of ['stop', 'pause'] as const) {
       },
     ));
 
-  test(`P-249: ${request} binds a master that waits for a dead one`, () =>
+  test(`P-249: a master that is waiting for a dead master to expire obeys ${request}`, () =>
     inJob({ memberTtlMs: 30_000, joinTimeoutMs: 120_000, ...JOINS }, async (job, world) => {
       const dead = job.start(0, {});
       await world.until(() => job.starts.length > 0, 60_000, 'a command');
@@ -190,7 +190,7 @@ for (const request of ['stop', 'pause'] as const) {
     }));
 }
 
-test('P-246: an add that comes while root is opening the job is confirmed with its counts', () =>
+test('P-246: an add request sent while root is opening the job is confirmed with item counts', () =>
   inJob({}, async (job, world) => {
     for (const rank of [0, 1]) job.start(rank, { rank });
     await world.until(() => world.files.pristine('shared/views/1.json') !== null, 60_000, 'a view');
@@ -206,7 +206,7 @@ test('P-246: an add that comes while root is opening the job is confirmed with i
     assert.deepEqual([trouble, counts], [null, { added: 1, open: 0, done: 0, failed: 0 }]);
   }));
 
-test('P-249: a stop binds masters that wait to meet, and not those of a later run', () =>
+test('P-249: a stop applies to masters still waiting for their peers, but not to a later run', () =>
   inJob({ size: 3, joinTimeoutMs: 600_000 }, async (job, world) => {
     const early = [0, 1].map((rank) => job.start(rank, { rank }));
     await world.sleep(10_000);
@@ -216,7 +216,7 @@ test('P-249: a stop binds masters that wait to meet, and not those of a later ru
     await world.until(() => job.starts.length > 30, 60_000, 'the later run works');
   }));
 
-test('P-249: a stop binds a waiting master even if its last peer arrives just after it', () =>
+test('P-249: a waiting master obeys a stop even if its last peer arrives just after the request', () =>
   inJob({ size: 2 }, async (job, world) => {
     const early = job.start(0, { rank: 0 });
     await world.sleep(5_000);
@@ -227,7 +227,7 @@ test('P-249: a stop binds a waiting master even if its last peer arrives just af
     assert.ok(!job.starts.includes(0));
   }));
 
-test('P-249: a stop binds a master that is joining, whenever it comes', async () => {
+test('P-249: a joiner obeys a stop sent at any point while it is joining', async () => {
   for (const afterMs of [50, 300, 1_000, 2_500])
     await inJob({ ...JOINS }, async (job, world) => {
       const first = job.start(0, {});
@@ -239,7 +239,7 @@ test('P-249: a stop binds a master that is joining, whenever it comes', async ()
     });
 });
 
-test('P-249: a master that was stalled through a stop does not end the run that began after it', () =>
+test('P-249: a stalled master that wakes up to an old stop request does not stop a newer run', () =>
   inJob({ ...JOINS }, async (job, world) => {
     const old = job.start(0, {});
     await world.until(() => job.starts.length > 0, 60_000, 'a command');
@@ -253,7 +253,7 @@ test('P-249: a master that was stalled through a stop does not end the run that 
     assert.ok(!job.starts.slice(started).includes(0), 'the stopped master has started nothing');
   }));
 
-test('P-249: a stop binds the later masters of its submission, and those of no other', () =>
+test('P-249: a stop applies to later masters of the same submission, but not to other submissions', () =>
   inJob({ ...JOINS }, async (job, world) => {
     await job.asUser((ports) => storeStop(ports, null, { now: false, submission: SUBMISSION }));
     await job.assertObeyed('stop', [job.start(0, { submission: SUBMISSION })], 10_000);

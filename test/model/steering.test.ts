@@ -161,7 +161,7 @@ const requestIn = (trouble: Trouble): Promise<CallResult['kind']> =>
   });
 
 for (const request of ['add', 'cancel'] as const) {
-  test(`P-244: ${request} with lost replies acts once and gets its answer`, async () => {
+  test(`P-244: ${request} takes effect once and is answered even when replies are lost`, async () => {
     assert.equal(await requestIn({ request, seed: 1, lostReplies: 2 }), 'replied');
   });
 
@@ -173,20 +173,20 @@ for (const request of ['add', 'cancel'] as const) {
     assert.equal(await requestIn({ request, seed: 3, diesBefore: /\/ledger\// }), 'unknown');
   });
 
-  test(`P-244: whenever root dies during ${request}, the answer is true or unknown`, async () => {
+  test(`P-244: if root dies at any point during ${request}, the reported outcome is either correct or unknown`, async () => {
     const kinds = new Set<string>();
     for (let diesAfterMs = 0; diesAfterMs < 2_000; diesAfterMs += isLong ? 20 : 1_000)
       kinds.add(await requestIn({ request, seed: 10 + diesAfterMs, diesAfterMs }));
     assert.ok(kinds.has('replied'));
   });
 
-  test(`a mutant that executes a repeated ${request} again is found`, async () => {
+  test(`the test detects an injected bug that executes a resent ${request} twice`, async () => {
     const mutant = requestIn({ request, seed: 2, diesBefore: SLOT_REPLY, isRepeatable: true });
     await assert.rejects(mutant, /the answer is that of the only execution/);
   });
 }
 
-test('P-248: the holder of a cancelled item ends its command soon, and the lock is renewed', () =>
+test("P-248: a cancelled item's command is killed promptly and not retried while lock renewals continue", () =>
   simulate({ seed: 4, clients: 4 }, async (world) => {
     const options = { memberTtlMs: 60_000, renewIntervalMs: 2_000 };
     const inputs = ['a', 'b', 'c'];
@@ -202,7 +202,7 @@ test('P-248: the holder of a cancelled item ends its command soon, and the lock 
     assert.equal(job.starts.length, 3, 'the item gets no other attempt');
   }));
 
-test('P-245: a pause holds for a joiner and under the next root, until it is resumed', () =>
+test('P-245: a pause applies to joiners and survives a change of root until the job is resumed', () =>
   simulate({ seed: 5, clients: 4 }, async (world) => {
     const inputs = Array.from({ length: 40 }, (_, index) => `item-${index}`);
     const job = new Job(world, 2, { inputs, durationMs: () => 1_000 });
@@ -229,7 +229,7 @@ test('P-245: a pause holds for a joiner and under the next root, until it is res
     assert.equal(outcomeOf(await joiner.exit).summary?.done, inputs.length);
   }));
 
-test('P-81: a stop request drains all masters, and a second one ends their commands', () =>
+test('P-81: a stop request drains all masters, and a following immediate stop kills their commands', () =>
   simulate({ seed: 6, clients: 4 }, async (world) => {
     const options = { memberTtlMs: 120_000 };
     const job = new Job(world, 2, { inputs: ['a', 'b', 'c'], durationMs: () => Infinity, options });
@@ -247,7 +247,7 @@ test('P-81: a stop request drains all masters, and a second one ends their comma
     for (const { exit } of job.masters) assert.equal(outcomeOf(await exit).exitCode, 75);
   }));
 
-test('a job that was steered makes no more idle requests than before, apart from root’s mailbox', () =>
+test('a pause request adds no idle file operations afterwards, except for root polling its mailbox', () =>
   simulate({ seed: 7, clients: 4 }, async (world) => {
     const counts = [noCounts(), noCounts()];
     const job = new Job(world, 2, {

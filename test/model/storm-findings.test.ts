@@ -104,7 +104,7 @@ const holds = (world: SimulatedWorld, { master }: StormMaster, view: number): bo
   return frame.includes('"phase":"held"') && provers(world, view).includes(master.name);
 };
 
-test('P-41: a lock that its holder has lost while others try it is a broken one, and says whose', () =>
+test('P-41: a proof fails and names the holder if the lock is lost while other masters are testing it', () =>
   simulate({ seed: 675, clients: 3 }, async (world) => {
     const storm = storming(world);
     for (let rank = 0; rank < 3; rank += 1) storm.start({ size: 3, rank }, { client: rank });
@@ -125,7 +125,7 @@ for (const { isRenewal, proves } of [
   { isRenewal: true, proves: 'a renewal' },
   { isRenewal: false, proves: 'the first proof of a view' },
 ])
-  test(`P-39: the death of a holder in ${proves} costs a view, not the job`, () => {
+  test(`P-39: the job continues in a new view if the lock holder dies in ${proves}`, () => {
     const faults = { latencyMs: { min: 0.1, max: 10 } };
     return simulate({ seed: 675, clients: 3, faults }, async (world) => {
       const storm = storming(world);

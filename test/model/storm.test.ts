@@ -36,7 +36,7 @@ const storms = async (
   return tally;
 };
 
-test(`${FOUND.length} seeds: in a storm every item is published once, and none runs under two valid tokens`, async (context) => {
+test(`${FOUND.length} seeds: under random faults, every item is published once and never has two valid leases`, async (context) => {
   const { completed, again } = await storms(context, FOUND, () => null, FULL_STORM);
   assert.ok(
     completed > FOUND.length / 2,
@@ -45,20 +45,20 @@ test(`${FOUND.length} seeds: in a storm every item is published once, and none r
   assert.ok(again > 0, 'somebody held leases when it was struck');
 });
 
-test('what is rewritten in place is late, so that fresh names carry the registers; every item is published once', async (context) => {
+test('when in-place rewrites are slow, masters use the fresh-name write mode and publish every item once', async (context) => {
   const tally = newTally();
   for (const seed of LATE) await strike(seed, tally, null, 'rewrites-late', SIZE);
   context.diagnostic(describeTally(tally));
   assert.ok(tally.fresh > 0, 'registers travelled under fresh names');
 });
 
-test(`${LIES.length} seeds: from the middle on the locks of shards lie, and nothing is proved again; no item is granted twice`, async (context) => {
+test(`${LIES.length} seeds: no item is leased twice when shard locks break mid-run without being detected`, async (context) => {
   const { completed, happened } = await storms(context, LIES, (seed) => lieOf(seed, false));
   assert.equal(happened.get('lie'), LIES.length);
   assert.ok(completed > LIES.length / 2, `${completed} of ${LIES.length} jobs ended by quiescence`);
 });
 
-test(`${LIES.length} seeds: from the middle on every lock lies; no item is granted twice, whoever notices it`, async (context) => {
+test(`${LIES.length} seeds: no item is leased twice when all locks break mid-run`, async (context) => {
   const { happened } = await storms(context, LIES, (seed) => lieOf(seed, true));
   assert.equal(happened.get('lie'), LIES.length);
 });

@@ -32,7 +32,7 @@ const command = (input: Uint8Array) => ({
 });
 const options = { memberTtlMs: TTL_MS, feedback: false, timeoutMs: 0, renewIntervalMs: 0 };
 
-test('P-147 a killed master: register, roster, locks and stage go; the views stay', () =>
+test("P-147 root removes a killed master's coordination and staging files but keeps the view records", () =>
   simulate({ seed: 1, clients: 3 }, async (world) => {
     put(world, 50_000);
     const masters = startMasters(world, 3, {
@@ -72,7 +72,7 @@ test('P-147 a killed master: register, roster, locks and stage go; the views sta
     assert.deepEqual(stages(), [], 'nothing is left of its attempts');
   }));
 
-test('P-147 a stalled master learns that it was dropped even after its files were swept', () =>
+test('P-147 a stalled master detects that it was dropped even after its files were removed', () =>
   simulate({ seed: 2, clients: 3 }, async (world) => {
     put(world, 60_000);
     const masters = startMasters(world, 3, { command, options: { ...options, size: 3 } });
@@ -89,7 +89,7 @@ test('P-147 a stalled master learns that it was dropped even after its files wer
     for (const { master } of masters) master.kill();
   }));
 
-test('P-147 a candidate that sleeps for long is not swept, and is taken in when it wakes', () =>
+test('P-147 a joiner that stalls for a long time keeps its files and is admitted when it wakes up', () =>
   simulate({ seed: 3, clients: 3 }, async (world) => {
     put(world, 90_000);
     const masters = startMasters(world, 2, { command, options });
@@ -131,7 +131,7 @@ test('P-147 old temporary files are removed, and foreign files are kept', () =>
     );
   }));
 
-test('P-147 who belongs to an older view of this job says so itself', () => {
+test("P-147 a master's register shows whether it belongs to an older view of the same job", () => {
   const view = { view: 5, epoch: 'e'.repeat(64) } as View;
   const table: readonly (readonly [number, string, boolean])[] = [
     [4, 'e', true],

@@ -81,5 +81,5 @@ const rounds = async (context: TestContext, victim: number, ttlMs: number): Prom
 
 for (const ttlMs of [3_000, 10_000])
   for (const victim of [0, 2])
-    test(`P-172, P-173: ${victim === 0 ? 'root' : 'a peer'} is killed, TTL ${ttlMs} ms`, (context) =>
+    test(`P-172, P-173: work resumes in bounded time after ${victim === 0 ? 'root' : 'a peer'} is killed, TTL ${ttlMs} ms`, (context) =>
       rounds(context, victim, ttlMs));

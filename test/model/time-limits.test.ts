@@ -9,7 +9,7 @@ import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts
 const maxTime = { ms: 19_000, why: 'the test says so' };
 const PLAIN = { feedback: false, timeoutMs: 0 };
 
-test('P-179: a master whose time ends leaves before that, and the other one completes the job', () =>
+test('P-179: a master leaves before its time limit, and the other master completes the job', () =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     putInputs(world, 3);
     const [leaving, staying] = startMasters(world, 2, {
@@ -27,7 +27,7 @@ test('P-179: a master whose time ends leaves before that, and the other one comp
     assert.deepEqual([exitCode, summary?.done, summary?.failed], [0, 3, 0]);
   }));
 
-test('P-169: an item that outlasts whole allocations gets TERM in time, then fails with a remedy', () =>
+test('P-169: an item that outlasts every allocation eventually fails with a hint about --max-interruptions', () =>
   simulate({ seed: 1 }, async (world) => {
     putInputs(world, 1);
     const killGraceMs = 6_000;
@@ -62,7 +62,7 @@ test('P-169: an item that outlasts whole allocations gets TERM in time, then fai
     assert.deepEqual(attempts, ['1', '2', '3']);
   }));
 
-test('masters whose time ends together with their last items end the job', async () => {
+test('the job finishes with status 1 if its last items fail as all masters reach their time limit', async () => {
   for (const seed of [1, 2])
     await simulate({ seed, clients: 3 }, async (world) => {
       putInputs(world, 3);
@@ -103,7 +103,7 @@ const afterKills = (count: number, announce: (started: Started) => void) =>
     return { done: summary?.done, attempts };
   });
 
-test('P-136: ten evictions cost an item no attempt, unlike deaths that nothing has announced @mutants', async () => {
+test('P-136: killing a master that was asked to leave costs its item no attempt, unlike an unexpected death @mutants', async () => {
   const attempts = Array.from({ length: 11 }, (_, index) => index + 1);
   assert.deepEqual(await afterKills(10, ({ leave }) => leave.abort()), { done: 1, attempts });
   assert.deepEqual(await afterKills(3, () => {}), { done: 0, attempts: [1, 2, 3] });
@@ -127,7 +127,7 @@ const countsAsStopped = (announce: (started: Started) => void) =>
     return world.files.truth('shared/requires.announced-stops') !== null;
   });
 
-test('P-136: a killed master passes its item on as interrupted only if it was leaving', async () => {
+test("P-136: a killed master's item counts as interrupted only if the master was already leaving", async () => {
   assert.equal(await countsAsStopped(({ leave }) => leave.abort()), true);
   assert.equal(await countsAsStopped(() => {}), false);
 });

@@ -70,7 +70,7 @@ const someRule = (history: History, view: number) => {
   };
 };
 
-test('selecting an unchanged list at once gives the same ledger as scanning it', async () => {
+test('reselecting an unchanged input list in one operation gives the same ledger as scanning it', async () => {
   const seen = { reselected: 0, refused: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = new History(seed);
@@ -109,7 +109,7 @@ test('selecting an unchanged list at once gives the same ledger as scanning it',
   assert.ok(seen.reselected > 2 * SEEDS && seen.refused > 2 * SEEDS, JSON.stringify(seen));
 });
 
-test('an item that a master of the earlier run adds late is not taken for one of the list', async () => {
+test("an item added late by the previous run's master is not mistaken for part of an unchanged input list", async () => {
   const history = new History(1);
   const { world } = history;
   const earlier = world.ledger({ incarnation: incarnationOf(1), shards: SHARDS, selection: 1 });

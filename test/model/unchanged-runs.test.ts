@@ -71,7 +71,7 @@ const finish = async ({ masters, ran, keys }: Run) => {
 };
 
 for (const size of [1, 3])
-  test(`a run of ${size} masters writes only for the inputs that have changed, also after a killed run @mutants`, () =>
+  test(`a rerun with ${size} masters writes ledger entries only for changed inputs, even after a killed run @mutants`, () =>
     simulate({ seed: size, clients: size }, async (world) => {
       const put = (name: number, text = `${name}`): unknown =>
         world.files.put(`input/${name}`, Buffer.from(text));

@@ -191,7 +191,7 @@ const search = (variant: Variant): { readonly states: number; readonly fault: st
   return { states: seen.size, fault: '' };
 };
 
-test('P-170, P-171, P-174 three members, every interleaving', (context) => {
+test('P-170, P-171, P-174 view changes are safe in every interleaving of three members', (context) => {
   const { states, fault } = search('right');
   context.diagnostic(`${states} states`);
   assert.equal(fault, '');
@@ -204,6 +204,6 @@ for (const [variant, says] of [
   ['ledger admits anybody', /acts, and view \d goes on without it/],
   ['proposes blindly', /does not follow its predecessor/],
 ] as const)
-  test(`the search finds what is wrong where a master ${variant}`, () => {
+  test(`the view change search detects the bug in which a master ${variant}`, () => {
     assert.match(search(variant).fault, says);
   });

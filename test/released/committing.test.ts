@@ -18,7 +18,7 @@ for (const [name, lines] of [
   ['short', 0],
   ['long', 30_000],
 ] as const)
-  test(`the committed item ${name}, whose files are only in its stage, is published without running again`, async (t) => {
+  test(`item ${name}, committed by an older release with its files still staged, is published without a rerun`, async (t) => {
     const root = temporaryDirectory(t);
     execFileSync('tar', ['xzf', join(folder, 'state-eefef21-committing.tgz'), '-C', root, name]);
     const cwd = join(root, name);

@@ -12,7 +12,7 @@ import test from 'node:test';
 import { readResults } from 'flockstep';
 import { folder } from './support.ts';
 
-test('the last line of stored output is the true one or none, never one from the middle', async (t) => {
+test('output truncated by an older release has an empty last line instead of one from the middle', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-released-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   execFileSync('tar', ['-xzf', join(folder, 'state-e16a3be-cut.tgz'), '-C', root]);

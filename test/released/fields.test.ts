@@ -7,7 +7,7 @@ import { addSchema, addValue, brokenFields, type Fields, type Schema } from './f
 import { OUTPUTS } from './outputs.ts';
 import { folder, rowsOf } from './support.ts';
 
-test('commands, agents and readResults give every released field', async (context) => {
+test('commands, agents and readResults still return every field from previous releases', async (context) => {
   const fields: Fields = new Map();
   for (const add of OUTPUTS) await add(context, fields);
   assert.deepEqual(brokenFields(rowsOf('fields.txt'), fields), []);
@@ -24,7 +24,7 @@ test('the schemas of outputs and agent requests keep every released field', () =
   assert.deepEqual(brokenFields(rows, fields), []);
 });
 
-test('an added field is accepted, and a removed or retyped one is not', () => {
+test('the compatibility check allows added fields but rejects removed or retyped ones', () => {
   const released = [['it.list[].count', 'number'], ['it.error']];
   const broken = (value: unknown): string[] => {
     const fields: Fields = new Map();

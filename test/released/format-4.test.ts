@@ -185,9 +185,9 @@ const checkSteered = async (
   await job.print('verify out/.flockstep --output out');
 };
 
-describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () => {
+describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
   for (const { archive, steeredDone, explored, edges, steered } of RELEASES) {
-    it(`steered of ${archive}: a new run stays paused until resume, and keeps what was cancelled and added`, async (context) => {
+    it(`a paused job from ${archive} stays paused until resume and keeps its cancelled and added items`, async (context) => {
       const job = new Job(context, archive, 'steered');
       const { paused, items } = await job.status();
       assert.deepEqual([paused, items.items, items.done, items.failed], [true, 62, steeredDone, 1]);
@@ -197,7 +197,7 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
       await checkSteered(job, before, run, steered);
     });
 
-    it(`steered of ${archive}: resume before the next run ends the pause too`, async (context) => {
+    it(`a paused job from ${archive} can be unpaused before the next run starts`, async (context) => {
       const job = new Job(context, archive, 'steered');
       const before = await job.rows();
       // Whether a request waits for the killed master is not promised; that it is stored is.
@@ -205,7 +205,7 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
       await checkSteered(job, before, runSteered(job), steered);
     });
 
-    it(`campaign of ${archive}: it goes on with its coverage and its finding`, async (context) => {
+    it(`an exploration from ${archive} resumes with its coverage and its finding`, async (context) => {
       const job = new Job(context, archive, 'campaign');
       const { campaign } = await job.status();
       assert.deepEqual([campaign?.edges, campaign?.crashes], [edges, 1]);
@@ -228,7 +228,7 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
     });
   }
 
-  it('added: the next run takes the addition that was accepted, and not the other', async (context) => {
+  it('a job from an older release applies only the add request that had been accepted', async (context) => {
     const job = new Job(context, REQUESTS, 'added');
     const line = 'run --each-line list --output out --json -- sh -c';
     for (let round = 0; round < 2; round += 1) {
@@ -239,7 +239,7 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
   });
 
   it(
-    'queued: its batch script waits for `resume`, and then runs the added item too',
+    'a paused batch job from an older release waits for resume, then runs its original and added items',
     { skip: namespacesMissing },
     async (context) => {
       const job = new Job(context, REQUESTS, 'queued');

@@ -38,7 +38,7 @@ const runScript = (cwd: string, ...words: string[]): { stdout: string; stderr: s
 const isPythonOfArchives = (): boolean => execFileSync(PYTHON, ['--version']).includes(' 3.11.');
 
 for (const { archive, unfinished } of RELEASES) {
-  test(`a killed second step of ${archive} runs only the items that had not ended`, async (context) => {
+  test(`a killed downstream step from ${archive} resumes with only its unfinished items`, async (context) => {
     const cwd = unpack(context, archive, 'pipeline');
     const earlier = contentsIn(join(cwd, 'first'));
     const open = new Map(earlier);
@@ -54,7 +54,7 @@ for (const { archive, unfinished } of RELEASES) {
   });
 
   test(
-    `a Python script of ${archive} runs only its new calls`,
+    `a Python script resuming a job from ${archive} runs only its new calls`,
     { skip: missingCloudpickle },
     (context) => {
       const cwd = unpack(context, archive, 'python');
@@ -67,7 +67,7 @@ for (const { archive, unfinished } of RELEASES) {
 }
 
 test(
-  'a Python script whose calls name the package’s own definitions runs none of them again',
+  "stored Python calls that refer to flockstep's own definitions are not rerun after an upgrade",
   { skip: missingCloudpickle },
   (context) => {
     const cwd = unpack(context, 'state-399451b-python.tgz', 'definitions');
@@ -139,5 +139,5 @@ for (const archive of [
   'state-eefef21.tgz',
   ...inLongForm('state-399451b.tgz', 'state-d545acc.tgz'),
 ])
-  test(`a finished pipeline of ${archive} with a freed step shows its lines, runs nothing and exports`, (context) =>
+  test(`a finished pipeline from ${archive} with a freed step can be inspected and exported, and reruns nothing`, (context) =>
     checkShared(context, archive));

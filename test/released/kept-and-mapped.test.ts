@@ -9,7 +9,7 @@ import { print, runMember, unpack } from './support.ts';
 const ARCHIVES = ['state-399451b.tgz', 'state-d545acc.tgz'];
 
 for (const archive of ARCHIVES)
-  test(`kept items of ${archive} are current, run nothing again, and still know their files`, async (context) => {
+  test(`finished items from ${archive} stay current and rerun only if their --makes file is deleted`, async (context) => {
     const cwd = unpack(context, archive, 'kept');
     const run = async (...flags: string[]): Promise<unknown[]> => {
       const line = 'run --output out --each-line list --makes made/{}.txt --json';
@@ -35,7 +35,7 @@ for (const archive of ARCHIVES)
   });
 
 for (const archive of ARCHIVES)
-  test(`a member of ${archive} runs only the new calls of its map, and goes on with its journal`, async (context) => {
+  test(`a group member resuming ${archive} runs only new map calls and continues its journal`, async (context) => {
     const cwd = unpack(context, archive, 'group');
     assert.equal(runMember(cwd, 20), '2470 2\n');
     assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');

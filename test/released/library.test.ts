@@ -30,7 +30,7 @@ import {
 } from './options.ts';
 import { resultsIn, samples, missingFields } from './support.ts';
 
-test('a master with a command, in the process of the program', async (context) => {
+test('the released library API runs a master inside the calling process', async (context) => {
   const fixture = makeFixture(context, 3);
   const options = { ...allMasterOptions(1, 0), command: [fixture.quick, '{}'] };
   const ports = await openHost(allHostOptions(fixture), options);
@@ -155,7 +155,7 @@ const procedures = async (): Promise<Procedure[]> => {
   ];
 };
 
-test('two masters with a pool of their own, which call each other', async (context) => {
+test('two masters with custom worker pools can call each other through the released API', async (context) => {
   const fixture = makeFixture(context, 4);
   const pools = [new CapitalsPool(), new CapitalsPool()];
   const answers: CallResult[] = [];
@@ -254,7 +254,7 @@ const takePart = async (cluster: Cluster): Promise<string[]> => {
   return names;
 };
 
-test('two members that join: items, exchanges, messages and calls', async (context) => {
+test('two members use items, collectives, messages and calls through the released join API', async (context) => {
   const fixture = makeFixture(context, 3);
   const clusters = await Promise.all([0, 1].map((rank) => join(joinOptions(fixture, 2, rank))));
   context.after(() => Promise.all(clusters.map((each) => each.stop('now').catch(() => null))));
@@ -267,7 +267,7 @@ test('two members that join: items, exchanges, messages and calls', async (conte
   );
 });
 
-test('a cluster for tests: the item of a member that dies is given to another one', async (context) => {
+test('startCluster reassigns the item of a killed member to another member', async (context) => {
   const cluster = await startCluster({
     masters: 2,
     clients: 2,
@@ -289,7 +289,7 @@ test('a cluster for tests: the item of a member that dies is given to another on
   assert.ok(cluster.now > 4_000);
 });
 
-test('a cluster for tests on real files, which members join', async (context) => {
+test('startCluster supports joining members on a real directory', async (context) => {
   const fixture = makeFixture(context, 0);
   const cluster = await startCluster({
     masters: 1,
@@ -310,7 +310,7 @@ test('a cluster for tests on real files, which members join', async (context) =>
   assert.deepEqual((await first.stop('drain')).exitCode, 75);
 });
 
-test('a simulated world: masters finish with an honest lock, and refuse a local one with 65', async () => {
+test('simulated masters finish with a working lock and exit with status 65 with a client-local lock', async () => {
   const exitCodes = async (mode: 'honest' | 'client-local'): Promise<unknown[]> => {
     let codes: unknown[] = [];
     await simulate({ seed: 3, clients: 2, faults: { locks: [{ mode }] } }, async (world) => {

@@ -8,7 +8,7 @@ import { print, runMember, unpack } from './support.ts';
 
 const ARCHIVE = 'state-d545acc.tgz';
 
-test(`an item of ${ARCHIVE} that ended at an accepted limit stays done, and knows its file`, async (context) => {
+test(`an item from ${ARCHIVE} accepted at its timeout stays done until its --makes file is deleted`, async (context) => {
   const cwd = unpack(context, ARCHIVE, 'limits');
   const run = async (...flags: string[]): Promise<Record<string, unknown>> => {
     const line = 'run --output out --timeout 1 --accept-exit timeout --clean --makes made/{}.txt';
@@ -39,7 +39,7 @@ test(`an item of ${ARCHIVE} that ended at an accepted limit stays done, and know
   );
 });
 
-test(`a member of ${ARCHIVE} iterates from the stored round`, async (context) => {
+test(`iterate resumes from the round stored in ${ARCHIVE}`, async (context) => {
   const cwd = unpack(context, ARCHIVE, 'rounds');
   const storedRound = async (): Promise<number | undefined> => {
     const status = await print(cwd, 'status job --json');

@@ -38,7 +38,7 @@ const prepare = (context: TestContext, ...files: string[]) => {
 };
 
 test(
-  'the mpi4py of a rank keeps its names, constants and parameters',
+  'the mpi4py replacement keeps its released names, constants and parameters',
   { skip },
   async (context) => {
     const { print } = prepare(context, 'mpi-names.py', 'mpi-names.txt');
@@ -49,7 +49,7 @@ test(
 );
 
 test(
-  'buffer collectives, probes and executors keep their parameters',
+  'buffer collectives, probes and executors still accept their released parameters',
   { skip },
   async (context) => {
     const { print } = prepare(context, 'mpi-calls.py');
@@ -57,22 +57,30 @@ test(
   },
 );
 
-test('flockstep.mpi starts a program in each released way', { skip }, async (context) => {
-  const { path, print } = prepare(context);
-  writeFileSync(join(path, 'program.py'), PROGRAM);
-  writeFileSync(join(path, 'pooled.py'), POOL_PROGRAM);
-  assert.equal(await print('-np 2 -- program.py -n 3'), '2 -n 3\n');
-  assert.equal(await print('-c', PROGRAM, 'word'), '1 word\n');
-  assert.equal(await print('-m mpi4py -m program word'), '1 word\n');
-  assert.equal(await print('-m mpi4py.run program.py word'), '1 word\n');
-  assert.equal(await print('-n=2 -m mpi4py.futures pooled.py'), '1 7\n');
-  for (const flag of ['-h', '--help']) assert.match(await print(flag), /--masters/);
-});
+test(
+  'flockstep.mpi supports every launch syntax from previous releases',
+  { skip },
+  async (context) => {
+    const { path, print } = prepare(context);
+    writeFileSync(join(path, 'program.py'), PROGRAM);
+    writeFileSync(join(path, 'pooled.py'), POOL_PROGRAM);
+    assert.equal(await print('-np 2 -- program.py -n 3'), '2 -n 3\n');
+    assert.equal(await print('-c', PROGRAM, 'word'), '1 word\n');
+    assert.equal(await print('-m mpi4py -m program word'), '1 word\n');
+    assert.equal(await print('-m mpi4py.run program.py word'), '1 word\n');
+    assert.equal(await print('-n=2 -m mpi4py.futures pooled.py'), '1 7\n');
+    for (const flag of ['-h', '--help']) assert.match(await print(flag), /--masters/);
+  },
+);
 
-test('two masters of flockstep.mpi meet with the released options', { skip }, async (context) => {
-  const { path, print } = prepare(context);
-  const line = '-n 3 --masters 2 --dir meeting --join-timeout 5m --member-ttl=60s -c';
-  const printed = await Promise.all([print(line, PROGRAM), print(line, PROGRAM)]);
-  assert.deepEqual(printed.toSorted(), ['', '3\n']);
-  assert.ok(existsSync(join(path, 'meeting')));
-});
+test(
+  'two flockstep.mpi masters form a run using options from previous releases',
+  { skip },
+  async (context) => {
+    const { path, print } = prepare(context);
+    const line = '-n 3 --masters 2 --dir meeting --join-timeout 5m --member-ttl=60s -c';
+    const printed = await Promise.all([print(line, PROGRAM), print(line, PROGRAM)]);
+    assert.deepEqual(printed.toSorted(), ['', '3\n']);
+    assert.ok(existsSync(join(path, 'meeting')));
+  },
+);

@@ -26,7 +26,7 @@ test('every command accepts its released flags', async () => {
 });
 
 // With --help, no value is checked.
-test('--accept-exit and --batch-system accept the words of d545acc', async (context) => {
+test('--accept-exit and --batch-system still accept the values from release d545acc', async (context) => {
   const line = 'submit --dry-run --output out --accept-exit any,timeout,memory --batch-system lsf';
   assert.match(await print(temporaryDirectory(context), `${line} -- echo ::: a`), /bsub/);
 });

@@ -70,7 +70,7 @@ const runTwoMembers = async (context: TestContext, client: string): Promise<void
 const GROUP_CLIENTS = ['flockstep-399451b.py', ...inLongForm('flockstep-d545acc.py')];
 
 for (const client of ['flockstep.py', 'flockstep-eefef21.py', ...GROUP_CLIENTS])
-  test(`two members in Python, with ${client}`, { skip }, (context) =>
+  test(`two Python members using ${client} work with the current agent`, { skip }, (context) =>
     runTwoMembers(context, client),
   );
 
@@ -145,7 +145,7 @@ const runGroup = async (context: TestContext, python: string, path: string): Pro
 
 for (const client of GROUP_CLIENTS)
   test(
-    `three members with ${client}: collectives, arrays, messages and a recovery`,
+    `three members using ${client} run collectives, exchange arrays and messages, and recover`,
     { skip, timeout: GROUP_TIMEOUT_MS },
     (context) => {
       const path = temporaryDirectory(context);
@@ -155,13 +155,13 @@ for (const client of GROUP_CLIENTS)
   );
 
 test(
-  'the same three members with the package',
+  'the released three-member group program works with the current Python package',
   { skip: skipUnlessLong || missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
   (context) => runGroup(context, PYTHON, temporaryDirectory(context)),
 );
 
 test(
-  'two members with flockstep-d545acc.py iterate, and the package goes on from their state',
+  'the current Python package resumes iterate from state saved by flockstep-d545acc.py',
   { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
   async (context) => {
     const path = temporaryDirectory(context);
@@ -186,7 +186,7 @@ test(
 
 for (const releasedRank of [0, 1])
   test(
-    `a client that knows only SHA-256 exchanges large values with the package, as rank ${releasedRank}`,
+    `an older SHA-256-only client at rank ${releasedRank} exchanges large values with the current package`,
     { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
     async (context) => {
       const path = temporaryDirectory(context);
@@ -208,7 +208,7 @@ for (const releasedRank of [0, 1])
   );
 
 test(
-  'the calls of an executor keep their keys and names',
+  'Executor calls keep the same keys and names across releases',
   { skip: missingCloudpickle },
   (context) => {
     // As a file, the script would import the old client beside it.

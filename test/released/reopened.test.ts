@@ -10,7 +10,7 @@ import { folder } from './support.ts';
 
 const SCRIPT = 'echo "$1" >>ran; sleep "${PAUSE:-0}"; echo "$1"';
 
-test('items that a release has reopened have no result, and run without --rerun', async (t) => {
+test("items left pending by an older release's stopped rerun have no result and run without --rerun", async (t) => {
   const cwd = temporaryDirectory(t);
   execFileSync('tar', ['xzf', join(folder, 'state-d545acc-reopened.tgz'), '-C', cwd]);
   assert.equal((await command(['results', 'out', '--columns', 'input'], { cwd })).stdout, 'a\n');

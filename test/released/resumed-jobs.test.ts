@@ -257,7 +257,7 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
 };
 
 // Most of the time of a killed job is the wait for its dead masters.
-describe('a stored job runs no finished item again', { concurrency: 3 }, () => {
+describe('resuming a job from an older release reruns no finished item', { concurrency: 3 }, () => {
   for (const [jobIndex, job] of JOBS.entries())
     for (const [moveIndex, move] of RELOCATIONS.entries()) {
       if (!isLong && (jobIndex + 1) % RELOCATIONS.length !== moveIndex) continue;

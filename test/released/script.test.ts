@@ -58,7 +58,7 @@ const RESULT: PublishedResult & { readonly durationMs: number } = {
   files: [{ name: '', sha256: '', bytes: 0 }],
 };
 
-test('a command gets its words and variables, and a script reads what it published', async (context) => {
+test('command arguments, environment variables and published results stay compatible with release 818a2a4', async (context) => {
   const inputs = { 'a.txt': 'good', 'b.txt': 'late', 'c.txt': 'bad', 'd/e.txt': 'silent' };
   const fixture = fixtureWith(context, inputs);
   const { output, input } = fixture;
@@ -148,7 +148,7 @@ const STATUSES = {
   E_INVARIANT: 70,
 };
 
-test('an interrupted run ends with 75, and the same command resumes it', async (context) => {
+test('an interrupted run exits with status 75, and the same command resumes it', async (context) => {
   const fixture = makeFixture(context, 3);
   const words = [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1', '--json'],
@@ -174,7 +174,7 @@ test('an interrupted run ends with 75, and the same command resumes it', async (
   assert.equal(resultsIn(fixture.output).length, 3);
 });
 
-test('a list on standard input, with all options of the release at once', async (context) => {
+test('run accepts a list on stdin together with every option from release 818a2a4', async (context) => {
   const fixture = fixtureWith(context, { a: 'one', b: 'three' });
   const key = join(fixture.path, 'key');
   writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });
@@ -205,7 +205,7 @@ test('a list on standard input, with all options of the release at once', async 
   );
 });
 
-test('exit statuses for startup errors and for a failed lock proof', async (context) => {
+test('startup errors and a failed lock proof keep their released exit statuses', async (context) => {
   const fixture = makeFixture(context, 1);
   const { path, input, output } = fixture;
   const exits = async (words: readonly string[]): Promise<Ended> => flockstep(context, words).ended;

@@ -176,8 +176,8 @@ const recordsOf = (job: StoredJob): string[] =>
     .filter((path) => !/\/(files|inputs)\/|\/copy\.txt$|\.jsonl$/.test(path));
 
 // Each has a copy of its own; most of their time they wait.
-describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
-  it('killed: run again it ends with each item once', async (context) => {
+describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
+  it('a killed job resumes and finishes each item exactly once', async (context) => {
     const job = open(context, 'killed');
     const before = publishedFiles(job);
     assert.equal(before.size, 21);
@@ -186,7 +186,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     checkKept(before, job);
   });
 
-  it('killed: who held what is told before it is run again', async (context) => {
+  it('status, leases, verify, logs, inspect and gc report their released fields for a killed job', async (context) => {
     const job = open(context, 'killed');
     const { coordination } = job;
     const reported: Record<string, Record<string, unknown>> = {
@@ -201,7 +201,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
       assert.deepEqual(missingFields(samples[command], report, command), []);
   });
 
-  it('interrupted: it is not retired, and run again it ends with each item once', async (context) => {
+  it('an interrupted job cannot be retired, and resumes to finish each item exactly once', async (context) => {
     const job = open(context, 'interrupted');
     const before = publishedFiles(job);
     assert.equal(before.size, 17);
@@ -211,7 +211,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     checkKept(before, job);
   });
 
-  it('finished: run again it says the same and runs nothing; retired it leaves its results', async (context) => {
+  it('a finished job reruns nothing and keeps its results when retired', async (context) => {
     const job = open(context, 'finished');
     const before = publishedFiles(job);
     const ended = await runAgain(job);
@@ -226,7 +226,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     assert.deepEqual(publishedFiles(job), before);
   });
 
-  it('grown: a list with new inputs and snapshots of its ledger ends with each item once', async (context) => {
+  it('a --feedback job with ledger snapshots resumes and finishes each item exactly once', async (context) => {
     const job = open(context, 'grown');
     const before = publishedFiles(job);
     assert.equal(before.size, 23);
@@ -258,7 +258,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     assert.deepEqual([verification['items'], verification['findings']], [44, []]);
   });
 
-  it('tickets: a program goes on with the state of its procedures', async (context) => {
+  it('a program resumes with the stored state of its procedures', async (context) => {
     const { path, output } = open(context, 'tickets');
     const place = { path, output, input: join(path, 'in') };
     const { answer, outcome } = await takeTickets(place, 1, { stops: false });
@@ -281,7 +281,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     }
   });
 
-  it('a register that rings calls tells them, with verifiers that hold', async (context) => {
+  it('inspect lists the RPC calls in a stored register and verifies them against the cluster key', async (context) => {
     const key = join(mkdtempSync(join(tmpdir(), 'flockstep-key-')), 'key');
     context.after(() => rmSync(dirname(key), { recursive: true }));
     const reported = async (secret: string): Promise<string[]> => {
@@ -309,7 +309,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
       assert.match(text, /DOES NOT HOLD: its verifier/);
   });
 
-  it('stored reports are reports', (context) => {
+  it('isReport accepts reports stored by the older release', (context) => {
     for (const name of ['finished', 'interrupted']) {
       const { path } = open(context, name);
       assert.ok(isReport(JSON.parse(readFileSync(join(path, 'report.json'), 'utf8'))), name);

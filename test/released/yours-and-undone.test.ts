@@ -10,7 +10,7 @@ const ARCHIVE = 'state-f7d93e7.tgz';
 const attemptsOf = async (...line: Parameters<typeof print>): Promise<number> =>
   (JSON.parse(await print(...line)) as { attempts: number }).attempts;
 
-test(`a rerun of ${ARCHIVE} knows the job's own files, and keeps old and new corrections`, async (context) => {
+test(`rerunning a job from ${ARCHIVE} overwrites its own output but backs up the user's edits`, async (context) => {
   const cwd = unpack(context, ARCHIVE, 'yours');
   const read = (name: string): string => readFileSync(join(cwd, 'made', name), 'utf8');
   const line = 'run --output out --json --clean --makes made/{}.txt --rerun changed -- sh -c';
@@ -27,7 +27,7 @@ test(`a rerun of ${ARCHIVE} knows the job's own files, and keeps old and new cor
   assert.deepEqual([read('a.txt.yours'), read('b.txt.yours')], [correction, 'b\nchecked\n']);
 });
 
-test(`an undone rerun of ${ARCHIVE} repeats only the item that had started`, async (context) => {
+test(`after a stopped and reverted rerun in ${ARCHIVE}, only the item that had started runs again`, async (context) => {
   const cwd = unpack(context, ARCHIVE, 'undone');
   assert.equal(await attemptsOf(cwd, 'run --output out --json -- ./step.sh {} ::: 1 2 3 4 5 6'), 1);
   await print(cwd, 'verify --output out');

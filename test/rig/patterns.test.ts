@@ -7,14 +7,14 @@ import { missingCloudpickle } from '../support/python.ts';
 import { reasonToSkip, RIGS } from './catalogue.ts';
 import { launchRig } from './launch.ts';
 
-test('the page shows the outputs of sequential programs', () => {
+test('the outputs shown in patterns.md match those of equivalent sequential programs', () => {
   for (const { shown, sequential } of PATTERNS) assert.equal(shown, sequential());
 });
 
 const systems = new Set(['moosefs', ...inLongForm('nfs4.2')]);
 for (const spec of RIGS.filter(({ name }) => systems.has(name)))
   test(
-    `${spec.name}: a farm, a halo exchange, a ring and a polling loop are right in both languages`,
+    `${spec.name}: the farm, halo exchange, ring and polling examples give correct results in both languages`,
     { skip: reasonToSkip(spec) || missingCloudpickle },
     async () => {
       const { status, record } = await launchRig(spec.name, 'patterns');

@@ -31,7 +31,7 @@ const IN_TESTS = [
 const IN_LONG_FORM = ['bindfs', 'lying-fuse'];
 
 // Each rig has namespaces of its own, and often waits for its server.
-describe('rigs', { concurrency: 2 }, () => {
+describe('real shared file systems', { concurrency: 2 }, () => {
   for (const spec of RIGS.filter(({ name }) => [...IN_TESTS, ...IN_LONG_FORM].includes(name))) {
     const skip = (IN_LONG_FORM.includes(spec.name) && skipUnlessLong) || reasonToSkip(spec);
     test(
@@ -48,7 +48,7 @@ describe('rigs', { concurrency: 2 }, () => {
   }
 });
 
-test('the evidence that is kept in docs/evidence holds', async () => {
+test('the records in docs/evidence pass inspect and contain no machine-specific paths', async () => {
   const place = join(repository, 'docs', 'evidence');
   const kept = readdirSync(place).filter((name) => /^(?!.*\.run\.).*\.json$/.test(name));
   assert.ok(kept.length > 0);
@@ -64,7 +64,7 @@ test('the evidence that is kept in docs/evidence holds', async () => {
   }
 });
 
-test('a fault is survived only with status 0 everywhere and no restarted command', () => {
+test('a fault counts as survived only if all masters exit with status 0 and no command restarts', () => {
   const outcome = (statuses: (number | null)[], executedAgain = 0, violations: string[] = []) => {
     const masters = statuses.map((status) => ({ client: 'a', status, seconds: 1, words: '' }));
     return outcomeOf({ masters, executedAgain, violations });
@@ -108,7 +108,7 @@ const [quick] = RIGS.filter(({ name }) => name === 'bindfs');
 assert.ok(quick !== undefined);
 
 test(
-  'a rig whose starter is killed leaves no process and no mount',
+  'killing the process that launched a test rig leaves no processes or mounts behind',
   { skip: reasonToSkip(quick) },
   async (context) => {
     const scratch = mkdtempSync(join(tmpdir(), 'flockstep-starter-'));

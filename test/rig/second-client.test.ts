@@ -9,7 +9,7 @@ const NAMES = ['caching-fuse', 'nfs4.2', 'moosefs', 'glusterfs'];
 
 for (const spec of RIGS.filter(({ name }) => NAMES.includes(name)))
   test(
-    `${spec.name}: a second client reads and steers a job`,
+    `${spec.name}: a second client can inspect and control a job`,
     { skip: (spec.name !== 'caching-fuse' && skipUnlessLong) || reasonToSkip(spec) },
     async () => {
       const { status, record } = await launchRig(spec.name, 'commands');

@@ -47,7 +47,7 @@ const notesOf = (
   return existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
 };
 
-test('a name that is looked up in vain for longer than the bound, and then found, is noted', (context) => {
+test('the slow-call monitor reports a file that appears only after prolonged failed lookups', (context) => {
   const [note, ...more] = notesOf(
     context,
     `await lookFor('late', 12, 60); writeFileSync('late.new', ''); fs.renameSync('late.new', 'late'); openSync('late');`,
@@ -56,7 +56,7 @@ test('a name that is looked up in vain for longer than the bound, and then found
   assert.deepEqual(more, []);
 });
 
-test('a call that does not return in time is noted, on the event loop and on a thread', (context) => {
+test('the slow-call monitor reports slow synchronous and thread pool calls', (context) => {
   // Node reads the option during the call.
   const notes = notesOf(
     context,
@@ -72,7 +72,7 @@ test('a call that does not return in time is noted, on the event loop and on a t
   assert.match(notes[1] ?? '', /read \S+file took \d+ ms/);
 });
 
-test('a call of fs.promises or of one of its handles that does not return in time is noted', (context) => {
+test('the slow-call monitor reports slow fs.promises and FileHandle calls', (context) => {
   const notes = notesOf(
     context,
     `import { open } from 'node:fs/promises';
@@ -89,10 +89,10 @@ test('a call of fs.promises or of one of its handles that does not return in tim
 const module = (path: string): string =>
   JSON.stringify(new URL(`../../src/${path}`, import.meta.url).href);
 
-describe('helpers of a master are watched too', { skip: shimMissing }, () => {
+describe("monitoring of a master's helper processes", { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  test('a file call and a flock of its lock process; that it waits for a request is none', (context) => {
+  test('slow open and flock calls in the lock process are reported, but idle waits are not', (context) => {
     shim.set(['open delay 900 1 locks/one', 'flock delay 900 1 locks/one']);
     const notes = notesOf(
       context,
@@ -113,7 +113,7 @@ describe('helpers of a master are watched too', { skip: shimMissing }, () => {
   });
 });
 
-test('neither quick calls, nor a name that never comes, nor two looks long apart are noted', (context) => {
+test('the slow-call monitor ignores fast calls, files that never appear and infrequent lookups', (context) => {
   const notes = notesOf(
     context,
     `await lookFor('never', 12, 60); await lookFor('twice', 2, 300); writeFileSync('twice', '');

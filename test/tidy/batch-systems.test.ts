@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const SYSTEMS = 'src/jobs/batch/systems/';
 const LISTS = [`${SYSTEMS}known.ts`, `${SYSTEMS}enclosing.ts`];
 
-test('code outside the batch systems imports only their lists', () => {
+test('code outside the batch system modules imports only their registries', () => {
   const outside = projectFiles().filter(
     (path) => /^src\/.*\.ts$/.test(path) && !path.startsWith(SYSTEMS),
   );

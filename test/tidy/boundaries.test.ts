@@ -107,7 +107,7 @@ const usesOf = (paths: string[], pattern: RegExp): string[] =>
     return use === null ? [] : [`${path}: ${use[0]}`];
   });
 
-test('every folder of src has its place in the order', () => {
+test('the import order lists exactly the directories in src', () => {
   const folders = new Set(files.map((path) => /^src\/\w+\/(\w+\/)?/.exec(path)?.[0] ?? path));
   folders.delete('src/python/flockstep/');
   assert.deepEqual(
@@ -120,7 +120,7 @@ test('every folder of src has its place in the order', () => {
   );
 });
 
-test('the picture in architecture.md shows this order', () => {
+test('the diagram in architecture.md matches the enforced import order', () => {
   const rows = [...read('docs/internals/architecture.md').matchAll(/^│ (\w+) +│ ([\w ]+?) +│$/gm)];
   assert.deepEqual(
     rows.reverse().map(([, group, folders]) => [group, folders!.replaceAll(/ +/g, ' ')]),
@@ -128,7 +128,7 @@ test('the picture in architecture.md shows this order', () => {
   );
 });
 
-test('a folder imports only earlier folders, and portable code no module of the host', () => {
+test('directories import only from lower layers, and portable code imports no host modules', () => {
   assert.ok(sources.length > 100, 'the sources are found');
   assert.deepEqual(
     importsWhere(sources, (path, target) => !isAllowed(path, target)),
@@ -136,19 +136,19 @@ test('a folder imports only earlier folders, and portable code no module of the 
   );
 });
 
-test('the protocol takes time and randomness from its ports', () => {
+test('protocol code gets time and randomness only from injected ports', () => {
   const seeded = sources.filter((path) => SEEDED_FILE.test(path) || PURE_FILE.test(path));
   assert.deepEqual(usesOf(seeded, UNSEEDED), []);
 });
 
-test('the library imports nothing from the command line', () => {
+test('the library does not import CLI code', () => {
   const reached = new Set(filesImportedBy('src/index.ts'));
   for (const path of reached) for (const other of filesImportedBy(path)) reached.add(other);
   const folders = new Set([...reached].map(folderOf));
   assert.ok(folders.has('src/frontends/submit/') && !folders.has('src/frontends/cli/'));
 });
 
-test('only a folder with a fixed interface has an index', () => {
+test('only directories with a stable interface have an index.ts', () => {
   assert.deepEqual(sources.filter((path) => path === `${folderOf(path)}index.ts`).sort(), [
     'src/coordinator/rpc/index.ts',
     'src/testing/faults/index.ts',
@@ -157,11 +157,11 @@ test('only a folder with a fixed interface has an index', () => {
   ]);
 });
 
-test('files do not import each other in a circle, not even their types', () => {
+test('source files have no import cycles, even through type-only imports', () => {
   assert.deepEqual(findCycle(sources, filesImportedBy), []);
 });
 
-test('all rules, and the base except `ports` and `async`, are pure', () => {
+test('rule modules and base modules, except ports and async, are pure', () => {
   const pure = sources.filter((path) => PURE_FILE.test(path));
   assert.deepEqual(usesOf(pure, WAITING), []);
   const isImpure = (path: string, target: string): boolean =>
@@ -171,7 +171,7 @@ test('all rules, and the base except `ports` and `async`, are pure', () => {
   assert.deepEqual(importsWhere(pure, isImpure), []);
 });
 
-test('the checks detect planted violations', () => {
+test('the import and determinism checks detect deliberate violations', () => {
   const text = `import a from 'node:fs';\nimport {\n  b,\n} from '../c.ts';\nexport { c } from './d.ts';\nconst e = await import('commander');\nimport './f.ts';\n`;
   assert.deepEqual(importsOf(text), ['node:fs', '../c.ts', './d.ts', 'commander', './f.ts']);
   const ledger = 'src/runner/ledger/a.ts';

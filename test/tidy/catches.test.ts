@@ -7,7 +7,7 @@ import { projectFiles, projectRoot } from './files.ts';
 
 const BLIND = /\bcatch \{|\bcatch \(_|\.catch\(\s*(async )?\((_\w*(: \w+)?)?\)/g;
 
-test('every catch looks at its error, or uses base/errors/expected-failures.ts', () => {
+test('every catch handler inspects its error or uses base/errors/expected-failures.ts', () => {
   const sources = projectFiles().filter((path) => /^src\/.*\.ts$/.test(path));
   assert.ok(sources.length > 100, 'the sources are found');
   const found = sources.flatMap((path) => {
@@ -19,7 +19,7 @@ test('every catch looks at its error, or uses base/errors/expected-failures.ts',
   assert.deepEqual(found, []);
 });
 
-test('the check detects planted violations', () => {
+test('the catch check detects handlers that ignore their error', () => {
   for (const text of ['} catch {', '} catch (_) {', 'a.catch(() => null)', 'a.catch(\n  () => 1)'])
     assert.equal(text.match(BLIND)?.length, 1, text);
   assert.equal('} catch (error) { a.catch(onFailure(null)); }'.match(BLIND), null);

@@ -21,7 +21,7 @@ const documented = (heading: string): string[] => {
   return distinct((section.match(/^\|[^|]*/gm) ?? []).flatMap(namesIn));
 };
 
-test("the table of a command's environment has exactly the variables of the source", () => {
+test('environment.md lists exactly the variables that are set for a command', () => {
   const own = projectFiles()
     .filter((path) => /^src\/.*\.ts$/.test(path) && !NOT_FOR_ITEMS.test(path))
     .flatMap((path) => read(path).match(VARIABLE) ?? []);
@@ -30,7 +30,7 @@ test("the table of a command's environment has exactly the variables of the sour
   assert.deepEqual(documented("A command's environment"), distinct([...own, ...namesIn(devices)]));
 });
 
-test('the table of the --notify command has exactly the variables of the source', () => {
+test('environment.md lists exactly the variables that are set for the --notify command', () => {
   const set = read('src/display/monitoring/notify.ts').match(/\bFLOCKSTEP_[A-Z_]+(?=:)/g) ?? [];
   assert.deepEqual(documented('The `--notify` command'), distinct(set));
 });

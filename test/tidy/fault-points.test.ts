@@ -10,7 +10,7 @@ const textOf = (paths: RegExp): string =>
     .map((path) => readFileSync(join(projectRoot, path), 'utf8'))
     .join('\n');
 
-test('every fault point is in the source once, and a test switches it on', () => {
+test('every fault injection point appears once in the source and is enabled by a test', () => {
   const points = textOf(/^src\/.*\/fault-points\.ts$/).match(/(?<=\| )'[a-z-]+'/g) ?? [];
   const checked = textOf(/^src\/.*\.ts$/).match(/(?<=isFaultInjected\()'[a-z-]+'/g);
   assert.deepEqual(checked?.toSorted(), points.toSorted());

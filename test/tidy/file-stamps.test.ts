@@ -26,14 +26,14 @@ const ALLOWED = [
 
 const takesStamps = (text: string): boolean => FIELD.test(text) || TIME_AS_STAMP.test(text);
 
-test('no other module compares inode numbers or file times', () => {
+test('only allowlisted modules compare inode numbers or file timestamps', () => {
   const found = projectFiles()
     .filter((path) => /^src\/.*\.(ts|py)$/.test(path))
     .filter((path) => takesStamps(readFileSync(join(projectRoot, path), 'utf8')));
   assert.deepEqual(found.toSorted(), ALLOWED);
 });
 
-test('the check tells a stamp from an age', () => {
+test('the file stamp check distinguishes timestamp comparisons from age calculations', () => {
   for (const text of [
     '{ ino } = status',
     '`${size} ${mtimeMs}`',

@@ -70,7 +70,7 @@ test('the manual page agrees with the command table (npm run generate:docs)', ()
   assert.equal(read('docs/flockstep.1'), manPage());
 });
 
-test('every sentence of the protocol that a test cites is there, once', () => {
+test('every protocol rule cited in code or tests appears exactly once in protocol.md', () => {
   const sentences = [...read('docs/internals/protocol.md').matchAll(/^- \*\*(P-[0-9]+)\*\*/gm)].map(
     (match) => match[1] ?? '',
   );

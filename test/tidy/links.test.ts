@@ -10,7 +10,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const files = projectFiles();
 const links = linksIn(projectRoot, files);
 
-test('every relative link and picture leads to a file, and to a heading in it', () => {
+test('every relative link and image points to an existing file or heading', () => {
   assert.deepEqual(deadOf(links), []);
 });
 
@@ -26,7 +26,7 @@ test('the index lists every page of the manual', () => {
   );
 });
 
-test('a missing file, picture or heading is found, and code is no link', (context) => {
+test('the link checker detects missing files, images and headings, and ignores code spans', (context) => {
   const root = temporaryDirectory(context);
   mkdirSync(join(root, 'docs'));
   writeFileSync(join(root, 'docs/a.md'), '# The `--x` flag?\n## Two\n## Two\n```sh\n# no\n```\n');

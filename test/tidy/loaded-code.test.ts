@@ -40,7 +40,7 @@ const COMMANDS = /^host\/(workers\/(pool|host-process)|inputs\/paths\/dependenci
 const CHANGES = /^runner\/changes\/(judgement|declared-owners)\.ts/;
 const MASTER = /^coordinator\/(lifecycle\/main-loop|rpc\/service|proof\/prover)\.ts/;
 
-test('an agent loads neither exploration, nor batch systems, nor readers', () => {
+test('the agent bundle excludes exploration, batch system and job reporting code', () => {
   const steps = /^jobs\/pipelines\/step/;
   const unwanted = [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, CHANGES, steps];
   assertLacks('src/commands/agent.js', 'library/agent/agent.ts', unwanted);
@@ -55,7 +55,7 @@ test('flockstep/group loads only the client', () => {
   assertLacks('library/group.js', 'library/api/join.ts', unwanted);
 });
 
-test('a command that reads a job, the lock process and the worker host load no master', () => {
+test('the status, results, lock process and worker host bundles exclude master code', () => {
   for (const name of ['status', 'results'])
     assertLacks(`src/commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
   const above = [/^(coordinator|runner|jobs|library|frontends)\//];
@@ -63,7 +63,7 @@ test('a command that reads a job, the lock process and the worker host load no m
   assertLacks('src/commands/workerHost.js', 'host/workers/host-main.ts', above);
 });
 
-test('the patterns name modules that exist', () => {
+test('every bundle exclusion pattern matches an existing module', () => {
   const modules = modulesOf('src/commands/all.js');
   for (const pattern of [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, CHANGES, MASTER])
     assert.ok(
@@ -72,7 +72,7 @@ test('the patterns name modules that exist', () => {
     );
 });
 
-test('flockstep has the very objects of flockstep/group, so FlockstepError is one class', async () => {
+test('flockstep re-exports the same objects as flockstep/group, including FlockstepError', async () => {
   const exported = new Map<string, unknown>(Object.entries(whole));
   for (const [name, value] of Object.entries(group)) assert.equal(exported.get(name), value, name);
   await assert.rejects(group.join({ dir: '', output: '' }), whole.FlockstepError);

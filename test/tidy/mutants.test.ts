@@ -19,7 +19,7 @@ test("each mutant's test files exist", () => {
   assert.deepEqual(namesOf(MUTANTS.filter(({ tests }) => tests.some(isMissing))), []);
 });
 
-test("a mutant's name selects no other", () => {
+test("no mutant's name is a substring of another's", () => {
   const names = namesOf(MUTANTS);
   const ambiguous = names.filter((name) => names.filter((each) => each.includes(name)).length > 1);
   assert.deepEqual(ambiguous, []);

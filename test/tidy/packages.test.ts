@@ -20,7 +20,7 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf
 const FOR_DEVELOPMENT =
   /^(dist\/)?(test|bench)\/|^\.ci\/|^src\/.*\.ts$|__pycache__|\.(tgz|whl|log)$/;
 
-test('what is packed has the command and the manual, all that it loads, and no development files', () => {
+test('the npm package contains the CLI, the manual and all imported files, but no development files', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const said = execFileSync('npm', words, { cwd: projectRoot, encoding: 'utf8', stdio: 'pipe' });
   const [packed] = JSON.parse(said) as { files: { path: string }[] }[];
@@ -51,14 +51,14 @@ test('what is packed has the command and the manual, all that it loads, and no d
   assert.deepEqual(missing, []);
 });
 
-test('the lock file and the page on upgrading have the version of package.json', () => {
+test('package-lock.json and upgrading.md match the version in package.json', () => {
   const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
   const locked = JSON.parse(read('package-lock.json')) as { readonly version: string };
   assert.equal(locked.version, manifest.version);
   assert.ok(read('docs/upgrading.md').includes(`\n## Changes in ${manifest.version}\n`));
 });
 
-test('an install from a git URL builds; one without development packages does not try to', () => {
+test('the prepare script builds only if development dependencies are installed', () => {
   const { prepare = 'exit 1' } = manifest.scripts;
   const folder = mkdtempSync(join(tmpdir(), 'flockstep-prepare-'));
   try {
@@ -88,7 +88,7 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   'commands/watchdog.js': [],
 };
 
-test('each program that a job starts is one file: to load hundreds takes longer than a short job', () => {
+test('each program that a job starts is bundled into a single file for fast startup', () => {
   for (const [program, expected] of Object.entries(PROGRAMS)) {
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
     const loaded = [...text.matchAll(/\brequire\(\s*"(\.[^"]+)"/g)].map(([, name = '']) => name);
@@ -98,7 +98,7 @@ test('each program that a job starts is one file: to load hundreds takes longer 
   }
 });
 
-test('the trace of an error in such a program names functions and their source lines', () => {
+test('stack traces from a bundled helper program show function names and source lines', () => {
   const program = join(projectRoot, 'dist/src/fs/lock-process-child.js');
   const { stderr } = spawnSync(process.execPath, [program], { encoding: 'utf8' });
   const [, source = '', line] = /at invariant \((.*\.ts):(\d+):\d+\)/.exec(stderr) ?? [];
@@ -106,7 +106,7 @@ test('the trace of an error in such a program names functions and their source l
   assert.match(readFileSync(source, 'utf8').split('\n')[Number(line) - 1] ?? '', /throw new/);
 });
 
-test('so does the trace of an error in the bundle of all commands', () => {
+test('stack traces from the CLI bundle show function names and source lines', () => {
   const breaking = 'data:text/javascript,process.exit = () => { throw new Error("broken") }';
   const words = ['--import', breaking, join(projectRoot, 'dist/src/cli/main.js'), '--help'];
   const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });

@@ -21,12 +21,12 @@ test('the Python constants match the TypeScript source (npm run generate:docs)',
   );
 });
 
-test('the single file agrees with the package’s master (npm run generate:docs)', () => {
+test('the single-file Python client matches the package source (npm run generate:docs)', () => {
   const joined = singlePythonFile(join(projectRoot, PACKAGE));
   assert.equal(readFileSync(join(projectRoot, SINGLE), 'utf8'), joined);
 });
 
-test('the member and the executor import only the inference, which imports no subpackage', () => {
+test('_member and _executor import no subpackage except _inference, which imports none', () => {
   const allowed = { _member: ['_inference'], _inference: [], _executor: ['_inference'] };
   for (const [name, others] of Object.entries(allowed)) {
     const folder = join(projectRoot, PACKAGE, name);

@@ -23,7 +23,7 @@ const REPORTER = join(import.meta.dirname, '../support/reporter.js');
 const FILE_PATTERNS = new URL('../support/file-patterns.js', import.meta.url);
 const UNTRACKED = new URL('../support/untracked-promises.js', import.meta.url);
 
-test('every file that a set names exists', () => {
+test('every file listed in a test set exists', () => {
   const files = testFiles();
   assert.deepEqual(
     [...Object.keys(EXCEPTIONS), ...WAITING, ...OUTSIDE_GATE].filter(
@@ -37,7 +37,7 @@ test('every file that a set names exists', () => {
   );
 });
 
-test('the quick set and the gate run the tests of every mutant, and no file twice', () => {
+test("the quick and gate test sets cover every mutant's tests and do not overlap", () => {
   const selection = select(['quick', 'gate']);
   for (const { name, tests, tag } of MUTANTS)
     for (const tags of tests.map((file) => selection.get(file)))
@@ -49,14 +49,14 @@ test('the quick set and the gate run the tests of every mutant, and no file twic
   );
 });
 
-test('the two sets run every file whole', () => {
+test('the quick and ci test sets together run every test file in full', () => {
   assert.deepEqual(
     [...select(['quick', 'ci'])],
     testFiles().map((file) => [file, []]),
   );
 });
 
-test('a file runs only the tests that its own patterns select, and keeps its exit status', (context) => {
+test('a test file runs only the tests that match its name patterns, and preserves its exit status', (context) => {
   const file = join(temporaryDirectory(context), 'some.test.js');
   writeFileSync(
     file,
@@ -101,7 +101,7 @@ test('CI runs every test that has a tag', () => {
   }
 });
 
-test('files and folders are listed by their processor time', () => {
+test('the cost report sorts test files and directories by CPU time', () => {
   const files = [
     { name: 'process/host/a', processorS: 2, wallS: 90 },
     { name: 'model/b', processorS: 4, wallS: 5 },
@@ -120,7 +120,7 @@ test('files and folders are listed by their processor time', () => {
   );
 });
 
-test('each file starts once, and simulations come between the files that wait', () => {
+test('the test runner starts each file once, interleaving simulations with mostly idle tests', () => {
   const files = ['fault/a', 'model/a', 'model/b', 'model/c', 'process/docs/manual', 'rig/rigs'];
   assert.equal(
     inStartingOrder(files).join(' '),
@@ -129,7 +129,7 @@ test('each file starts once, and simulations come between the files that wait', 
   assert.deepEqual(inStartingOrder(testFiles()).toSorted(), testFiles());
 });
 
-test('a run lists its costs, and fails on each kind of unexpected skip', (context) => {
+test('the test reporter prints timings and fails on any unexpected skip', (context) => {
   const cwd = temporaryDirectory(context);
   writeFileSync(
     join(cwd, 'some.test.js'),
@@ -155,7 +155,7 @@ test('a run lists its costs, and fails on each kind of unexpected skip', (contex
   assert.deepEqual([status, stdout.match(/unexpected skip/g)?.length], [1, 3]);
 });
 
-test('a simulation keeps its suites, and fails on a rejection that nothing handles', (context) => {
+test('simulation tests keep their suite nesting and fail on unhandled rejections', (context) => {
   const cwd = temporaryDirectory(context);
   mkdirSync(join(cwd, 'test/model'), { recursive: true });
   writeFileSync(
@@ -180,7 +180,7 @@ test('a simulation keeps its suites, and fails on a rejection that nothing handl
   assert.match(failed.stdout, /Error: unhandled/);
 });
 
-test('unit tests do not use the bundles that their build leaves stale', () => {
+test('unit tests do not import bundles, which the unit test build does not refresh', () => {
   const usesBundle =
     /^import .*(\bCLI\b|'flockstep[/']|\/(support\/(command|bundle)|cli-helpers)\.ts)/m;
   const offenders = projectFiles()

@@ -56,7 +56,7 @@ function* blocksOf(node: unknown, path: string): Generator<[shape: string, path:
   for (const [key, child] of Object.entries(node)) yield* blocksOf(child, `${path}/${key}`);
 }
 
-test('the published schemas have the bytes that were last approved', () => {
+test('the published schemas match their approved checksums', () => {
   const { files } = JSON.parse(read('../package.json')) as { files: string[] };
   const names = files.flatMap((each) => /^schemas\/\{?([^}]+)\}?\.json$/.exec(each)?.[1] ?? []);
   const digests = names
@@ -76,7 +76,7 @@ test('a generated schema agrees with its source (npm run generate -- --publish)'
     assert.deepEqual(JSON.parse(read(`${name}.json`)), inlinedSchema(name), name);
 });
 
-test('no sizeable block is written twice (move it to schemas/shared.json)', () => {
+test('no large schema block is duplicated (move it to schemas/shared.json)', () => {
   const places = new Map<string, string[]>();
   for (const file of sources)
     for (const [shape, path] of blocksOf(JSON.parse(read(file)), file))

@@ -16,24 +16,24 @@ import { titlesIn } from '../support/test-titles.ts';
 import { projectRoot } from './files.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
-describe('the slot table', () => {
+describe('the RPC slot conformance table', () => {
   const statements = readStatements();
   let shown: ShownTest[];
   before(() => {
     shown = findShown();
   });
 
-  it('has 107 rows, each once', () => {
+  it('the slot conformance table has 107 distinct rows', () => {
     assert.equal(statements.length, 107);
     assert.equal(new Set(statements.map(({ name }) => name)).size, 107);
   });
 
-  it('knows every row that a test names', () => {
+  it('every row cited by a test exists in the slot conformance table', () => {
     assert.ok(shown.length > 0, 'tests are found');
     assert.deepEqual(foreignNames(statements, shown), []);
   });
 
-  it('is shown row by row, at all three levels', () => {
+  it('every slot conformance row is covered at all three test levels', () => {
     const lacking = statements.filter(({ name }) => lackingLevels(shown, name).length > 0);
     assert.deepEqual(
       lacking.map(({ name }) => name),
@@ -41,7 +41,7 @@ describe('the slot table', () => {
     );
   });
 
-  it('shows every sentence of the protocol about calls, by rows and files that are there', () => {
+  it('every protocol rule about calls maps to existing conformance rows or test files', () => {
     const text = readFileSync(join(projectRoot, 'docs', 'internals', 'protocol.md'), 'utf8');
     const section = text.split('\n## ').find((part) => part.startsWith('Calls\n')) ?? '';
     const sentences = [...section.matchAll(/^- \*\*(P-2[0-9]{2})\*\*/gm)].map(([, id]) => id ?? '');
@@ -55,13 +55,13 @@ describe('the slot table', () => {
     assert.deepEqual(absent, []);
   });
 
-  it('each row says why it has no test at a level', () => {
+  it('every skipped slot conformance test gives a reason', () => {
     const silent = shown.filter(({ skip }) => skip === 'skipped' || skip === '');
     assert.deepEqual(silent, []);
   });
 });
 
-test('titles are found as the runner would find them, and none is run', (context) => {
+test('titlesIn collects test titles without running the tests', (context) => {
   const folder = temporaryDirectory(context);
   const path = join(folder, 'some.test.mjs');
   writeFileSync(

@@ -44,11 +44,11 @@ test('every source file that a comment or the manual names exists', () => {
   assert.deepEqual(missing, []);
 });
 
-test('nothing was left for another day', () => {
+test('no file contains a marker for unfinished work', () => {
   assert.deepEqual(offending(texts, LEFTOVERS), []);
 });
 
-test('the checks detect planted violations', () => {
+test('the line length and unfinished-work checks detect deliberate violations', () => {
   assert.match(`'${'x'.repeat(119)}'`, TOO_LONG);
   assert.match('// TODO: later', LEFTOVERS);
 });

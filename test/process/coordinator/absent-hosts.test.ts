@@ -65,7 +65,7 @@ const whileStopped = async (masters: readonly Running[], body: () => Promise<voi
 };
 
 describe('on this host', { concurrency: 3 }, () => {
-  test('P-198: a master that slept is named as lost until it joins again, and reads its standard input no more', async (t) => {
+  test('P-198: a stalled master is reported as lost until it rejoins, and does not reread standard input', async (t) => {
     const fixture = makeFixture(t, 4);
     const list = readdirSync(fixture.input).map((name) => `${join(fixture.input, name)}\n`);
     const start = (rank: number, stdin: string | null): Running => {
@@ -97,7 +97,7 @@ describe('on this host', { concurrency: 3 }, () => {
     await assertFinish(fixture, [root, sleeper]);
   });
 
-  test('a suspended job is reported as such, without a wait for signs of life', async (t) => {
+  test('status reports a suspended job without waiting for heartbeats', async (t) => {
     const fixture = makeFixture(t, 2);
     const master = startJoining(t, fixture);
     await haveBegun(fixture, 1);
@@ -113,7 +113,7 @@ describe('on this host', { concurrency: 3 }, () => {
     await assertFinish(fixture, [master]);
   });
 
-  test('`why` does not blame a lock that has been released', async (t) => {
+  test('flockstep why does not blame a lock that has been released', async (t) => {
     const fixture = makeFixture(t, 4);
     const more = ['--shards', '1'];
     const root = startJoining(t, fixture, { more });
@@ -138,7 +138,7 @@ describe('on this host', { concurrency: 3 }, () => {
 describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
   const pairs = pairsForSuite();
 
-  test('P-197: a joiner with local locks is refused by name, and the members go on', async (t) => {
+  test('P-197: a joiner with host-local locks is rejected and listed by status while the members continue', async (t) => {
     const { a, b, backing } = await pairs(t);
     b.set({ locks: 'local' });
     const fixture = makeFixture(t, 3);
@@ -162,7 +162,7 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
     assert.equal(fixture.executions().filter((line) => line.startsWith('begin')).length, 3);
   });
 
-  test('old file times spare status its wait only where one clock has set them', async (t) => {
+  test('status skips its heartbeat wait because of old timestamps only on a local file system', async (t) => {
     const { a, backing } = await pairs(t);
     const fixture = makeFixture(t, 2);
     const output = join(backing, 'out');

@@ -16,7 +16,7 @@ import { masterHere } from '../masters-here.ts';
 import { makeFixture, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-test('another release: a master that meets one is refused by name, and the running job goes on @gate', async (t) => {
+test('a master cannot join a run of a different release, and that run continues @gate', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   const job = { command: [fixture.patient, '{}'] };
@@ -48,7 +48,7 @@ const namesAndTimes = (root: string): string[] =>
     .map((name) => `${name} ${statSync(join(root, name)).mtimeMs}`)
     .toSorted();
 
-test('another release: every command refuses a job that requires a capability, and changes nothing', async (t) => {
+test('every command rejects a job that requires an unknown capability, and modifies nothing', async (t) => {
   const { input, output, quick } = makeFixture(t, 2);
   const run = ['run', '--input', input, '--output', output, '--quiet', '--', quick, '{}'];
   assert.equal((await command(run)).status, 0);
@@ -76,7 +76,7 @@ test('another release: every command refuses a job that requires a capability, a
   assert.equal((await command(run)).status, 0);
 });
 
-test('another release: a submission to an unknown batch system is refused', async (t) => {
+test('status rejects a stored submission for an unknown batch system', async (t) => {
   const { input, output, quick } = makeFixture(t, 1);
   await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
   const path = join(output, '.flockstep');

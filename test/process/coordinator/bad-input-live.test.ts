@@ -90,7 +90,7 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
   garbage: (path) => writeFileSync(path, Buffer.alloc(9000, 'x')),
 };
 
-test(`a live register overwritten in place heals: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
+test(`a running master repairs its register after it is overwritten in place: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
   const fixture = makeFixture(t, 4);
   makePaths(fixture);
   const running = await startPatient(t, fixture);
@@ -114,7 +114,7 @@ const replaceByLink = (path: string): void => {
   symlinkSync(`${path}.good`, path);
 };
 
-test('a live register replaced by a symbolic link is named by every master', async (t) => {
+test('every master reports the path of an active register that was replaced by a symlink', async (t) => {
   const fixture = makeFixture(t, 3);
   makePaths(fixture);
   const running = await startPatient(t, fixture);
@@ -161,7 +161,7 @@ const plain: Readonly<Record<string, Mutation>> = {
   'a symbolic link': replaceByLink,
 };
 
-test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t) => {
+test(`masters on two clients reject a damaged lock file: ${Object.keys(plain).join(', ')}`, async (t) => {
   const fixture = makeFixture(t, 3);
   makePaths(fixture);
   assertClientsDone(await runClients(fixture), 3);

@@ -35,7 +35,7 @@ const untilFirstAnnounced = (fixture: Fixture): Promise<void> =>
     'the first master',
   );
 
-test('more masters than there are places, and none', async (t) => {
+test('an out-of-range --rank or --size is a usage error', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   const rank = await command(masterWords(fixture, { size: 2, rank: 2 }));
@@ -46,7 +46,7 @@ test('more masters than there are places, and none', async (t) => {
   assertRefused(none, 'E_USAGE', '--size "0"');
 });
 
-test('two masters that claim one rank are refused by name, and the one beside them', async (t) => {
+test('when two masters claim the same rank, all masters exit with an error that names both processes', async (t) => {
   const fixture = makeFixture(t, 3);
   makePaths(fixture);
   const claim = (rank: number) => master(t, fixture, { size: 3, rank });
@@ -63,7 +63,7 @@ test('two masters that claim one rank are refused by name, and the one beside th
   assertExecutedOnce(fixture, 3);
 });
 
-test('a run that is under way: another run is refused, and whoever is of this one joins it', async (t) => {
+test('an active run admits masters with the same run ID and rejects all others', async (t) => {
   const fixture = makeFixture(t, 4);
   makePaths(fixture);
   const first = masters(t, fixture, { size: 2, run: 'first', ...patient(fixture) });
@@ -89,7 +89,7 @@ test('a run that is under way: another run is refused, and whoever is of this on
   assertExecutedOnce(fixture, 4);
 });
 
-test('two runs that begin at once: one of them works, the other is refused by its name', async (t) => {
+test('when two runs start at once, one completes the job and the other fails with E_IN_USE', async (t) => {
   const fixture = makeFixture(t, 4);
   makePaths(fixture);
   const runs = ['red', 'blue'].map((run) =>
@@ -109,7 +109,7 @@ test('two runs that begin at once: one of them works, the other is refused by it
 
 const ROUNDS = isLong ? 5 : 1;
 
-test('three masters at one moment on an empty directory race for their ranks', async (t) => {
+test('three masters started together without ranks agree on one view and complete the job', async (t) => {
   for (let round = 0; round < ROUNDS; round++) {
     const fixture = makeFixture(t, 6);
     makePaths(fixture);
@@ -150,7 +150,7 @@ for (const [name, more, asked] of [
   ['TERM to all masters', [], [0, 1]],
   ['--fail-fast: TERM to root alone', ['--fail-fast'], [0]],
 ] as const)
-  test(`${name} drains all: what runs is finished, the rest is resumed`, async (t) => {
+  test(`${name} drains all masters: running items finish, and the next run does the rest`, async (t) => {
     const fixture = makeFixture(t, 7);
     makePaths(fixture);
     const running = masters(t, fixture, { size: 2, more, ...patient(fixture) });
@@ -165,7 +165,7 @@ for (const [name, more, asked] of [
     await resumes(t, fixture, 7, 1);
   });
 
-test('--fail-fast: TERM twice ends the commands now, and nothing counts as failed', async (t) => {
+test('--fail-fast: a second SIGTERM kills the commands without marking their items as failed', async (t) => {
   const fixture = makeFixture(t, 4);
   makePaths(fixture);
   const running = masters(t, fixture, { size: 2, more: ['--fail-fast'], ...patient(fixture) });
@@ -182,7 +182,7 @@ test('--fail-fast: TERM twice ends the commands now, and nothing counts as faile
   await resumes(t, fixture, 4, 2);
 });
 
-test('TERM while masters gather ends them at once, those beside too', async (t) => {
+test('SIGTERM to one master that is waiting for peers stops all waiting masters immediately', async (t) => {
   const fixture = makeFixture(t, 3);
   makePaths(fixture);
   const words = { size: 3, more: ['--join-timeout', '3600'] };

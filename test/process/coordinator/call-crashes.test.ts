@@ -134,7 +134,7 @@ const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) =>
   return groups;
 });
 
-describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, () => {
+describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }, () => {
   const shim = shimForSuite();
 
   /** False when the act did not happen so often. */
@@ -171,11 +171,15 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
   if (isLong)
     for (const each of POINTS)
       for (const phase of each.phases)
-        it(`${each.step}: ${nameOf(each, phase)}`, LIMIT, async () => {
-          let times = 0;
-          while (await strike(each, phase, times + 1)) times += 1;
-          assert(times >= (each.at ?? 1), `${times} times`);
-        });
+        it(
+          `an RPC session survives a crash at ${each.step}: ${nameOf(each, phase)}`,
+          LIMIT,
+          async () => {
+            let times = 0;
+            while (await strike(each, phase, times + 1)) times += 1;
+            assert(times >= (each.at ?? 1), `${times} times`);
+          },
+        );
   else
     for (const group of GROUPS)
       it(group.map(([{ step }, phase]) => `${step} (${phase})`).join(', '), async () => {
@@ -193,53 +197,61 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
         }
       });
 
-  it('the replier is killed twice at each act of its recovery', LIMIT, async () => {
-    const [step, actsAtOnce] = isLong ? [1, 1] : [9, 3];
-    let acts = 0;
-    for (let first = 1; ; first += step * actsAtOnce) {
-      const job = await CallJob.run(shim, {
-        rules: (who, life) => {
-          if (who !== 'replier' || life > 1 + 2 * actsAtOnce) return [];
-          if (life === 1) return [`write kill after 9 ${JOURNAL}`];
-          const time = first + step * Math.floor(life / 2 - 1);
-          return [`change kill ${time % 2 === 0 ? 'before' : 'after'} ${time} ${JOURNAL}`];
-        },
-      });
-      const again = job.deaths.slice(1);
-      const later = again.findIndex(({ wasStarting }) => !wasStarting);
-      assert(
-        later !== -1 || again.length % 2 === 0,
-        'who dies at an act of its recovery does so again',
-      );
-      const twice = Math.floor((later === -1 ? again.length : later) / 2);
-      if (twice > 0) acts = first + step * (twice - 1);
-      if (twice < actsAtOnce) break;
-    }
-    assert(acts >= 10, `${acts} acts`);
-  });
-
-  it('both are killed again and again, at any change of a file', LIMIT, async () => {
-    for (let seed = 1; seed <= (isLong ? 200 : 1); seed += 1) {
-      // Of the numbers that a linear congruence gives.
-      const draw = (role: Role, life: number): number =>
-        (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;
-      const rules = (role: Role, life: number): readonly string[] => {
-        const drawn = draw(role, life);
-        const when = ['before', 'half', 'after'][drawn % 3];
-        // Not the files of the witnesses.
-        const path = role === 'requester' && drawn % 2 === 0 ? '/outbox' : '/shared/';
-        return life > 4 ? [] : [`change kill ${when} ${drawn + 1} ${path}`];
-      };
-      try {
-        const { deaths } = await CallJob.run(shim, { rules });
-        assert(deaths.length >= 2);
-      } catch (error) {
-        throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
+  it(
+    'the RPC server recovers after being killed twice at each step of its recovery',
+    LIMIT,
+    async () => {
+      const [step, actsAtOnce] = isLong ? [1, 1] : [9, 3];
+      let acts = 0;
+      for (let first = 1; ; first += step * actsAtOnce) {
+        const job = await CallJob.run(shim, {
+          rules: (who, life) => {
+            if (who !== 'replier' || life > 1 + 2 * actsAtOnce) return [];
+            if (life === 1) return [`write kill after 9 ${JOURNAL}`];
+            const time = first + step * Math.floor(life / 2 - 1);
+            return [`change kill ${time % 2 === 0 ? 'before' : 'after'} ${time} ${JOURNAL}`];
+          },
+        });
+        const again = job.deaths.slice(1);
+        const later = again.findIndex(({ wasStarting }) => !wasStarting);
+        assert(
+          later !== -1 || again.length % 2 === 0,
+          'who dies at an act of its recovery does so again',
+        );
+        const twice = Math.floor((later === -1 ? again.length : later) / 2);
+        if (twice > 0) acts = first + step * (twice - 1);
+        if (twice < actsAtOnce) break;
       }
-    }
-  });
+      assert(acts >= 10, `${acts} acts`);
+    },
+  );
 
-  it('the replier is killed at each act of an expiry', async () => {
+  it(
+    'an RPC session completes when client and server are repeatedly killed at random file writes',
+    LIMIT,
+    async () => {
+      for (let seed = 1; seed <= (isLong ? 200 : 1); seed += 1) {
+        // Of the numbers that a linear congruence gives.
+        const draw = (role: Role, life: number): number =>
+          (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;
+        const rules = (role: Role, life: number): readonly string[] => {
+          const drawn = draw(role, life);
+          const when = ['before', 'half', 'after'][drawn % 3];
+          // Not the files of the witnesses.
+          const path = role === 'requester' && drawn % 2 === 0 ? '/outbox' : '/shared/';
+          return life > 4 ? [] : [`change kill ${when} ${drawn + 1} ${path}`];
+        };
+        try {
+          const { deaths } = await CallJob.run(shim, { rules });
+          assert(deaths.length >= 2);
+        } catch (error) {
+          throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
+        }
+      }
+    },
+  );
+
+  it('the RPC server recovers after being killed at each step of expiring a session', async () => {
     let acts = 0;
     for (let time = isLong ? 1 : 2; ; time += isLong ? 1 : 3) {
       const world = await ProcessWorld.make({}, shim);
@@ -274,7 +286,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
     assert(acts >= 5, `${acts} acts`);
   });
 
-  it('finds a replier that tells before it is durable', async () => {
+  it('the crash tests detect an RPC server that replies before the result is durable', async () => {
     const mutant = CallJob.run(shim, {
       mutant: 'told-early',
       rules: (who, life) =>
@@ -283,7 +295,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
     await assert.rejects(mutant, /replied, \d+ effects|two bodies|wrong sequence/);
   });
 
-  it('finds a replier that acts outside without a durable intent', async () => {
+  it('the crash tests detect an RPC server that performs a side effect before durably recording its intent', async () => {
     const mutant = CallJob.run(shim, {
       mutant: 'no-intent',
       rules: (who, life) => (who === 'replier' && life === 1 ? ['write kill after 1 /acts'] : []),

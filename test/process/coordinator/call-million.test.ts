@@ -44,13 +44,13 @@ const judge = ({ early, late }: MillionReport): void => {
   assert.ok(late.pieces <= 2 * SLOTS, 'answers');
 };
 
-test('calls of a volatile session leave nothing', async (context) => {
+test('many calls on a volatile RPC session leak no resources and add nothing to the journal', async (context) => {
   const reported = await run(context, { count: isLong ? 1_000_000 : 10_000, persistent: false });
   judge(reported);
   assert.equal(reported.late.journalBytes, reported.early.journalBytes, 'no line of a journal');
 });
 
-test('calls of a persistent session leave a journal within its bound', async (context) => {
+test('the journal stays within its size limit after many calls on a persistent RPC session', async (context) => {
   const reported = await run(context, { count: isLong ? 100_000 : 4_000, persistent: true });
   judge(reported);
   assert.ok(reported.late.journalBytes > COMPACTION_BYTES_MIN / 2, 'it was written');

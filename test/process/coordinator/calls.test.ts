@@ -168,7 +168,7 @@ const exchange = async (run: Run): Promise<void> => {
   );
 };
 
-test('volatile sessions, journal in the state root', async (context) => {
+test('masters call each other over volatile sessions with the journal in the coordination directory', async (context) => {
   const run = await startRun(context);
   await exchange(run);
   await finish(run);
@@ -176,7 +176,7 @@ test('volatile sessions, journal in the state root', async (context) => {
   assert.ok(filesIn(join(run.dir, layout.callJournal(run.epoch, 'rank-1'))).length > 0);
 });
 
-test('persistent sessions under a cluster key, journal in a directory of the host', async (context) => {
+test('masters call each other over persistent sessions with a cluster key and a host-local journal', async (context) => {
   const fixture = makeFixture(context, 0);
   const callJournal = join(fixture.path, 'journals', 'here');
   const key = Buffer.from(realRandom.hex(32));
@@ -228,7 +228,7 @@ const refusalOf = async (run: Run, text: string): Promise<Reply> => {
   }
 };
 
-test('a process outside the view: with the right key it is answered, without it nothing runs', async (context) => {
+test('a call from a non-member is executed only if it is signed with the cluster key', async (context) => {
   const key = Buffer.from(realRandom.hex(32));
   const run = await startRun(context, { key });
   const right = requesterOf(run, key);
@@ -267,7 +267,7 @@ test('a process outside the view: with the right key it is answered, without it 
   await finish(run);
 });
 
-test('a peer that is killed in the middle: unknown', async (context) => {
+test('a call has an unknown outcome if the peer is killed while executing it', async (context) => {
   const run = await startRun(context, { persistent: true });
   const [caller, victim] = run.masters;
   result(await caller.call(1, 'echo', { text: 'alive' }));
@@ -282,7 +282,7 @@ test('a peer that is killed in the middle: unknown', async (context) => {
   assert.deepEqual(run.marks(), ['echo', 'hang']);
 });
 
-test('a caller with an outbox is killed before its reply: its next life learns what became of the call @gate', async (context) => {
+test('a caller killed before the reply arrives uses its outbox to get the result after a restart @gate', async (context) => {
   const fixture = makeFixture(context, 1);
   const before = await startRun(context, { outbox: true }, fixture);
   const [caller, replier] = before.masters;

@@ -221,7 +221,7 @@ const costOf = async (context: TestContext, size: number): Promise<Cost> => {
 };
 
 test(
-  'eight clients prove the lock, work, lose a master and end, with few requests',
+  'eight clients prove the lock, lose a master and finish the job with few file server requests',
   { skip: bindfsMissing },
   async (context) => {
     // At once, since both wait most of the time. Where one fails the other one still ends, and is cleared.

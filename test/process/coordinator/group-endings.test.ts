@@ -36,7 +36,7 @@ const signalAll = (members: readonly Started[], signal: NodeJS.Signals): void =>
   );
 
 describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('P-303: caught signals end the loop over the items, and the last round completes @gate', async (context) => {
+  test('P-303: a caught signal ends the item loop, and the final collective still completes @gate', async (context) => {
     const { root, members } = startPrograms(context, 'warned', 2);
     await awaitFiles(root, 'holds-0', 'holds-1');
     signalAll(members, 'SIGUSR2');
@@ -47,14 +47,14 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
       assert.equal(stdout, "[['published'], ['published']]\n75\n");
   });
 
-  test('P-303: after a caught signal, a wait that no member can end fails', async (context) => {
+  test('P-303: after a caught signal, a wait that can never complete fails with E_INTERRUPTED', async (context) => {
     const { root, members } = startPrograms(context, 'warned_while_waiting', null);
     await awaitFiles(root, 'joined');
     signalAll(members, 'SIGTERM');
     assert.equal((await endsOf(members))[0]?.stdout, 'E_INTERRUPTED\n');
   });
 
-  test('P-301: a worker that computes beside an open receive is not idle, and the group is then done @gate', async (context) => {
+  test('P-301: status shows a member as computing while it works with a receive still pending @gate', async (context) => {
     const { root, output, members } = startPrograms(context, 'computing_worker', 2, {
       command: ['sh', '-c', '"$@"; :', 'a wrapper', process.execPath, CLI],
     });
@@ -74,17 +74,17 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
     );
   });
 
-  test('with fail-fast, a member that computes is told why it has ended', async (context) => {
+  test('with fail-fast, a busy member reports that it exited because another member died', async (context) => {
     const [survivor] = await endsOf(startPrograms(context, 'fail_fast', 2).members, [0, 3]);
     for (const text of [survivor?.stdout, survivor?.stderr])
       assert.match(text ?? '', /exited because of fail-fast: another member's program died/);
   });
 
-  test('a second Master gets a warning, and fails the first collective of the other', async (context) => {
+  test("creating a second Master prints a warning and fails the original Master's first collective", async (context) => {
     await endsOf(startPrograms(context, 'first_collective', null).members);
   });
 
-  test('Master names a wrong option, takes lists, and warns of an item that an iterator keeps', async (context) => {
+  test('Master reports invalid options, accepts lists and warns about an item still held by an iterator', async (context) => {
     await endsOf(startPrograms(context, 'options', null).members);
   });
 });
@@ -101,7 +101,7 @@ const startScript = (context: TestContext, text: string) => {
 };
 
 describe('programs in JavaScript', { concurrency: 2 }, () => {
-  test('P-303: after a caught signal, a collective completes, and the program ends without leave', async (context) => {
+  test('P-303: after a caught signal, a collective completes and the program exits without calling leave', async (context) => {
     const { root, members } = startScript(
       context,
       `process.on('SIGTERM', () => {});
@@ -121,7 +121,7 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     assert.equal((await endsOf(members))[0]?.stdout, "published\nE_INTERRUPTED\n[ 'last' ] 75\n");
   });
 
-  test('a send travels while its program blocks, and exit(0) is a good end', async (context) => {
+  test('a message is delivered while its sender blocks the event loop, and exit(0) counts as a clean finish', async (context) => {
     const { root, members } = startScript(
       context,
       `const rank = Number(process.argv[2] ?? 0);
@@ -144,7 +144,7 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     assert.equal((await startCli(context, ['wait', join(root, 'out')]).ended).status, 0);
   });
 
-  test('errors have the line of their call, a second member gets a warning, and a crash is no good end', async (context) => {
+  test('group errors point to the calling line, a second join warns, and a crash is reported as an interruption', async (context) => {
     const { root, members } = startScript(
       context,
       `const [first, second] = [await join(place), await join(place)];

@@ -42,7 +42,7 @@ const hang = (context: TestContext, program: string, size: number) => {
 };
 
 describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
-  test('why, status and top explain a forgotten barrier, and then that the group was killed @gate', async (context) => {
+  test('why, status and top report a deadlock caused by a skipped barrier, and an interruption after a kill @gate', async (context) => {
     const { members, run, whyBecomes, signal } = hang(context, 'forgotten_barrier', 3);
     const why = await whyBecomes(
       'deadlock',
@@ -79,7 +79,7 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     assert.equal(ended.status, 1);
   });
 
-  test('why explains two members that receive from each other', async (context) => {
+  test('flockstep why reports a deadlock when two members wait to receive from each other', async (context) => {
     await hang(context, 'mutual_receives', 2).whyBecomes(
       'deadlock',
       'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited TIME for a message with ' +
@@ -87,7 +87,7 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     );
   });
 
-  test('why tells a member that computes from a suspended program and from a stopped host', async (context) => {
+  test('flockstep why distinguishes a busy member, a suspended program and an unresponsive host', async (context) => {
     const { members, whyBecomes, signal } = hang(context, 'slow_rank', 3);
     const slow = members.slice(1, 2);
     const start = 'Ranks 0 and 2 have waited TIME in allreduce for rank 1 (HOST), which ';

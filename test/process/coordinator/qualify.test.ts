@@ -35,7 +35,7 @@ const asClient = (
   return capture(child).ended;
 };
 
-test('one host is one client: exit 1 on every master, ranks by a race', async (context) => {
+test('qualify on a single host assigns ranks automatically and exits with 1 on every master', async (context) => {
   const { path } = makeFixture(context, 0);
   const words = ['qualify', '--create', '--dir', join(path, 'q'), '--size', '2', '--json'];
   const ends = await Promise.all(
@@ -55,7 +55,7 @@ test('one host is one client: exit 1 on every master, ranks by a race', async (c
   assert.deepEqual(ranks, new Set([0, 1]));
 });
 
-test('two clients: exit 0 on both, the same transcript, everything told and kept', async (context) => {
+test('qualify on two clients exits with 0 on both, reports the same transcript and stores all evidence', async (context) => {
   const { path } = makeFixture(context, 0);
   const dir = join(path, 'q');
   const words = ['qualify', '--create', '--dir', dir, '--size', '2', '--json', '--renew', '12'];
@@ -97,7 +97,7 @@ test('two clients: exit 0 on both, the same transcript, everything told and kept
   assert.deepEqual(readdirSync(join(dir, 'epochs', epoch, 'litmus')), []);
 });
 
-test('under a launcher the ranks are its own, and root alone prints the report', async (context) => {
+test('qualify takes its ranks from the launcher, and only root prints the report', async (context) => {
   const { path } = makeFixture(context, 0);
   const ends = await Promise.all(
     [0, 1].map(
@@ -123,7 +123,7 @@ test('under a launcher the ranks are its own, and root alone prints the report',
   assert.match(peer.stderr, /unverified/);
 });
 
-test('invalid arguments are rejected in one line', async (context) => {
+test('qualify rejects invalid arguments with a one-line error', async (context) => {
   const { path } = makeFixture(context, 0);
   const foreign = join(path, 'foreign');
   mkdirSync(foreign);

@@ -27,7 +27,7 @@ const sizesOf = (directory: string): Sizes => {
 };
 
 test(
-  `${GENERATIONS} generations leave files, descriptors and memory as they were`,
+  `${GENERATIONS} lock renewals leak no files, descriptors or memory`,
   { timeout: 300_000 + 1_000 * GENERATIONS },
   async (context) => {
     const every = Math.max(1, Math.floor(GENERATIONS / SAMPLES));

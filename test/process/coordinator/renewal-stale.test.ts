@@ -70,7 +70,7 @@ const assertSound = (job: Job, atLeast: number): void => {
   }
 };
 
-test('requests that return from the past are quarantined, and the next one is taken', async (context) => {
+test('replayed old renewal requests are quarantined, and later renewals still succeed', async (context) => {
   const settings = { renewIntervalMs: 300, memberTtlMs: 60_000 };
   const job = new Job(context, { masters: 3, settings });
   await job.reach(1);
@@ -107,7 +107,7 @@ test('requests that return from the past are quarantined, and the next one is ta
   context.diagnostic(`quarantined by rank: ${quarantined.join(' ')} of 5 replays`);
 });
 
-test('registers, views and requests of an earlier life of the epoch disturb nobody', async (context) => {
+test('registers, views and renewal requests left by a killed run do not affect the next run', async (context) => {
   const settings = { renewIntervalMs: 300, memberTtlMs: 15_000 };
   const earlier = new Job(context, { masters: 2, settings });
   await earlier.reach(3);

@@ -23,7 +23,7 @@ const reasonToSkip = (): string | false => {
 };
 
 test(
-  'row 30: two masters with one pid and one host name are two members and one client',
+  'row 30: two masters with the same PID and host name count as two members on one client',
   { skip: reasonToSkip() },
   async (context) => {
     const scratch = temporaryDirectory(context);

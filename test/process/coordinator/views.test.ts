@@ -41,7 +41,7 @@ const killAndResume = async (
 
 describe('views', { concurrency: 2 }, () => {
   // process/frontends/cli-signals kills a peer.
-  test('row 34: kill -9 of root: the others take over its items', async (context) => {
+  test("row 34: the other masters take over root's items after it is killed with SIGKILL", async (context) => {
     const job = new WitnessedJob(context, ITEMS);
     const masters = job.startRun(3);
     const name = 'first/0';
@@ -66,7 +66,7 @@ describe('views', { concurrency: 2 }, () => {
 
   // model/views simulates the next two, and the storm has them with real processes.
   test(
-    'a root that sleeps for longer than the TTL joins again; the new root reports',
+    'a root that stalls past the TTL rejoins, and the new root prints the report',
     { skip: skipUnlessLong },
     async (context) => {
       const job = new WitnessedJob(context, ITEMS);
@@ -86,7 +86,7 @@ describe('views', { concurrency: 2 }, () => {
   );
 
   test(
-    'masters join, sleep for less than the TTL, and leave in the middle, root too',
+    'no item runs twice when masters join, stall briefly or leave mid-run, including root',
     { skip: skipUnlessLong },
     async (context) => {
       const job = new WitnessedJob(context, ITEMS);
@@ -115,12 +115,12 @@ describe('views', { concurrency: 2 }, () => {
   );
 
   // process/runner/compaction resumes under another run id.
-  test('row 32: kill -9 of all, started again at once as the same run', async (context) => {
+  test('row 32: a run can be restarted immediately under the same ID after all masters are killed', async (context) => {
     const job = await killAndResume(context, (killed) => killed.startRun(2));
     assert.deepEqual(viewsOf(job), ['1.json', '2.json']);
   });
 
-  test('kill -9 of all, joined again at once: the joiners do not wait for dead masters', async (context) => {
+  test('joiners started right after all masters are killed do not wait for the dead masters', async (context) => {
     await killAndResume(context, (job) =>
       ['a', 'b'].map((name) => job.startMaster(name, ['--join'])),
     );

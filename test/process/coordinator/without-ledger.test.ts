@@ -35,7 +35,7 @@ const completeAll = async (member: Cluster): Promise<void> => {
   await member.ended;
 };
 
-test('P-320: a group of one leaves at most 40 entries, and a member with inputs joins it later', async (context) => {
+test('P-320: a one-member group leaves at most 40 directory entries and can be given inputs later', async (context) => {
   const { paths, entries, input, run, doneCount } = await afterOneAllreduce(context);
   assert.ok(entries.length <= 40, entries.join('\n'));
   assert.equal(await doneCount(), 0);
@@ -47,7 +47,7 @@ test('P-320: a group of one leaves at most 40 entries, and a member with inputs 
   await run('verify');
 });
 
-test('P-320: `add` opens the ledger of a stopped group, whose next run runs the item', async (context) => {
+test('P-320: add creates the ledger of a stopped group, and the next run processes the item', async (context) => {
   const { paths, input, run, doneCount } = await afterOneAllreduce(context);
   const added = async (): Promise<unknown> =>
     (JSON.parse(await run('add', '--input', input, '--json')) as { added: number }).added;

@@ -53,8 +53,8 @@ const checkByPrometheus = (text: string): void => {
   if (checked.error === undefined) assert.equal(checked.status, 0, checked.stderr);
 };
 
-describe('onlookers', { concurrency: 3 }, () => {
-  test('two masters: one file, whole at each moment, and one notice', async (t) => {
+describe('--metrics and --notify', { concurrency: 3 }, () => {
+  test('a run with two masters updates one metrics file atomically and sends one notification', async (t) => {
     const fixture = makeFixture(t, 24);
     const output = join(fixture.path, 'a "quoted" \\ name');
     const metrics = join(fixture.path, 'job.prom');
@@ -114,7 +114,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.match(notice?.['text'] ?? '', /7\.txt: exit status 1/);
   });
 
-  test('a job that stops early says why @gate', async (t) => {
+  test('the notification for a job that stops early gives the reason @gate', async (t) => {
     const fixture = makeFixture(t, 12);
     const { command, notices } = keeping(fixture);
     const failures = ['--max-failures', '2', '--max-attempts', '1', '--workers', '1'];
@@ -131,7 +131,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.equal(reported.length, 2);
   });
 
-  test('metrics that cannot be written fail the run at its end; a failed notice is only a line', async (t) => {
+  test('unwritable metrics fail the run at the end, but a failed --notify command only prints a warning', async (t) => {
     const fixture = makeFixture(t, 2);
     const metrics = join(fixture.path, 'nowhere', 'job.prom');
     const words = [
@@ -150,7 +150,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.match(stderr, /^flockstep: warning: the --notify command exited with 3: no mail$/m);
   });
 
-  test('a notice that takes too long is ended, with all that it started', async (t) => {
+  test('a --notify command that times out is killed along with its child processes', async (t) => {
     const { path } = makeFixture(t, 0);
     const said: string[] = [];
     const places = { output: path, dir: path };
@@ -167,7 +167,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     await waitUntil(() => processesWith(path).length === 0, 'the end of all that it started');
   });
 
-  test('a notice may ask for results: its numbers are no options', async (t) => {
+  test('a --notify command can run flockstep results without its environment being read as options', async (t) => {
     const fixture = makeFixture(t, 2);
     const list = join(fixture.path, 'list');
     const ask = `'${process.execPath}' '${CLI}' results "$FLOCKSTEP_JOB" >'${list}'`;
@@ -175,7 +175,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.equal(readFileSync(list, 'utf8').trimEnd().split('\n').length, 2, stderr);
   });
 
-  test('the masters of all other hosts are lost: one notice, and one at the end', async (t) => {
+  test('--notify fires once when all other hosts are lost, and again when the job finishes', async (t) => {
     if (otherHostsMissing !== false) return t.skip(otherHostsMissing);
     const fixture = makeFixture(t, 3);
     const { command, notices } = keeping(fixture);

@@ -9,7 +9,7 @@ import { flockstep, makeFixture } from '../cli-helpers.ts';
 
 const LONG_BYTES = 3_000_000;
 
-test('--print passes each output on whole, from several masters, and not again when resumed @gate', async (t) => {
+test('--print does not interleave output from several masters or repeat it when the job is resumed @gate', async (t) => {
   const fixture = makeFixture(t, 0);
   const joblog = join(fixture.path, 'log');
   const scripts: Readonly<Record<string, string>> = {
@@ -48,7 +48,7 @@ test('--print passes each output on whole, from several masters, and not again w
   assert.deepEqual(existsSync(waiting) ? readdirSync(waiting) : [], []);
 });
 
-test('--keep-order prints in the order of the inputs, whoever is quicker', async (t) => {
+test('--keep-order prints output in input order, regardless of which item finishes first', async (t) => {
   const fixture = makeFixture(t, 0);
   const names = ['a', 'b', 'c', 'd'];
   for (const [index, name] of names.entries())
@@ -60,7 +60,7 @@ test('--keep-order prints in the order of the inputs, whoever is quicker', async
   assert.deepEqual(stdout.trimEnd().split('\n'), names);
 });
 
-test('results are listed and exported, also where .flockstep was removed @mutants', async (t) => {
+test("results lists and exports a job's results, and still lists them after .flockstep is removed @mutants", async (t) => {
   const fixture = makeFixture(t, 0);
   const scripts: Readonly<Record<string, string>> = {
     'case-2': 'echo two; echo x >$1/answer.txt; mkdir $1/d; echo y >$1/d/stdout',

@@ -65,7 +65,7 @@ const show = async (t: TestContext, path: string): Promise<Shown> => {
 const namesIn = (page: Page): Promise<string[]> => page.locator('.items td.name').allTextContents();
 
 test(
-  'a browser shows the report of a job: names stay text, nothing is asked for',
+  'the HTML report shows item names as plain text and makes no network requests',
   { skip },
   async (t) => {
     const fixture = await runJob(t);
@@ -158,7 +158,7 @@ const manyResults = (): ItemResult[] => {
 };
 
 test(
-  `${ITEMS} items open and are searched, and only the rows in view are drawn`,
+  `an HTML report with ${ITEMS} items is searchable and renders only the visible rows`,
   { skip },
   async (t) => {
     const fixture = makeFixture(t, 0);
@@ -190,7 +190,7 @@ test(
   },
 );
 
-test('a report is replaced, another file only when asked; - is standard output @gate', async (t) => {
+test('report overwrites an earlier report, needs --yes to overwrite other files, and treats - as stdout @gate', async (t) => {
   const fixture = await runJob(t);
   const path = join(fixture.path, 'report.html');
   writeFileSync(path, 'my thesis');

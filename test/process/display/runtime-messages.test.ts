@@ -116,7 +116,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
 
 for (const [name, { needs, file, source, build, command, messages }] of Object.entries(LANGUAGES))
   test(
-    `${name}: the summary has the message${tagIf(name === 'Node', '@gate')}`,
+    `${name}: the failure summary shows the program's own error message${tagIf(name === 'Node', '@gate')}`,
     { skip: missingPrograms(needs) },
     async (t) => {
       const shell = new Shell(t);
@@ -136,7 +136,7 @@ for (const [name, { needs, file, source, build, command, messages }] of Object.e
 const skip = missingPrograms({ chromium: 'chromium' });
 
 test(
-  'status and the report have the message, and `last` the last line @gate',
+  "status and report show a failed item's error message, while the column named last shows its final line @gate",
   { skip },
   async (t) => {
     const shell = new Shell(t);

@@ -8,7 +8,7 @@ import type { Status } from '../../../src/base/records/generated/status.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('the line of a job, after a refused line, a line without inputs, a move and damage', async (t) => {
+test('status shows the command line that resumes a job, even after a rejected run or a directory move', async (t) => {
   const cwd = realpathSync(temporaryDirectory(t));
   const status = async (...words: string[]): Promise<string> =>
     (await command(['status', ...words], { cwd })).stdout;

@@ -41,7 +41,7 @@ const run = (t: TestContext, { path, input, output }: Fixture, program: string) 
     ...['--timeout', '300', '--progress', 'none', '--', program, '{}'],
   ]);
 
-test('a job that runs, that is killed, and that ended by a failure', async (t) => {
+test('status distinguishes running, killed and failed jobs', async (t) => {
   const fixture = makeFixture(t, 3);
   const dir = join(fixture.path, 'dir');
   const running = run(t, fixture, fixture.patient);
@@ -127,7 +127,7 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   assert.equal((await statusOf(dir)).state, 'failed');
 });
 
-test('a finished job still tells its newest failures, and how long ago they were', async (t) => {
+test("status shows a finished job's latest failures and their age", async (t) => {
   const fixture = makeFixture(t, 12);
   const script = 'case $1 in *10.txt) exit 0; esac; echo "no luck with $1" >&2; exit 3';
   await command([
@@ -155,7 +155,7 @@ test('a finished job still tells its newest failures, and how long ago they were
   assert.ok(ageOf() >= before + 40, 'it grows also when nobody speaks for the job');
 });
 
-test('a job that is done, and directories that hold none', async (t) => {
+test('status reports a finished job as done, and exits with 69 if the directory has no job', async (t) => {
   const fixture = makeFixture(t, 2);
   const ended = await run(t, fixture, 'true').ended;
   assert.equal(ended.status, 0, ended.stderr);

@@ -26,7 +26,7 @@ const projectOf = (t: TestContext) => {
   return { path, typed, run };
 };
 
-test('results --print repeats both streams of the run', async (t) => {
+test('results --print reproduces the stdout and stderr of the run', async (t) => {
   for (const flags of ['--print', '--print --tag']) {
     const { typed, run } = projectOf(t);
     const values = 'open binary error long cut 11 10 9 8 7 6';
@@ -36,7 +36,7 @@ test('results --print repeats both streams of the run', async (t) => {
   }
 });
 
-test('a resumed run names the line that prints all items in their present order @gate', async (t) => {
+test('a resumed run with --print suggests a command that prints all items in the current input order @gate', async (t) => {
   const { typed, run } = projectOf(t);
   await run('--quiet', 'gone a c');
   for (const [values, left] of [
@@ -57,7 +57,7 @@ test('a resumed run names the line that prints all items in their present order 
   assert.deepEqual(again, { status: 0, stdout: 'new\na\nb\nc\n', stderr: '' });
 });
 
-test('results --print says which output it lacks @gate', async (t) => {
+test('results --print reports incomplete, unfinished and lost output @gate', async (t) => {
   const { path, typed, run } = projectOf(t);
   const rest = Array.from({ length: 60 }, (_, at) => `slow${at}`).join(' ');
   await run('--workers 1 --max-failures 1 --timeout 2', `a long bad ${rest}`);
@@ -76,7 +76,7 @@ test('results --print says which output it lacks @gate', async (t) => {
   assert.match(damaged.stderr, /long is lost and was not printed/);
 });
 
-test('results refuses --print with another form, and ignores FLOCKSTEP_PRINT', async (t) => {
+test('results rejects --print combined with another output format, and ignores FLOCKSTEP_PRINT', async (t) => {
   const { path, typed, run } = projectOf(t);
   await run('--quiet', 'a');
   for (const flags of ['--tag', '--print --csv', '--print --export x', '--print --all'])
@@ -85,7 +85,7 @@ test('results refuses --print with another form, and ignores FLOCKSTEP_PRINT', a
   assert.match((await command(['results', 'out'], { cwd: path, environment })).stdout, /^a\tdone/);
 });
 
-test('the summary counts the current items that ended at an accepted limit @gate', async (t) => {
+test('the summary counts the current items whose timeout was accepted by --accept-exit @gate', async (t) => {
   const { run } = projectOf(t);
   const flags = '--workers 3 --timeout 2 --accept-exit timeout';
   const first = await run(flags, 'a slow1 slow2');

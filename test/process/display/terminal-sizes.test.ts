@@ -33,7 +33,7 @@ const failedJob = async (t: TestContext): Promise<string> => {
 
 const STATUSES = { status: 0, results: 0, why: 0, wait: 1, 'run --help': 0, 'status absent': 69 };
 
-test('a terminal without a size gets the text of a wide one', async (t) => {
+test('a terminal that reports no size is treated as a wide terminal', async (t) => {
   const cwd = await failedJob(t);
   for (const [line, status] of Object.entries({ ...STATUSES, [RUN]: 1 })) {
     const ended = await shown(cwd, 0, line);
@@ -53,17 +53,21 @@ test('no command fails on a tiny terminal', async (t) => {
     }
 });
 
-test('`top` draws a job and takes keys at any size @gate', { skip }, async (t) => {
-  const cwd = await failedJob(t);
-  for (const size of [0, 1, 2]) {
-    const child = onTerminal(t, cwd, size, 'top');
-    const { ended } = capture(child);
-    let drawn = '';
-    child.stdout.on('data', (chunk: unknown) => (drawn += String(chunk)));
-    // Only the screen of a job has a coloured last line.
-    await waitUntil(() => drawn.includes('\u001b[33m') || child.exitCode !== null, 'the job');
-    child.stdin.write('j\r q?xq');
-    const { status, stdout } = await ended;
-    assert.equal(status, 0, `at ${size}: ${stdout}`);
-  }
-});
+test(
+  'top displays a job and handles key presses on tiny or zero-size terminals @gate',
+  { skip },
+  async (t) => {
+    const cwd = await failedJob(t);
+    for (const size of [0, 1, 2]) {
+      const child = onTerminal(t, cwd, size, 'top');
+      const { ended } = capture(child);
+      let drawn = '';
+      child.stdout.on('data', (chunk: unknown) => (drawn += String(chunk)));
+      // Only the screen of a job has a coloured last line.
+      await waitUntil(() => drawn.includes('\u001b[33m') || child.exitCode !== null, 'the job');
+      child.stdin.write('j\r q?xq');
+      const { status, stdout } = await ended;
+      assert.equal(status, 0, `at ${size}: ${stdout}`);
+    }
+  },
+);

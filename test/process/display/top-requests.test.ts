@@ -74,7 +74,7 @@ const trace = async (
 };
 
 test(
-  'status and top ask little, whatever the size of the job',
+  'status and top make few file system requests, regardless of job size',
   { skip: !isTraceable && 'strace traces nothing here' },
   async (t) => {
     const fixture = makeFixture(t, 0);

@@ -243,7 +243,7 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
 });
 
 test(
-  'a host that is slow to compute is no hanging file system',
+  'flockstep why does not mistake a slow CPU for a hung file system',
   { skip: skipUnlessLong },
   async (t) => {
     const shell = new Shell(t);

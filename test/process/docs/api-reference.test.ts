@@ -38,14 +38,14 @@ const { entries, diagnostics } = withProject(projectRoot, { 'examples.ts': progr
   };
 });
 
-test('the pages agree with the doc comments (npm run generate:docs)', async () => {
+test('the API reference pages match the doc comments (npm run generate:docs)', async () => {
   for (const [page, text] of await apiPages(entries)) {
     const options = await resolveConfig(pathOf(page));
     assert.equal(read(page), await format(text, { ...options, parser: 'markdown' }));
   }
 });
 
-test('every method, option and field has a text, unless a schema defines it', () => {
+test('every API method, option and field is documented, unless it is generated from a schema', () => {
   const withoutText = entries.flatMap((entry) =>
     [entry, ...entry.members]
       .filter(({ text, location }) => text === '' && !location.includes('/records/generated/'))
@@ -54,7 +54,7 @@ test('every method, option and field has a text, unless a schema defines it', ()
   assert.deepEqual(withoutText, []);
 });
 
-test('the examples compile', () => {
+test('the API reference examples compile', () => {
   assert.ok(examples.length >= entries.flatMap((entry) => entry.examples).length, 'they are found');
   assert.deepEqual(
     diagnostics.map(({ pos, end, text }) => `${program.slice(pos, end)}: ${text}`),

@@ -13,7 +13,7 @@ import { skipUnlessLong } from '../../support/long.ts';
 const main = resolve(import.meta.dirname, '../../../bench/main.js');
 const run = promisify(execFile);
 
-test('the shortest benchmark of items has a figure in every cell, or names what is skipped', async (t) => {
+test('the short items benchmark fills every table cell or reports what it skipped', async (t) => {
   const scratch = temporaryDirectory(t);
   const json = join(scratch, 'result.json');
   const words = [main, '--short', '--only', 'items', '--json', json];
@@ -48,7 +48,7 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
 });
 
 test(
-  'the shortest benchmark of result files has its figures, or names what is skipped',
+  'the short result files benchmark reports all its measurements',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -61,7 +61,7 @@ test(
   },
 );
 
-test('the shortest benchmark of a slow server counts the waits of each tool, or names what is skipped', async (t) => {
+test('the short slow-server benchmark counts how often each tool waits for the server', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'server', '--json', json]);
 
@@ -80,7 +80,7 @@ test('the shortest benchmark of a slow server counts the waits of each tool, or 
 });
 
 test(
-  'the shortest benchmark of unchanged runs measures another build too, and keeps only its own',
+  'the short unchanged-run benchmark measures a second build with --beside but saves only its own figures',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -98,7 +98,7 @@ test(
 
 // This one needs four masters, each on a mount of its own.
 test(
-  'the shortest benchmark of busy workers has both figures, or names what is skipped',
+  'the short busy-workers benchmark reports utilization and pause time',
   { skip: skipUnlessLong },
   async (t) => {
     const scratch = temporaryDirectory(t);
@@ -116,7 +116,7 @@ test(
 
 // These measure 23 commands, each in a process of its own.
 test(
-  'the shortest benchmarks of large jobs have a time and a memory for each command',
+  'the short large-job benchmarks report CPU time and memory for each command',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -132,7 +132,7 @@ test(
   },
 );
 
-test('the shortest benchmark of a group has a time for each operation and the cost of a member, or names what is skipped', async (t) => {
+test('the short group benchmark reports the time per operation and the resources per member', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'group', '--json', json]);
 
@@ -149,7 +149,7 @@ test('the shortest benchmark of a group has a time for each operation and the co
   if (mpi === null) t.skip(group?.skipped.join());
 });
 
-test('the shortest benchmark of renewals has their cost, and the time until a broken lock ends the job', async (t) => {
+test('the short renewal benchmark reports the cost of a renewal and the time to stop on a broken lock', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'renewal', '--json', json]);
 
@@ -162,7 +162,7 @@ test('the shortest benchmark of renewals has their cost, and the time until a br
 
 // This one boots three kernels.
 test(
-  'the benchmark of NFS requests counts each phase on both clients, or names what is skipped',
+  'the NFS benchmark counts the requests of each phase on both clients',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -176,7 +176,7 @@ test(
   },
 );
 
-test('a part that is not there is refused in one line that names those that are', async () => {
+test('an unknown benchmark name is rejected with a one-line list of the valid names', async () => {
   await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {
     const { code, stderr } = error as Error & { code: number; stderr: string };
     assert.equal(code, 2);

@@ -12,7 +12,7 @@ const blocks = [...page.matchAll(/^```sh\n([^]*?)```/gm)].map(([, text = '']) =>
 const blockWith = (word: string): string =>
   blocks.find((text) => text.includes(word)) ?? assert.fail(`no block has ${word}`);
 
-test('run takes the options that stand beside those of GNU parallel', () => {
+test('run accepts every option that the manual lists as a GNU parallel equivalent', () => {
   const cells = [...page.matchAll(/\| `(-[^`]+)` +\|$/gm)];
   assert.ok(cells.length >= 10, 'the table is found');
   for (const [, options = ''] of cells)
@@ -20,7 +20,7 @@ test('run takes the options that stand beside those of GNU parallel', () => {
 });
 
 for (const output of ['array', 'script'])
-  test(`the line with --output ${output} runs each row on an imitated Slurm`, async (context) => {
+  test(`the manual's example with --output ${output} runs every row on a mock Slurm`, async (context) => {
     const { root, run, call, lines } = setUp(context);
     writeFileSync(join(root, 'params.txt'), '0.1  10\n0.5  20\n');
     writeFileSync(join(root, 'array.sh'), blockWith('#SBATCH'));

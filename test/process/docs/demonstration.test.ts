@@ -23,7 +23,7 @@ const withoutChance = (text: string): string => {
     .replaceAll(/(?<=process |"sequence":)\d+/g, 'N');
 };
 
-test('the demonstration prints what its page shows, and leaves nothing @mutants', async (context) => {
+test('the demonstration prints the documented output and leaves no files behind @mutants', async (context) => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
   const program = join(repository, scripts['demo:coordinator']!.replace('node ', ''));
   const scratch = temporaryDirectory(context);

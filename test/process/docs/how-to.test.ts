@@ -65,7 +65,7 @@ const compile = (context: TestContext, examples: readonly Example[]): string => 
   return scratch;
 };
 
-test('every example of the manual compiles and ends by itself', async (context) => {
+test('every example in the manual compiles and exits on its own', async (context) => {
   const byPage = ['README.md', ...pages].map(examplesOf);
   assert.ok(byPage.flat().length >= 12, 'the examples are found');
   const scratch = compile(context, byPage.flat());
@@ -78,9 +78,13 @@ test('every example of the manual compiles and ends by itself', async (context) 
       for (const { title, file, text } of examples) {
         if (SUBMITTING.test(text) || LEADING.test(text)) continue;
         const skip = text.includes('buildLyingFileSystem') && lyingFileSystemMissing();
-        await context.test(`${title}, run ${round}`, { skip }, async (each) => {
-          await startProgram(each, [join(scratch, file.replace(/\.ts$/, '.js'))], path).ended;
-        });
+        await context.test(
+          `the manual's example ${title} exits successfully, run ${round}`,
+          { skip },
+          async (each) => {
+            await startProgram(each, [join(scratch, file.replace(/\.ts$/, '.js'))], path).ended;
+          },
+        );
       }
     }
 });

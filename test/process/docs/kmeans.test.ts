@@ -150,7 +150,7 @@ const skip = missingRegistry(join(shared, 'cache')) || whyNoWheel();
 describe('programs without MPI', { skip, concurrency: true }, () => {
   before(install);
 
-  test('the page shows the loop of the example, and the output of a sequential program', () => {
+  test("without-mpi.md matches the k-means example's code and a sequential program's output", () => {
     const [loop = 'none'] = blocksOf('ts');
     const example = readFileSync(join(examples, 'kmeans.ts'), 'utf8');
     assert.ok(example.includes(loop));
@@ -160,7 +160,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
   const systems = new Set(['moosefs', ...inLongForm('nfs4.2')]);
   for (const spec of RIGS.filter(({ name }) => systems.has(name)))
     test(
-      `${spec.name}: k-means on two clients is right in every round, when one member is killed or all are`,
+      `${spec.name}: k-means on two clients is correct in every round after one or all members are killed`,
       { skip: reasonToSkip(spec) },
       async () => {
         const { status, record } = await launchRig(spec.name, 'kmeans', [project]);
@@ -172,7 +172,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
     const launch = [name, '-n', `${MEMBERS}`];
 
     test(
-      `${name} gives the ranks to one program after another`,
+      `${name} assigns ranks correctly to several programs run in sequence`,
       { skip: missing },
       async (context) => {
         const start = await open(context);
@@ -183,20 +183,24 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       },
     );
 
-    test(`${name} ${tolerant} lets the survivors finish`, { skip: missing }, async (context) => {
-      const start = await open(context);
-      const death = { ranks: [1], gate: temporaryDirectory(context), isNoticedFirst: false };
-      const said = await start([
-        ...launch,
-        tolerant,
-        ...commandOf(project, afterDeath.language, death),
-      ]);
-      assertEnd(said, expected(MEMBERS, 2), afterDeath.status);
-    });
+    test(
+      `under ${name} ${tolerant}, the surviving members finish after one is killed`,
+      { skip: missing },
+      async (context) => {
+        const start = await open(context);
+        const death = { ranks: [1], gate: temporaryDirectory(context), isNoticedFirst: false };
+        const said = await start([
+          ...launch,
+          tolerant,
+          ...commandOf(project, afterDeath.language, death),
+        ]);
+        assertEnd(said, expected(MEMBERS, 2), afterDeath.status);
+      },
+    );
   }
 
   test(
-    'a program in a batch script for two tasks stays alone',
+    'a program started without srun in a two-task batch script runs as a group of one',
     { skip: missingSlurm() },
     async (context) => {
       const start = await withSlurm(context);
@@ -216,7 +220,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
   // In the short form, the rig has the Python program that resumes.
   for (const language of ['TypeScript', ...inLongForm('Python')] as const)
     test(
-      `${language}: batch jobs join, are cancelled and expire, and the centres are right`,
+      `${language}: k-means gives the correct centres while batch jobs join, are cancelled and expire`,
       { skip: missingSlurm() },
       async (context) => {
         const cluster = await SlurmCluster.start(context, 2);

@@ -95,17 +95,17 @@ const onPbs = async (
   );
 };
 
-test('pbs/one-job.sh: a master for each line of the node file', (context) =>
+test('pbs/one-job.sh starts one master per line of the node file', (context) =>
   onPbs(context, { nodes: 'alpha\nbeta\nbeta\n', variables: {} }, { masters: 3 }));
 
-test('pbs/one-job.sh in Torque: a master for each host, whose tasks are told no size', (context) =>
+test('pbs/one-job.sh starts one master per host on Torque', (context) =>
   onPbs(
     context,
     { nodes: 'alpha\nalpha\nbeta\nbeta\n', variables: { PBS_NUM_PPN: '2', PBS_NP: '4' } },
     { masters: 2 },
   ));
 
-test('srun is told the processors of a task, which it does not take over from the job', async (context) => {
+test("the Slurm example scripts pass the job's --cpus-per-task on to srun", async (context) => {
   const { root, bin, environment } = setUp(context);
   const reported = join(root, 'told');
   program(join(bin, 'srun'), [`printf '%s\\n' "$*" >"${reported}"`]);
@@ -122,7 +122,7 @@ test('srun is told the processors of a task, which it does not take over from th
     }
 });
 
-test('the loop of cluster.md, as it stands', async (context) => {
+test('the ssh loop in cluster.md works as written', async (context) => {
   const { root, bin, environment, executions } = setUp(context);
   program(join(root, 'solve'), ['exec ./explore.sh "$@"']);
   mkdirSync(join(root, 'corpus'));
@@ -154,7 +154,7 @@ const onHosts = (context: TestContext, site: Site) => {
   );
 };
 
-test('new inputs are made only where asked for, and options reach all masters as variables', async (context) => {
+test('the launch scripts pass options to all masters as variables and enable feedback only on request', async (context) => {
   const { root, bin, environment } = setUp(context);
   program(join(bin, 'flockstep'), [
     `echo "$FLOCKSTEP_FEEDBACK,$FLOCKSTEP_TIMEOUT: $*" >>"${root}/told"`,
@@ -193,7 +193,7 @@ test('new inputs are made only where asked for, and options reach all masters as
     }
 });
 
-test('ssh/start.sh: a master on each host; TERM drains them all, and the same line goes on', async (context) => {
+test('ssh/start.sh drains the masters on all hosts on SIGTERM, and rerunning it resumes the job', async (context) => {
   const site = setUp(context);
   const wait = join(site.root, 'wait');
   writeFileSync(wait, '');

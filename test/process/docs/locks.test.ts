@@ -58,7 +58,7 @@ const project = (context: TestContext, memberTtl = '1h') => {
   return { start, read };
 };
 
-test('separately started programs in both languages fill a cache once', async (context) => {
+test('Python and JavaScript programs that share a lock fill a cache only once', async (context) => {
   const { start } = project(context);
   const ends = await Promise.all([python(0), node(0), python(0)].map((argv) => start(argv).ended));
   for (const { status, stderr } of ends) assert.deepEqual([status, stderr], [0, '']);
@@ -82,7 +82,7 @@ test('status shows the leader, and a standby takes over when it is killed', asyn
   await waitUntil(async () => /1 member:/.test(await read('status')), 'one member');
 });
 
-test('the token rejects the write of a holder whose host was paused', async (context) => {
+test("a lock's fencing token rejects a late write from a holder whose host was paused", async (context) => {
   const { start } = project(context, '5');
   const stale = start(python(2));
   await stale.printed(/with: /);

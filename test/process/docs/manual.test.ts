@@ -41,7 +41,7 @@ const pages = ['docs', 'docs/how-to', 'docs/reference']
   .filter((page) => page.endsWith('.md') && !IN_TUTORIAL_TEST.has(page))
   .filter((page) => stepsOf(readFileSync(join(repository, page), 'utf8')).length > 0);
 
-test('the pages with commands are found', () => {
+test('the manual test finds at least 12 pages that contain commands', () => {
   assert.ok(pages.length >= 12, pages.join());
 });
 
@@ -53,7 +53,7 @@ for (const page of pages) {
     (page.endsWith('solvers.md') &&
       missingPrograms({ minisat: 'minisat', cadical: 'cadical', gnuplot: 'gnuplot-nox' })) ||
     (page.endsWith('findings.md') && sanitizersMissing);
-  test(`${page} shows what its commands print`, { skip }, async (context) => {
+  test(`the commands in ${page} print the documented output`, { skip }, async (context) => {
     await runConsolePage(context, page, {
       directory: needsPackage ? withPackage(fixtures(context)) : fixtures(context),
       optional: SLOW_ANSWER,
@@ -72,7 +72,7 @@ while [ "$(wc -l <requeued)" = "$(wc -l <ends)" ] && [ "$(wc -l <ends)" -lt 9 ];
 done
 `;
 
-test('slurm-scripts.md: a job that ends before its time limit and goes on in the next one', (context) => {
+test('the example in slurm-scripts.md stops before the time limit and resumes after being requeued', (context) => {
   const place = fixtures(context);
   const launcher = `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`;
   writeFileSync(join(place, 'bin/flockstep'), launcher, { mode: 0o755 });

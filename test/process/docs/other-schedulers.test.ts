@@ -65,7 +65,7 @@ const CONTAINER = `echo pod-$RANDOM >/proc/sys/kernel/hostname
   mount --bind "$PWD" "$PWD"; cd "$PWD"; mount -o remount,bind,ro /; exec "$@"`;
 
 test(
-  'the first process of a container reaps orphans, passes TERM on, and loses no attempt to evictions',
+  'as PID 1 in a container, flockstep reaps orphans, forwards SIGTERM and loses no attempts to evictions',
   { skip: missingRoot },
   async (t) => {
     const pods: Running[] = [];
@@ -144,7 +144,7 @@ const ON_CONDOR = `export CONDOR_CONFIG=$PWD/pool/configuration
   condor_history -af ProcId NumJobStarts ExitCode | sort`;
 
 test(
-  'masters on HTCondor fill their slots, and an eviction lets their commands save',
+  'masters on HTCondor fill their slots and let commands save their state on eviction',
   {
     skip:
       skipUnlessLong || missingRoot || missingPrograms({ condor_master: 'condor', ip: 'iproute2' }),

@@ -12,7 +12,7 @@ import { pythonEntries } from '../../tools/docs/python-reference/page.ts';
 
 const skip = missingCloudpickle;
 
-test('api-python.md shows what its examples print', { skip }, (context) => {
+test('the examples in api-python.md print the documented output', { skip }, (context) => {
   const cwd = temporaryDirectory(context);
   const page = readFileSync(join(repository, 'docs/reference/api-python.md'), 'utf8');
   // doctest would take the end of a code block for expected output.
@@ -29,15 +29,19 @@ test('api-python.md shows what its examples print', { skip }, (context) => {
   assert.match(ran.stdout, /^[1-9]\d* passed/m);
 });
 
-test('a public method, parameter or attribute without a text is refused', { skip }, (context) => {
-  const folder = temporaryDirectory(context);
-  for (const [member, message] of [
-    ['def run(self) -> None: pass', /Task\.run has no docstring/],
-    ['def run(self, limit: int) -> None: "Runs."', /Task\.run and its code differ in limit/],
-    ['def __init__(self) -> None: self.count = 0', /Task and its code differ in count/],
-  ] as const) {
-    const source = `__all__ = ["Task"]\nclass Task:\n  "A task."\n  ${member}\n`;
-    writeFileSync(join(folder, '__init__.py'), source);
-    assert.throws(() => pythonEntries(folder), message);
-  }
-});
+test(
+  'the Python reference generator rejects an undocumented public method, parameter or attribute',
+  { skip },
+  (context) => {
+    const folder = temporaryDirectory(context);
+    for (const [member, message] of [
+      ['def run(self) -> None: pass', /Task\.run has no docstring/],
+      ['def run(self, limit: int) -> None: "Runs."', /Task\.run and its code differ in limit/],
+      ['def __init__(self) -> None: self.count = 0', /Task and its code differ in count/],
+    ] as const) {
+      const source = `__all__ = ["Task"]\nclass Task:\n  "A task."\n  ${member}\n`;
+      writeFileSync(join(folder, '__init__.py'), source);
+      assert.throws(() => pythonEntries(folder), message);
+    }
+  },
+);

@@ -4,14 +4,14 @@ import { test } from 'node:test';
 import { differencesOf, runConsolePage } from '../../support/console-page.ts';
 
 for (const page of ['README.md', 'docs/how-to/install.md', 'docs/tutorial.md'])
-  test(`${page} shows what its commands print`, async (context) => {
+  test(`the commands in ${page} print the documented output`, async (context) => {
     await runConsolePage(context, page);
   });
 
 const block = (options: string, ...lines: string[]): string =>
   [`\`\`\`console ${options}`, ...lines, '```', ''].join('\n');
 
-test('a page fails for a changed, missing, surplus or misplaced line', async (context) => {
+test('the documentation checker detects changed, missing, extra and reordered output lines', async (context) => {
   const command = String.raw`$ printf '2 done (0.1 s)\nend\n'`;
   const outputs = [
     ['2 done (12 s)', 'end'],
@@ -27,7 +27,7 @@ test('a page fails for a changed, missing, surplus or misplaced line', async (co
   assert.deepEqual(differs, [false, true, true, true, true, true]);
 });
 
-test('a page fails if a running command prints something else, or ends', async (context) => {
+test('the documentation checker detects a long-running command that prints the wrong output or exits early', async (context) => {
   const interrupted = (command: string, shown: string): Promise<string[]> =>
     differencesOf(context, block('running', command, shown) + block('', '^C', ''));
   const waits = `$ sh -c 'echo ready; read line'`;

@@ -127,7 +127,7 @@ const followChanges = async (shell: Shell, steps: string): Promise<void> => {
 const skip = missingPrograms({ bwa: 'bwa', samtools: 'samtools', bcftools: 'bcftools' });
 
 test(
-  'after each change, the variants equal those of a plain script: on one host',
+  'the variant-calling pipeline matches a plain script after each change, on one host',
   { skip },
   async (context) => {
     const cwd = mkdtempSync(join(tmpdir(), 'flockstep-variants-'));
@@ -143,7 +143,7 @@ test(
 );
 
 test(
-  'after each change, the variants equal those of a plain script: on Slurm',
+  'the variant-calling pipeline matches a plain script after each change, on Slurm',
   { skip: skipUnlessLong || skip || missingSlurm() },
   async (context) => {
     const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true });

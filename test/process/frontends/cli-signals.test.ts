@@ -9,7 +9,7 @@ import { isLong } from '../../support/long.ts';
 import { childrenOf, isRunning } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
-test('a signal to the whole process group counts once: it drains, exit 75, and resumes @gate', async (t) => {
+test('a signal to the whole process group counts as one request: the run drains and exits with 75 @gate', async (t) => {
   const fixture = makeFixture(t, 12);
   const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
   const run = [...words, '--workers', '1', '--json', '--', fixture.patient, '{}'];
@@ -44,7 +44,7 @@ const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, .
   }
   return process; };`;
 
-test('asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
+test('a run that is signalled during startup exits with 75 and explains how to resume', async (t) => {
   const fixture = makeFixture(t, 12);
   const runOf = (name: string, masters: string): string[] => [
     ...['run', '--input', fixture.input, '--output', join(fixture.path, name)],
@@ -81,7 +81,7 @@ test('asked to stop before the job is open: exit 75 and how to go on, whatever w
   assert.equal(again.status, 0, again.stderr);
 });
 
-test('INT twice stops now, ends the commands, exit 75 @gate', async (t) => {
+test('a second SIGINT kills the running commands and exits with 75 @gate', async (t) => {
   const fixture = makeFixture(t, 4);
   const running = flockstep(t, [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],
@@ -101,7 +101,7 @@ test('INT twice stops now, ends the commands, exit 75 @gate', async (t) => {
 });
 
 describe('killed processes', { concurrency: 3 }, () => {
-  test('a master killed by SIGKILL: the others go on, exit 0, and the run says which was lost', async (t) => {
+  test('when one master is killed, the run reports it and the other master completes the job', async (t) => {
     // The other one in the long form, and in test/process/coordinator/views.test.ts.
     for (const rank of isLong ? [1, 0] : [1]) {
       const fixture = makeFixture(t, 6);
@@ -125,7 +125,7 @@ describe('killed processes', { concurrency: 3 }, () => {
     }
   });
 
-  test('--fail-fast: a master killed by SIGKILL ends the run, exit 75, and the report says which', async (t) => {
+  test('--fail-fast: killing one master ends the run with status 75 and a message that names it', async (t) => {
     const fixture = makeFixture(t, 6);
     const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
     const options = ['--workers', '1', '--member-ttl', '8', '--fail-fast', '--json'];
@@ -150,7 +150,7 @@ describe('killed processes', { concurrency: 3 }, () => {
     assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [6, 0]);
   });
 
-  test('all masters killed: exit 75, and the run still says so, also as JSON', async (t) => {
+  test('when all masters are killed, run exits with 75 and reports the kills in its JSON output', async (t) => {
     const fixture = makeFixture(t, 4);
     const running = flockstep(t, [
       ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],
@@ -168,7 +168,7 @@ describe('killed processes', { concurrency: 3 }, () => {
     );
   });
 
-  test('masters whose starting process was killed drain and end by themselves', async (t) => {
+  test('masters drain and exit when their parent process is killed', async (t) => {
     const fixture = makeFixture(t, 10);
     const running = flockstep(t, [
       ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],

@@ -12,7 +12,7 @@ const oneLine = (text: string): string => {
   return text;
 };
 
-test('usage: a mistake is one line on standard error, and exit 2', async (t) => {
+test('a usage error prints one line on standard error and exits with 2', async (t) => {
   for (const words of [
     ['run', '--workrs', '2', '--', 'x'],
     ['rnu'],
@@ -66,7 +66,7 @@ test('help, version, explain and completion go to standard output', async (t) =>
   golden(t, oneLine(wrong.stderr));
 });
 
-test('a directory that cannot be used is one line that names it, also with several masters', async (t) => {
+test('an unusable directory produces a single error line that names it, even with several masters', async (t) => {
   const fixture = makeFixture(t, 1);
   const link = join(fixture.path, 'link');
   mkdirSync(join(fixture.path, 'real'));
@@ -89,7 +89,7 @@ test('a directory that cannot be used is one line that names it, also with sever
   assert.equal(readFileSync(join(foreign, 'thesis.tex'), 'utf8'), 'dear');
 });
 
-test('a command that is not there is refused before anything is written', async (t) => {
+test('a nonexistent command is rejected before anything is written', async (t) => {
   const fixture = makeFixture(t, 1);
   const places = ['--input', fixture.input, '--output', fixture.output];
   const ended = await command(['run', ...places, '--', './no-such-program', '{}']);
@@ -131,7 +131,7 @@ test('run writes data to stdout and messages to stderr, and a second run has not
   assert.equal(wrong.status, 64, wrong.stderr);
 });
 
-test('failed items: exit 1, named with their reason, and logs shows what they wrote', async (t) => {
+test('a run with failed items exits with 1 and lists their reasons, and logs shows their output', async (t) => {
   const fixture = makeFixture(t, 3);
   const script = `cat "$1"; case $(cat "$1") in *1) echo boom >&2; exit 3;; esac`;
   const ended = await command([
@@ -164,7 +164,7 @@ test('failed items: exit 1, named with their reason, and logs shows what they wr
   assert.deepEqual([none.status, none.stdout], [1, '']);
 });
 
-test('under a launcher run is one master, and root alone reports', async (t) => {
+test('under a launcher, run starts a single master and only root prints the report', async (t) => {
   const fixture = makeFixture(t, 6);
   mkdirSync(fixture.output);
   const words = [

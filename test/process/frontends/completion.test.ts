@@ -74,7 +74,7 @@ const completed = (context: TestContext, shell: keyof typeof SHELLS): string[] =
 for (const shell of ['bash', 'zsh', 'fish'] as const) {
   const isMissing = spawnSync(shell, ['-c', 'true']).status !== 0;
   test(
-    `completion in ${shell}${tagIf(shell === 'bash', '@gate')}`,
+    `tab completion works in ${shell}${tagIf(shell === 'bash', '@gate')}`,
     { skip: isMissing ? `${shell} is not installed` : false },
     (context) => {
       const lines = completed(context, shell).map((line) => line.trimEnd());

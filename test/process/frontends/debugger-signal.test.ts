@@ -75,83 +75,100 @@ const runWords = (fixture: Fixture): string[] => [
   ...['--json', '--', fixture.patient, '{}'],
 ];
 
-test('a job goes on when all its Node processes get the signal', { skip }, async (context) => {
-  const fixture = makeFixture(context, 4);
-  const { pid, ended } = startNode(context, fixture, runWords(fixture));
-  await waitUntil(() => fixture.executions().length === 2, 'a command of each master');
-  const ours = withDescendants(pid).filter((each) =>
-    commandLineOf(each).startsWith(process.execPath),
-  );
-  const lines = ours.map(commandLineOf).join('\n');
-  for (const kind of ['\0run\0', '\0master\0', 'lock-process-child.js', 'workers/host.js'])
-    assert.ok(lines.includes(kind), kind);
-  for (const each of ours) process.kill(each, 'SIGUSR1');
-  await sleep(OPENED_MS);
-  assert.deepEqual(listenersOf(pid), []);
-  assert.deepEqual(ours.filter(isRunning), ours);
-  fixture.allow();
-  const said = await ended;
-  assert.match(said, /"exitCode": ?0,[^]*"published": ?4,[^]*"attempts": ?4,/);
-  assert.doesNotMatch(said, /debugger|inspector/i);
-});
-
-test('a signal before the first line of each program', { skip }, async (context) => {
-  const fixture = makeFixture(context, 2);
-  const early = async (words: readonly string[]): Promise<string[]> => {
-    await startNode(context, fixture, words, EARLY).ended;
-    return takeEarly(fixture);
-  };
-  const program = (text: string): string[] => {
-    writeFileSync(join(fixture.path, 'program.mjs'), text);
-    return ['program.mjs'];
-  };
-
-  await context.test('the command closes its debugger; a job opens none', async () => {
-    const { pid, ended } = startNode(context, fixture, runWords(fixture), EARLY);
-    await waitUntil(() => fixture.executions().length > 0, 'a command');
+test(
+  'SIGUSR1 to every Node process neither opens a debugger nor disturbs the job',
+  { skip },
+  async (context) => {
+    const fixture = makeFixture(context, 4);
+    const { pid, ended } = startNode(context, fixture, runWords(fixture));
+    await waitUntil(() => fixture.executions().length === 2, 'a command of each master');
+    const ours = withDescendants(pid).filter((each) =>
+      commandLineOf(each).startsWith(process.execPath),
+    );
+    const lines = ours.map(commandLineOf).join('\n');
+    for (const kind of ['\0run\0', '\0master\0', 'lock-process-child.js', 'workers/host.js'])
+      assert.ok(lines.includes(kind), kind);
+    for (const each of ours) process.kill(each, 'SIGUSR1');
+    await sleep(OPENED_MS);
     assert.deepEqual(listenersOf(pid), []);
+    assert.deepEqual(ours.filter(isRunning), ours);
     fixture.allow();
-    await ended;
-    assert.deepEqual(takeEarly(fixture), [
-      'host.js closed',
-      'lock-process-child.js closed',
-      'master closed',
-      'run open',
-    ]);
-  });
+    const said = await ended;
+    assert.match(said, /"exitCode": ?0,[^]*"published": ?4,[^]*"attempts": ?4,/);
+    assert.doesNotMatch(said, /debugger|inspector/i);
+  },
+);
 
-  await context.test('the processes of doctor and why open none', async () => {
-    assert.deepEqual(await early([main, 'doctor', '.']), [
-      'child.js closed',
-      'doctor open',
-      'lock-process-child.js closed',
-    ]);
-    assert.deepEqual(await early([main, 'why', 'out']), ['why closed', 'why open']);
-  });
+test(
+  'SIGUSR1 during process startup leaves no flockstep debugger open',
+  { skip },
+  async (context) => {
+    const fixture = makeFixture(context, 2);
+    const early = async (words: readonly string[]): Promise<string[]> => {
+      await startNode(context, fixture, words, EARLY).ended;
+      return takeEarly(fixture);
+    };
+    const program = (text: string): string[] => {
+      writeFileSync(join(fixture.path, 'program.mjs'), text);
+      return ['program.mjs'];
+    };
 
-  await context.test('the reader of top opens none', async () => {
-    const words =
-      program(`import { followJob } from '${projectRoot}/dist/src/frontends/cli/commands/top-children.js';
+    await context.test(
+      'run closes a debugger opened by an early SIGUSR1, and its child processes open none',
+      async () => {
+        const { pid, ended } = startNode(context, fixture, runWords(fixture), EARLY);
+        await waitUntil(() => fixture.executions().length > 0, 'a command');
+        assert.deepEqual(listenersOf(pid), []);
+        fixture.allow();
+        await ended;
+        assert.deepEqual(takeEarly(fixture), [
+          'host.js closed',
+          'lock-process-child.js closed',
+          'master closed',
+          'run open',
+        ]);
+      },
+    );
+
+    await context.test(
+      'an early SIGUSR1 opens no debugger in the child processes of doctor and why',
+      async () => {
+        assert.deepEqual(await early([main, 'doctor', '.']), [
+          'child.js closed',
+          'doctor open',
+          'lock-process-child.js closed',
+        ]);
+        assert.deepEqual(await early([main, 'why', 'out']), ['why closed', 'why open']);
+      },
+    );
+
+    await context.test("an early SIGUSR1 opens no debugger in top's reader process", async () => {
+      const words =
+        program(`import { followJob } from '${projectRoot}/dist/src/frontends/cli/commands/top-children.js';
       const end = followJob('out/.flockstep', { heard: () => end(), failed: console.error });`);
-    assert.deepEqual(await early(words), ['program.mjs open', 'status closed']);
-  });
+      assert.deepEqual(await early(words), ['program.mjs open', 'status closed']);
+    });
 
-  await context.test('an agent opens none, and the program keeps its own', async () => {
-    const words = program(`import { url } from 'node:inspector';
+    await context.test(
+      "an early SIGUSR1 opens no debugger in an agent, and the user program's debugger stays open",
+      async () => {
+        const words = program(`import { url } from 'node:inspector';
       import { join } from '${projectRoot}/dist/library/index.js';
       await (await join({ dir: 'job', output: 'joined', create: true })).leave();
       console.log('listeners', process.listenerCount('SIGUSR1'), url());`);
-    const said = await startNode(context, fixture, words, EARLY).ended;
-    assert.match(said, /^listeners 0 ws:/m);
-    assert.deepEqual(takeEarly(fixture), [
-      'agent closed',
-      'lock-process-child.js closed',
-      'program.mjs open',
-    ]);
-  });
-});
+        const said = await startNode(context, fixture, words, EARLY).ended;
+        assert.match(said, /^listeners 0 ws:/m);
+        assert.deepEqual(takeEarly(fixture), [
+          'agent closed',
+          'lock-process-child.js closed',
+          'program.mjs open',
+        ]);
+      },
+    );
+  },
+);
 
-test('a debugger that the user asks for stays open', { skip }, async (context) => {
+test('a debugger requested with --inspect stays open', { skip }, async (context) => {
   const fixture = makeFixture(context, 1);
   const words = ['run', '--input', 'in', '--output', 'out', '--', fixture.patient, '{}'];
   const { pid, ended } = startNode(context, fixture, ['--inspect', main, ...words]);
@@ -170,7 +187,7 @@ test('a command starts with no signal blocked or ignored', { skip }, async (cont
   assert.match(said, /^SigBlk:\t0+\nSigIgn:\t0+(180000000)?$/m);
 });
 
-test('only the supervisor starts Node, so that each process gets the option against the debugger', () => {
+test('Node processes are spawned only by the helpers that disable the SIGUSR1 debugger', () => {
   const starters = projectFiles()
     .filter((path) => /^src\/(?!testing\/).*\.ts$/.test(path))
     // This file only prints the path in a message.

@@ -9,7 +9,7 @@ import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { startPool } from '../workers-helpers.ts';
 
-test('only a pipe in a script that checks no status may hide a failure', () => {
+test('the pipe check flags only real shell pipelines that run without pipefail', () => {
   assert.ok(hasUncheckedPipe(['timeout', '9', 'sh', '-c', 'a | b']));
   for (const script of [
     'a || b',
@@ -22,7 +22,7 @@ test('only a pipe in a script that checks no status may hide a failure', () => {
   assert.ok(!hasUncheckedPipe(['grep', '-E', 'a | b']));
 });
 
-test('a done item whose pipe wrote to standard error is named once, and a repeated run greets nobody', async (t) => {
+test('a run warns once about pipefail when a pipeline succeeds but writes to standard error', async (t) => {
   const cwd = temporaryDirectory(t);
   const words = ['run', '-j1', '--', 'sh', '-c', 'ls -d {} | wc -l', ':::', '.', 'gone', 'lost'];
   const { status, stderr } = await command(words, { cwd });
@@ -32,7 +32,7 @@ test('a done item whose pipe wrote to standard error is named once, and a repeat
   assert.doesNotMatch((await command(words, { cwd })).stderr, /master/);
 });
 
-test('a script that exists and cannot start has its cause named', async (t) => {
+test('a script that cannot start is reported with the cause: Windows line endings or a missing interpreter', async (t) => {
   const bench = await startPool(t);
   const script = join(bench.directory, 'job');
   const reasonFor = async (text: string): Promise<string> => {
@@ -46,14 +46,14 @@ test('a script that exists and cannot start has its cause named', async (t) => {
   );
 });
 
-test('the last line is the last one with text, without its colours', () => {
+test('lastLine returns the last non-blank line without colour codes', () => {
   assert.equal(
     lastLine('\u001b[1;91mERROR\u001b(B\u001b[m: no image\n\u001b[0m'),
     'ERROR: no image',
   );
 });
 
-test('a name without --header, and a quoted pipe, are refused with the right spelling', async (t) => {
+test('a named placeholder without --header and a pipeline without a shell are rejected with a suggested fix', async (t) => {
   const cwd = temporaryDirectory(t);
   writeFileSync(join(cwd, 'grid.csv'), 'n,k\n10,a\n');
   const refused: [words: string[], said: RegExp][] = [
@@ -67,7 +67,7 @@ test('a name without --header, and a quoted pipe, are refused with the right spe
   }
 });
 
-test('an option of another tool gets the name that it has here', async () => {
+test('an option from another tool is rejected with a hint that names the flockstep equivalent', async () => {
   const hints = {
     'run -o out': /'-o': --output sets/,
     'run --chdir=x': /--workdir sets/,

@@ -52,21 +52,21 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     'at a successful exit': `fs.open('job/fifo', 'r', () => {}); await guard.exitWith(0)`,
   };
   for (const [where, script] of Object.entries(calls))
-    it(`${where} ends the process, which names the call and its path`, async (t) => {
+    it(`a file operation that hangs ${where} kills the process with a message naming the call and path`, async (t) => {
       const cwd = directories(t);
       const { end, stderr } = await start(t, cwd, script).ended;
       assert.equal(end, 'SIGKILL');
       assert.ok(stderr.includes(`open on ${cwd}/job/fifo has not returned for 3 s`), stderr);
     });
 
-  it('does not keep a process that has failed', async (t) => {
+  it('a hung file operation does not prevent a failed process from exiting', async (t) => {
     const script = `fs.open('input/fifo', 'r', () => {}); await guard.exitWith(70)`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
     assert.match(stderr, /open on .*input.fifo has not returned; .* instead of 70/);
   });
 
-  it("on an input ends a master only if it blocks the master's event loop", async (t) => {
+  it('a hung read of an input kills a master only if it blocks the event loop', async (t) => {
     const cwd = directories(t);
     const script = `guard.guardEventLoop(); fs.open('input/fifo', 'r', () => {});
       setTimeout(() => fs.readFileSync('input/fifo', 'utf8'), 5000)`;
@@ -75,7 +75,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.match(stderr, /readFile on .*input.fifo has not returned/);
   });
 
-  it('does not count the time in which the process is stopped', async (t) => {
+  it('the hang watchdog ignores time during which the process was suspended', async (t) => {
     const cwd = directories(t);
     const script = `fs.open('job/fifo', 'r', () => {}); guard.guardEventLoop();
       process.on('SIGCONT', () => setTimeout(() => fs.openSync('job/fifo', 'w'), 100));
@@ -87,7 +87,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.deepEqual(await ended, UNHARMED);
   });
 
-  it('does not count the time before the call', async (t) => {
+  it('the hang watchdog ignores time spent before the file operation started', async (t) => {
     const script = `const { spawn, spawnSync } = await import('node:child_process');
       spawnSync('sleep', ['4']);
       spawn('sh', ['-c', 'sleep 0.7; : >job/fifo']);
@@ -95,7 +95,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.deepEqual(await start(t, directories(t), script).ended, UNHARMED);
   });
 
-  it("may be the lookup of a directory above the job's, but not its listing", async (t) => {
+  it('the hang watchdog monitors stat, but not readdir, on a parent of the job directory', async (t) => {
     const script = `import { pooledCallsInProgress } from '${source}/host/fs/hangs/watched-calls.js';
       for (const call of [fs.stat, fs.readdir]) for (const path of ['.', 'job']) call(path, () => {});
       fs.writeSync(2, [...pooledCallsInProgress].map(({ target }) => target.isWatched).join())`;
@@ -103,7 +103,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.equal(stderr, 'true,true,false,true');
   });
 
-  it('cannot keep an agent beyond the deadline after its program', async (t) => {
+  it('an agent that is still running after its program exits is killed at the deadline', async (t) => {
     const script = `guard.guardExit(3000); for (;;) fs.statSync('job')`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
@@ -121,35 +121,35 @@ describe('with the fault shim', { skip: shimMissing, concurrency: true, timeout:
   };
   const SYNC = `fs.fsync(fs.openSync('job/file', 'r'), () => {})`;
 
-  it('a sync of 6 s kills for a small file, but not for a large one', async (t) => {
+  it('a 6 s fsync counts as hung for a small file, but not for a large one', async (t) => {
     const rules = ['fsync delay 6000 * /job/'];
     const [small, large] = await Promise.all([run(t, rules, SYNC), run(t, rules, SYNC, 2 ** 30)]);
     assert.match(small.stderr, /fsync on .*job.file has not returned/);
     assert.deepEqual(large, UNHARMED);
   });
 
-  it('a small sync may wait behind a large one, in a full pool', async (t) => {
+  it('a small fsync queued behind a large one in the thread pool does not count as hung', async (t) => {
     const script = `${SYNC}; fs.fsync(fs.openSync('job/small', 'w'), () => {})`;
     assert.deepEqual(await run(t, ['fsync delay 6000 * /job/'], script, 2 ** 30), UNHARMED);
   });
 
-  it('a series of slow calls may block the event loop for longer than the deadline', async (t) => {
+  it('a series of slow blocking calls does not count as a hang, even if their total exceeds the deadline', async (t) => {
     const script = `guard.guardEventLoop(); const file = fs.openSync('job/file', 'r');
       for (let part = 0; part < 10; part++) fs.readSync(file, Buffer.alloc(1))`;
     assert.deepEqual(await run(t, ['read delay 500 * /job/'], script, 10), UNHARMED);
   });
 
-  it('slow calls may wait in the queue of the pool for longer than the deadline', async (t) => {
+  it("time spent in the thread pool's queue does not count towards the hang deadline", async (t) => {
     const script = `for (let call = 0; call < 20; call++) fs.stat('job/file', () => {})`;
     assert.deepEqual(await run(t, ['stat delay 500 * job/file'], script), UNHARMED);
   });
 
-  it('a slow read of an input may block a process that is no master yet', async (t) => {
+  it('a slow blocking call on an input does not kill a process that is not yet a master', async (t) => {
     const script = `fs.statSync('input/fifo')`;
     assert.deepEqual(await run(t, ['stat delay 5000 * input/'], script), UNHARMED);
   });
 
-  it('a standard error that hangs too does not keep the process', async (t) => {
+  it('the hang watchdog kills the process even if writing to standard error also hangs', async (t) => {
     const { end } = await run(t, ['write hang - * *~returned'], `fs.openSync('job/fifo', 'r')`);
     assert.equal(end, 'SIGKILL');
   });

@@ -27,7 +27,7 @@ const segment = (context: TestContext, lines: readonly string[], end = '\n'): st
   return path;
 };
 
-describe('journals of calls', () => {
+describe('inspect on RPC journals', () => {
   const session = sessionOf(1, 1);
   const changes: CallTableChange[][] = [
     [
@@ -46,7 +46,7 @@ describe('journals of calls', () => {
       return made.line;
     });
   };
-  it('shows the table that results from its lines', async (context) => {
+  it('inspect shows the clients, sessions and procedure states recorded in a journal', async (context) => {
     const file = await lookedAt(context, segment(context, linesOf(changes)));
     assert.equal(file.exitCode, 0);
     assert.equal(file.kind, 'journal');
@@ -59,7 +59,7 @@ describe('journals of calls', () => {
     assert.equal(states, 'sum');
   });
 
-  it('a snapshot counts as everything before it', async (context) => {
+  it('inspect reads the commit number and totals from a journal snapshot', async (context) => {
     const table = { ...emptyTable(3), clientsMade: 7 };
     const { line } = snapshotLine({ ...JOURNAL_START, number: 9 }, table);
     const file = await lookedAt(context, segment(context, [line]));
@@ -69,7 +69,7 @@ describe('journals of calls', () => {
     assert.match(factsOf(file)['made so far'] ?? '', /^7 clients/);
   });
 
-  it('a cut last line was not committed, and is no fault', async (context) => {
+  it('inspect treats a truncated last journal line as uncommitted, not as damage', async (context) => {
     const lines = linesOf(changes);
     const last = (lines.pop() ?? '').slice(0, 40);
     const file = await lookedAt(context, segment(context, [...lines, last], ''));
@@ -79,7 +79,7 @@ describe('journals of calls', () => {
     golden(context, factsOf(file)['last line']);
   });
 
-  it('a damaged line costs its session; a lost effect or number, the start', async (context) => {
+  it('inspect exits with 1 and reports what was lost when journal lines are damaged or missing', async (context) => {
     const lines = linesOf(changes);
     const damage = (index: number): string[] =>
       lines.map((line, at) => (at === index ? line.replace('"done"', '"free"') : line));
@@ -95,7 +95,7 @@ describe('journals of calls', () => {
     golden(context, gone.findings.join());
   });
 
-  it('the record of a life', async (context) => {
+  it('inspect reports a journal generation record whose number does not match its file name', async (context) => {
     const path = join(temporaryDirectory(context), '4.json');
     writeFileSync(
       path,
@@ -125,14 +125,14 @@ describe('outboxes', () => {
     });
   const posted = postedLine(SESSION, 3, 7, callOf().trimEnd());
 
-  it('lists the outstanding calls', async (context) => {
+  it('inspect lists the outstanding calls in an outbox', async (context) => {
     const file = await lookedAt(context, segment(context, [session(false), posted]));
     assert.deepEqual([file.exitCode, file.kind], [0, 'outbox']);
     assert.equal(file.headline, 'of rank-1 for calls to rank-0: 1 call without a known outcome');
     golden(context, factsOf(file)['slot 3']);
   });
 
-  it('a call that was settled is not out; an ended session leaves nothing', async (context) => {
+  it('inspect lists no outstanding calls once a call has completed or its session has ended', async (context) => {
     const settled = settledLine(SESSION, 3, 7, true);
     const none = await lookedAt(context, segment(context, [session(false), posted, settled]));
     assert.match(none.headline, /\b0 calls\b/);
@@ -143,7 +143,7 @@ describe('outboxes', () => {
     golden(context, ended.headline);
   });
 
-  it('a damaged line costs all of it', async (context) => {
+  it('inspect reports a whole outbox as lost if one line is damaged', async (context) => {
     const lines = [session(false), posted.replace('renew', 'ronew')];
     const file = await lookedAt(context, segment(context, lines));
     assert.equal(file.exitCode, 1);

@@ -32,7 +32,7 @@ const filesBelow = (root: string): string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
-test('row 49: every file that a job leaves is known, and holds @gate', async (context) => {
+test('row 49: inspect recognizes and validates every file that a job creates @gate', async (context) => {
   const fixture = makeFixture(context, 2);
   const job = flockstep(context, [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2', '--quiet'],
@@ -65,7 +65,7 @@ test('row 49: every file that a job leaves is known, and holds @gate', async (co
 });
 
 describe('calls and replies', () => {
-  it('a call: who asks whom for what, where', async (context) => {
+  it("inspect shows a call's sender, recipient and procedures", async (context) => {
     const path = join(temporaryDirectory(context), `${SESSION}.3.7.json`);
     writeFileSync(path, callOf());
     const { status, stdout } = await run(context, [path]);
@@ -73,7 +73,7 @@ describe('calls and replies', () => {
     golden(context, stdout);
   });
 
-  it('a call that was modified and sealed again is invalid', async (context) => {
+  it('inspect reports a modified call as invalid even if its outer digest was recomputed', async (context) => {
     const path = join(temporaryDirectory(context), `${SESSION}.3.7.json`);
     const text = callOf().replace('"interval":60', '"interval":61');
     const { digest: _digest, ...body } = JSON.parse(text) as { digest: string };
@@ -83,7 +83,7 @@ describe('calls and replies', () => {
     golden(context, file.findings.join());
   });
 
-  it('a call stored under the name of another is invalid', async (context) => {
+  it('inspect reports a call stored under the wrong file name as invalid', async (context) => {
     const path = join(temporaryDirectory(context), `${SESSION}.3.8.json`);
     writeFileSync(path, callOf());
     const file = await lookedAt(context, path);
@@ -91,7 +91,7 @@ describe('calls and replies', () => {
     assert.match(file.findings.join(), /name/);
   });
 
-  it('replies: done, refused by header, not let in, not authentic', async (context) => {
+  it('inspect describes successful replies and each kind of rejection', async (context) => {
     const folder = temporaryDirectory(context);
     const cases: [string, Parameters<typeof replyOf>[0], RegExp][] = [
       ['done', {}, /^rank-0 to rank-1, answered: OK/],
@@ -120,7 +120,7 @@ describe('calls and replies', () => {
     assert.match(factsOf(files[0] as File)['result 0'] ?? '', /^renew: OK/);
   });
 
-  it('the verifier is checked with the cluster key, and only then', async (context) => {
+  it("inspect verifies a call's signature only when --cluster-key is given", async (context) => {
     const folder = temporaryDirectory(context);
     const [right, wrong] = ['right', 'wrong'].map((name) => {
       const path = join(folder, name);
@@ -146,7 +146,7 @@ describe('calls and replies', () => {
     assert.match(refused.stderr, /chmod 600/);
   });
 
-  it('standard input, also without the final newline', async (context) => {
+  it('inspect reads a record from standard input, even without a trailing newline', async (context) => {
     const { status, stdout } = await run(context, ['-'], callOf().trimEnd());
     assert.equal(status, 0);
     assert.match(stdout, /^-: call: rank-1 asks rank-0/);
@@ -155,7 +155,7 @@ describe('calls and replies', () => {
     golden(context, twice.stderr);
   });
 
-  it('a person can read one with jq', async (context) => {
+  it('jq can read a call record', async (context) => {
     const path = join(temporaryDirectory(context), 'call.json');
     writeFileSync(path, callOf());
     try {
@@ -170,7 +170,7 @@ describe('calls and replies', () => {
 });
 
 describe('registers', () => {
-  it('tells both lines and which one is current', async (context) => {
+  it('inspect shows both lines of a register and marks the current one', async (context) => {
     const path = join(temporaryDirectory(context), `${INCARNATION}.json`);
     writeFileSync(path, registerOf(4, 5));
     const { status, stdout } = await run(context, [path]);
@@ -179,7 +179,7 @@ describe('registers', () => {
     golden(context, stdout);
   });
 
-  it('a torn line beside a whole one is no fault; none whole is', async (context) => {
+  it('inspect accepts a register with one torn line, but fails if both are torn', async (context) => {
     const folder = temporaryDirectory(context);
     const torn = registerOf(4, 5);
     torn.fill('x', 20, 60);
@@ -195,7 +195,7 @@ describe('registers', () => {
     golden(context, lost.headline);
   });
 
-  it('a frame in the wrong line, or of another master, does not hold', async (context) => {
+  it('inspect rejects a register whose frame is on the wrong line or belongs to another master', async (context) => {
     const path = join(temporaryDirectory(context), `${'c'.repeat(32)}.json`);
     writeFileSync(path, registerOf(5, 4));
     const file = await lookedAt(context, path);
@@ -203,7 +203,7 @@ describe('registers', () => {
     assert.equal(file.findings.length, 2);
   });
 
-  it('tells the mail that it rings, and what stands inside', async (context) => {
+  it('inspect lists the messages announced in a register and describes the inline ones', async (context) => {
     const path = join(temporaryDirectory(context), 'rings.json');
     const name = `${SESSION}.3.7`;
     const envelope = JSON.parse(callOf()) as object;
@@ -222,7 +222,7 @@ describe('registers', () => {
     assert.match(rings[2] ?? '', /malformed/);
   });
 
-  it('a register that nobody has written yet', async (context) => {
+  it('inspect accepts a register that has not been written yet', async (context) => {
     const path = join(temporaryDirectory(context), 'blank.json');
     writeFileSync(path, ' '.repeat(8192));
     const file = await lookedAt(context, path);
@@ -231,7 +231,7 @@ describe('registers', () => {
   });
 });
 
-describe('what cannot be told', () => {
+describe('files that inspect cannot interpret', () => {
   const call = callOf();
   const mark = '{"schema":"flockstep-directory-v1"}\n';
   const contents: [string, string, number][] = [
@@ -254,7 +254,7 @@ describe('what cannot be told', () => {
     ['mark3', mark.trimEnd(), 1],
   ];
 
-  it('one line for each, and the status that fits', async (context) => {
+  it('inspect prints one error line and the appropriate status for each file it cannot interpret', async (context) => {
     const folder = temporaryDirectory(context);
     const paths = contents.map(([name, text]) => {
       const path = join(folder, name);
@@ -272,7 +272,7 @@ describe('what cannot be told', () => {
     }
   });
 
-  it('what is no file, or too large, or may not be read', async (context) => {
+  it('inspect exits with 69 for missing, special, oversized and unreadable files', async (context) => {
     const folder = temporaryDirectory(context);
     const at = (name: string): string => join(folder, name);
     mkdirSync(at('directory'));
@@ -293,7 +293,7 @@ describe('what cannot be told', () => {
     }
   });
 
-  it('a file of 200 MB is told by its size and not read, unless it begins like a large kind', async (context) => {
+  it('inspect rejects a 200 MB file by size alone, unless its record type can be that large', async (context) => {
     const folder = temporaryDirectory(context);
     const names = { zeros: '', job: '{"schema":"flockstep-job-v1",' };
     const paths = Object.entries(names).map(([name, text]) => {
@@ -314,7 +314,7 @@ describe('what cannot be told', () => {
     assert.equal(inspectSize(200_000_000, beginning), null);
   });
 
-  it('a bad file does not hide a good one, and a link to a record is followed', async (context) => {
+  it('inspect continues after a bad file and follows symlinks to records', async (context) => {
     const folder = temporaryDirectory(context);
     writeFileSync(join(folder, 'call.json'), callOf());
     symlinkSync('call.json', join(folder, 'link'));
@@ -327,7 +327,7 @@ describe('what cannot be told', () => {
     assert.match(stdout, /rank-1 asks rank-0/);
   });
 
-  it('usage', async (context) => {
+  it('inspect rejects invalid arguments with a one-line usage error', async (context) => {
     for (const words of [[], ['--nothing', 'x'], ['']]) {
       const { status, stderr } = await run(context, words);
       assert.equal(status, 2, words.join());
@@ -335,7 +335,7 @@ describe('what cannot be told', () => {
     }
   });
 
-  it('control characters of a record do not reach the terminal', async (context) => {
+  it("inspect does not print a record's control characters to the terminal", async (context) => {
     const path = join(temporaryDirectory(context), '1.json');
     const body = { schema: 'flockstep-abort-v1', epoch: EPOCH, view: 1, incarnation: INCARNATION };
     const rest = { rank: 0, failedGeneration: '0', code: 'E_LOCK', text: 'a\u001b[31mb' };

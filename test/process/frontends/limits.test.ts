@@ -10,7 +10,7 @@ import { golden } from '../../support/golden.ts';
 import { makeFixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 
-test('the required limits grow with the number of masters and workers', (t) => {
+test('the required file and process limits grow with the number of masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
   assert.equal(validateProcessLimits({ masters: 64, workers: 64 }, plenty), null);
   const one = { masters: 1, workers: 1 };
@@ -44,7 +44,7 @@ for (const [limit, named, who] of [
   ['-u 30', /^flockstep: this user may start only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
 ] as const)
   for (const workers of ['1', '64'])
-    test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
+    test(`run exits with 78 and a one-line error under ulimit ${limit} with ${workers} workers`, (t) => {
       if (who !== '' && !isRoot) return t.skip('needs another user');
       const { input, output } = makeFixture(t, 2);
       chmodSync(join(output, '..'), 0o777);

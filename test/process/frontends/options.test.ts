@@ -79,7 +79,7 @@ test('each command reads every flag that it accepts', async (t) => {
   assert.deepEqual(unread, UNREAD);
 });
 
-test('an agent watches its inputs and writes tables if it is asked to', async (t) => {
+test('an agent honours --watch and --results table', async (t) => {
   const fixture = makeFixture(t, 1);
   const options = ['--join', '--input', fixture.input, '--watch', '--results', 'table'];
   const agent = new AgentProcess(t, agentOptions(fixture, options));
@@ -100,7 +100,7 @@ test('an agent watches its inputs and writes tables if it is asked to', async (t
   assert.deepEqual(listed.stdout.trimEnd().split('\n').toSorted(), ['result 1', 'result 2']);
 });
 
-test('FLOCKSTEP_WATCH does not keep an agent from ending', async (t) => {
+test('FLOCKSTEP_WATCH does not prevent an agent from exiting', async (t) => {
   const fixture = makeFixture(t, 0);
   const words = ['agent', ...agentOptions(fixture, ['--join', '--input', fixture.input])];
   const { child, ended } = flockstep(t, words, {
@@ -117,7 +117,7 @@ const sayIn =
   (line: string): Promise<Ended> =>
     inProcess(line.split(' '), { cwd });
 
-test('an option without effect is named once, and the command goes on', async (t) => {
+test('an option that has no effect produces one warning, and the command continues', async (t) => {
   const { path } = makeFixture(t, 0);
   const say = sayIn(path);
   const named = async (line: string, text: RegExp): Promise<void> => {

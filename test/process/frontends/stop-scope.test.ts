@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { waitUntil } from '../cli-helpers.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
-test('a master that has joined a run finishes the job after a signal to that run', async (t) => {
+test('SIGTERM to a run does not stop a master that joined separately, which finishes the job', async (t) => {
   const shell = new Shell(t);
   const script = 'echo {} >>begun; until [ -e go ]; do sleep 0.05; done';
   const items = [':::', 'a', 'b', 'c', 'd'];

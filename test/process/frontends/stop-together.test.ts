@@ -5,7 +5,7 @@ import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
 const MASTERS = 4;
 
-test('each master prints a short summary, and exits 0 with --stopped-ok', async (t) => {
+test('masters that are stopped together each print a short summary and exit with 0 under --stopped-ok', async (t) => {
   const fixture = makeFixture(t, 12);
   const master = (...more: string[]) =>
     flockstep(t, [

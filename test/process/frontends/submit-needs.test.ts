@@ -33,7 +33,7 @@ const needsIn = (script: string): string =>
     ' ',
   );
 
-test('a line whose batch jobs are too small for an item queues and creates nothing', async (context) => {
+test('submit queues and creates nothing if the requested batch jobs are too small for an item', async (context) => {
   const { root, call } = setUp(context);
   for (const wrong of [
     '--cpus 2 --cpus-per-item 4',
@@ -48,7 +48,7 @@ test('a line whose batch jobs are too small for an item queues and creates nothi
   assert.ok(!existsSync(join(root, 'flockstep-out')));
 });
 
-test('the largest need of each kind is asked for, among the items that still have to run', async (context) => {
+test('submit requests the most CPUs, GPUs and memory that any unfinished item needs', async (context) => {
   const { run, call } = setUp(context);
   const asked = async (options: string): Promise<string> =>
     needsIn(await call(`flockstep submit --dry-run ${options} --table rows.csv -- echo {name}`));
@@ -75,7 +75,7 @@ test('the largest need of each kind is asked for, among the items that still hav
   assert.equal(await asked('--cpus 1 --cpus-per-item {cpus}'), '--cpus-per-task=1');
 });
 
-test('add refuses a row that fits no batch job, until the batch jobs are larger', async (context) => {
+test('add rejects a row that is too large for the batch jobs until larger ones are submitted', async (context) => {
   const { run, call } = setUp(context);
   const submit = (cpus: number): Promise<string> =>
     call(`flockstep submit --cpus ${cpus} --cpus-per-item {cpus} --table small.csv -- echo {name}`);
@@ -91,7 +91,7 @@ test('add refuses a row that fits no batch job, until the batch jobs are larger'
   );
 });
 
-test('batch jobs that wait for a person are reported, and keep their place', async (context) => {
+test("batch jobs that need an administrator's action are reported and stay in the queue", async (context) => {
   const { run, call } = setUp(context);
   const line = 'flockstep submit -- echo {} ::: a';
   await call(line);
@@ -105,7 +105,7 @@ test('batch jobs that wait for a person are reported, and keep their place', asy
   run(`flockstep wait 2>waited & ${untilWarned}; begin-listed 1; wait $!`);
 });
 
-test("another user's status, why and wait say that private batch jobs are unknown", async (context) => {
+test("status, why and wait report another user's batch jobs as unknown when Slurm's PrivateData hides them", async (context) => {
   const { root, run, call } = setUp(context);
   await call('flockstep submit -- echo {} ::: a');
   run(': >queue; rm flockstep-out/.flockstep/*/1/queue.json');

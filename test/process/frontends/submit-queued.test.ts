@@ -51,7 +51,7 @@ const setUp = (context: TestContext): Fixture => {
   };
 };
 
-test('a rewritten list is other work, and the nodes run the one that was submitted', async (context) => {
+test('editing an input list after submit does not change what the nodes run, and resubmitting is rejected', async (context) => {
   const { run, call, ran } = setUp(context);
   const submit = `flockstep submit --each-line list -- ${NOTE} {}`;
   run('echo first >list');
@@ -80,7 +80,7 @@ for (const [kind, files, inputs, expected] of [
     ['a table', 'printf "n;m\\n1;2\\n" >list', '--table list -- NOTE {m} {n}', '2 1'],
   ),
 ] as const)
-  test(`${kind}: the nodes need no original, and run finds their items done`, async (context) => {
+  test(`${kind}: nodes run from the copy that submit stored, and a later run finds the items done`, async (context) => {
     const { run, call, ran } = setUp(context);
     const line = inputs.replace('NOTE', NOTE);
     run(files);
@@ -92,7 +92,7 @@ for (const [kind, files, inputs, expected] of [
     assert.equal(ran(), expected);
   });
 
-test('a workbook is stored as it is', async (context) => {
+test('submit stores a copy of an Excel workbook, so the original can be deleted', async (context) => {
   const { root, run, call, ran } = setUp(context);
   writeFileSync(join(root, 't.xlsx'), workbookOf({ Old: [['n'], ['x']], New: [['n'], ['y']] }));
   await call(`flockstep submit --table t.xlsx --sheet New -- ${NOTE} {n}`);
@@ -100,7 +100,7 @@ test('a workbook is stored as it is', async (context) => {
   assert.equal(ran(), 'y');
 });
 
-test('a piped list is stored like a file, and a follow-up finds the copy too', async (context) => {
+test('submit stores a list from standard input, and later batch jobs use the copy too', async (context) => {
   const { run, call, ran } = setUp(context);
   run(`echo 1 | flockstep submit --each-line - -- ${NOTE} {}; begin 1`);
   await call('flockstep add ::: 2');
@@ -108,7 +108,7 @@ test('a piped list is stored like a file, and a follow-up finds the copy too', a
   assert.equal(ran(), '1,2');
 });
 
-test('a damaged copy is an error, and nothing runs', async (context) => {
+test('a batch job fails without running anything if the stored input list is damaged or missing', async (context) => {
   const { run, call, ran } = setUp(context);
   run('echo 1 >list');
   await call(`flockstep submit --nodes 2 --each-line list -- ${NOTE} {}`);
@@ -119,7 +119,7 @@ test('a damaged copy is an error, and nothing runs', async (context) => {
   assert.match(await call('flockstep why', 1), /^Batch job 2 could not start/);
 });
 
-test('every reader takes a queued job for a job', async (context) => {
+test('status, results and the other read-only commands work on a job that is still queued', async (context) => {
   const { run, call, counts, items } = setUp(context);
   await call('flockstep submit -- echo ::: 1 2');
   assert.deepEqual(await counts(), [2, 0, 0]);
@@ -146,7 +146,7 @@ test('every reader takes a queued job for a job', async (context) => {
   assert.equal(await items(), '1:done,2:done');
 });
 
-test('a cancel holds until a master lists the item, which keeps its number', async (context) => {
+test('an item cancelled before any master starts is not run and keeps its sequence number', async (context) => {
   const { run, call, ran, counts, items } = setUp(context);
   await call(`flockstep submit --input in -- ${NOTE} {#} {/}`);
   assert.match(await call('flockstep cancel a z', 2), /has no item "z"/);
@@ -161,7 +161,7 @@ test('a cancel holds until a master lists the item, which keeps its number', asy
   assert.equal(ran(), '1 a,2 b,3 c');
 });
 
-test('add counts the queued items, and takes a cancel back', async (context) => {
+test('add recognizes items of a queued job, and --retry-failed undoes their cancellation', async (context) => {
   const { run, call, ran, counts } = setUp(context);
   await call(`flockstep submit -- ${NOTE} ::: 1 2`);
   assert.match(
@@ -175,7 +175,7 @@ test('add counts the queued items, and takes a cancel back', async (context) => 
   assert.equal(ran(), '2,3');
 });
 
-test('a second submission shows its new items, and can lose new and failed ones', async (context) => {
+test('a second submission lists its new and retried items as waiting and allows cancelling them', async (context) => {
   const { run, call, ran, counts, items } = setUp(context);
   const command = `sh -c 'echo $0 >>ran; [ $0 != bad ]'`;
   await call(`flockstep run --max-attempts 1 -- ${command} ::: old bad`, 1);
@@ -192,7 +192,7 @@ test('a second submission shows its new items, and can lose new and failed ones'
   await call('flockstep verify');
 });
 
-test('a deleted input directory is the first cause, and is notified once', async (context) => {
+test('flockstep why reports a deleted input directory as the main cause, and --notify fires once', async (context) => {
   const { run, call, ran } = setUp(context);
   const firstCause = async (): Promise<string> =>
     (JSON.parse(await call('flockstep why --json', 1)) as Why).causes[0]?.text ?? '';
@@ -204,7 +204,7 @@ test('a deleted input directory is the first cause, and is notified once', async
   assert.equal(ran(), 'failed');
 });
 
-test('an allocation that is replaced notifies nobody', async (context) => {
+test('--notify does not fire when an allocation ends and is replaced', async (context) => {
   const { run, call, ran } = setUp(context);
   const untilShown = 'until flockstep status | head -1 | grep -q stopping; do sleep 1; done';
   const command = `sh -c '[ -e once ] || { touch once; warn-master; ${untilShown}; }'`;

@@ -22,7 +22,7 @@ const wrap = ({ root, run }: SubmitFixture, program: string, lines: string): voi
   writeFileSync(join(root, 'bin', program), text, { mode: 0o755 });
 };
 
-test('a batch job of a removed directory does nothing in the new one, and submit warns of it', async (context) => {
+test('submit warns about a batch job left from a deleted output directory, and that batch job runs nothing', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   wrap(fixture, 'sbatch', 'echo "$(($(wc -l <submitted) + 1)) ${2#*=}" >>names');
@@ -55,7 +55,7 @@ test('a master whose directory is replaced while it runs leaves the new submissi
 });
 
 for (const signal of ['SIGTERM', ...inLongForm('SIGUSR2')])
-  test(`${signal} while a master starts replaces its batch job, and does not end the submission`, async (context) => {
+  test(`${signal} during master startup replaces the batch job without ending the submission`, async (context) => {
     const fixture = setUp(context);
     const { root, run, call, lines } = fixture;
     writeFileSync(
@@ -74,7 +74,7 @@ for (const signal of ['SIGTERM', ...inLongForm('SIGUSR2')])
     assert.deepEqual(lines('ran'), ['a']);
   });
 
-test('add after the end asks for as many nodes as it needs, with the variables of submit', async (context) => {
+test("add on a finished submission requests only the nodes it needs, using submit's original environment", async (context) => {
   const fixture = setUp(context);
   const { root, run, call, lines } = fixture;
   wrap(fixture, 'sbatch', 'echo "$WORD" >>words');
@@ -92,7 +92,7 @@ test('add after the end asks for as many nodes as it needs, with the variables o
   assert.deepEqual([lines('ran').toSorted(), queued(fixture)], [['a', 'b', 'c'], []]);
 });
 
-test('wait does not end with 0 while added work is left, and resume asks for its node @gate', async (context) => {
+test('wait exits with 75 while added items have no node, and resume requests one @gate', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   await call(lineOf(''));
@@ -109,7 +109,7 @@ test('wait does not end with 0 while added work is left, and resume asks for its
   assert.deepEqual(lines('ran'), ['a', 'b']);
 });
 
-test('add asks for no node after a stop, or after a run with another command', async (context) => {
+test('add requests no nodes after a stop or after a run with a different command', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   await call(lineOf(''));
@@ -123,7 +123,7 @@ test('add asks for no node after a stop, or after a run with another command', a
   assert.deepEqual(queued(fixture), []);
 });
 
-test('a paused job gives back all its nodes without using up replacements, and resume asks again', async (context) => {
+test('pause releases all nodes without using up --max-replacements, and resume requests them again', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   const work = `sh -c 'echo {} >>ran; [ {} != a ] || flockstep pause'`;
@@ -151,7 +151,7 @@ test('a paused job gives back all its nodes without using up replacements, and r
   assert.deepEqual([lines('ran'), lines('submitted').length], [['a', 'b'], 4]);
 });
 
-test('a line with other options replaces the waiting batch jobs, and one with fewer nodes cancels some', async (context) => {
+test('resubmitting with new options replaces pending batch jobs, and a lower --nodes cancels the surplus', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   wrap(fixture, 'sbatch', 'echo "$*" >>arguments');
@@ -167,7 +167,7 @@ test('a line with other options replaces the waiting batch jobs, and one with fe
   assert.deepEqual(lines('ran'), []);
 });
 
-test('a master that leaves tries again until the controller answers', async (context) => {
+test('a departing master retries its requeue request until the Slurm controller responds', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   wrap(
@@ -184,7 +184,7 @@ test('a master that leaves tries again until the controller answers', async (con
   await call('flockstep wait');
 });
 
-test('a batch job whose submission got no answer is counted if it has arrived, and submitted again if not', async (context) => {
+test('after sbatch times out, a batch job is resubmitted only if it did not reach the queue', async (context) => {
   const fixture = setUp(context);
   const { call } = fixture;
   const timedOut = `{ echo 'sbatch: error: Batch job submission failed: Socket timed out on send/recv operation' >&2; exit 1; }`;
@@ -200,7 +200,7 @@ test('a batch job whose submission got no answer is counted if it has arrived, a
   assert.deepEqual(queued(fixture), []);
 });
 
-test('one empty answer neither ends wait nor doubles the batch jobs', async (context) => {
+test('a single empty squeue response neither ends wait nor causes duplicate batch jobs', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   wrap(fixture, 'squeue', '[ ! -e empty ] || exec rm empty');
@@ -213,7 +213,7 @@ test('one empty answer neither ends wait nor doubles the batch jobs', async (con
   );
 });
 
-test('options that the batch system refuses change nothing, and a refusal is named later', async (context) => {
+test('options that sbatch rejects leave the queue unchanged, and flockstep why reports the rejection', async (context) => {
   const fixture = setUp(context);
   const { call } = fixture;
   wrap(
@@ -236,7 +236,7 @@ test('options that the batch system refuses change nothing, and a refusal is nam
   assert.match((await call('flockstep add other ::: b', 75)).stderr, /submit it again first/);
 });
 
-test('a successor is submitted again if the controller has refused the connection once', async (context) => {
+test('submitting the next batch job is retried after a failed connection to the Slurm controller', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   const work = `sh -c 'touch down; warn-master'`;
@@ -255,7 +255,7 @@ test('a successor is submitted again if the controller has refused the connectio
   assert.deepEqual(queued(fixture), ['2']);
 });
 
-test('an open submission gets no new node once a run has changed the command', async (context) => {
+test('an active submission requests no new nodes after a run has changed the command', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   await call(lineOf(''));
@@ -265,7 +265,7 @@ test('an open submission gets no new node once a run has changed the command', a
   assert.deepEqual(queued(fixture), []);
 });
 
-test('resume asks for all nodes of a line that was submitted during a pause', async (context) => {
+test('resume requests all the nodes of a submission made while the job was paused', async (context) => {
   const fixture = setUp(context);
   const { call } = fixture;
   await call(`flockstep run -- ${WORK} ::: a`);
@@ -276,7 +276,7 @@ test('resume asks for all nodes of a line that was submitted during a pause', as
   assert.equal(queued(fixture).length, 3);
 });
 
-test('another line warns that it drops the requests for a job that has not begun', async (context) => {
+test('submitting a different command line for an unstarted job warns that earlier add and cancel requests are dropped', async (context) => {
   const { call } = setUp(context);
   await call(lineOf(''));
   await call('flockstep add ::: x');
@@ -285,7 +285,7 @@ test('another line warns that it drops the requests for a job that has not begun
   assert.match(stderr, /earlier additions and cancellations no longer apply/);
 });
 
-test('a paused job refuses a line with another command, and a renamed one gets no node', async (context) => {
+test('a paused job rejects a submit with a different command, and resume requests no nodes after a rename', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   await call(lineOf(''));
@@ -299,7 +299,7 @@ test('a paused job refuses a line with another command, and a renamed one gets n
   assert.deepEqual(queued(fixture), []);
 });
 
-test('a follow-up grows to its nodes when items pile up, and gc keeps its script', async (context) => {
+test('a submission restarted by add grows to --nodes as items accumulate, and gc keeps its script', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   const work = `sh -c '[ {} != a ] || exit 0; touch up
@@ -314,7 +314,7 @@ test('a follow-up grows to its nodes when items pile up, and gc keeps its script
   assert.equal(lines('submitted').length, 4);
 });
 
-test('a cancelled master that waits for the controller leaves the tickets of a new submission alone', async (context) => {
+test('a cancelled master that is waiting for Slurm does not invalidate the batch jobs of a new submission', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   const again = `rm -r flockstep-out; ${lineOf('')} 2>/dev/null`;
@@ -330,7 +330,7 @@ test('a cancelled master that waits for the controller leaves the tickets of a n
   assert.deepEqual(lines('ran'), ['a']);
 });
 
-test('of two submissions that did not see each other, only the later one works', async (context) => {
+test('when two submissions race, the batch jobs of the earlier one run nothing', async (context) => {
   const { run, call, lines } = setUp(context);
   await call(lineOf(''));
   run('mkdir flockstep-out/.flockstep/submissions/2');
@@ -338,7 +338,7 @@ test('of two submissions that did not see each other, only the later one works',
   assert.deepEqual(lines('ran'), []);
 });
 
-test('a line that has lost its pipe does not replace the items that wait', async (context) => {
+test('resubmitting with empty standard input is rejected and keeps the waiting items', async (context) => {
   const { run, call } = setUp(context);
   const line = 'flockstep submit --each-line - -- echo {}';
   run(`echo a | ${line}; : >queue`);

@@ -16,7 +16,7 @@ import { missingPrograms, repository } from '../targets/support.ts';
 
 const masked = (text: string): string => maskRun(text).replaceAll(/-[0-9a-f]{8}\b/g, '-<id>');
 
-test('submit takes every flag of run, and a wrong line submits and creates nothing', async (context) => {
+test("submit accepts run's flags except --masters and --touch, and an invalid command line creates nothing", async (context) => {
   const flagsOf = (name: string) => COMMANDS.find((command) => command.name === name)?.flags ?? [];
   assert.deepEqual(
     flagsOf('run').filter((flag) => !flagsOf('submit').includes(flag)),
@@ -41,7 +41,7 @@ test('submit takes every flag of run, and a wrong line submits and creates nothi
   assert.deepEqual([lines('submitted'), existsSync(join(root, 'flockstep-out'))], [[], false]);
 });
 
-test('a queued job: the missing nodes are added, status and why ask once, and wait ends with it', async (context) => {
+test('repeating submit requests only the missing nodes, and wait returns when the job finishes', async (context) => {
   const { root, run, call, lines } = setUp(context);
   const line = `printf 'x\\ny\\n' | flockstep submit --nodes 3 --each-line - -- sh -c 'echo {} >>ran'`;
   golden(context, masked(run(`export LIMIT=2; ${line}`).stderr));
@@ -77,7 +77,7 @@ test('a queued job: the missing nodes are added, status and why ask once, and wa
   assert.equal(lines('submitted').length, 3);
 });
 
-test('a queued job refuses a line with another command, other options or other inputs', async (context) => {
+test('submit rejects a different command, options or inputs while the job is queued', async (context) => {
   const { run, call, lines } = setUp(context);
   await call(`flockstep submit --input in -- sh -c 'echo first >>ran' {}`);
   for (const changed of [
@@ -93,7 +93,7 @@ test('a queued job refuses a line with another command, other options or other i
   assert.deepEqual(lines('ran'), ['first', 'first']);
 });
 
-test('a hybrid campaign without items left ends with 75, and the same line resumes it', async (context) => {
+test('a submitted hybrid campaign that reaches --plateau exits with 75, and the same submit resumes it', async (context) => {
   const { run, call, lines } = setUp(context);
   const executor = `sh -c 'printf child >"$2/c"' sh {} {out}`;
   const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 2 -- ${executor}`;
@@ -104,7 +104,7 @@ test('a hybrid campaign without items left ends with 75, and the same line resum
   assert.equal(lines('submitted').length, 2);
 });
 
-test('all allocations are one run: failed items are retried once, and a late one does nothing', async (context) => {
+test('all allocations of a submission form one run, so --retry-failed retries each item only once', async (context) => {
   const { run, call, lines } = setUp(context);
   // The first attempt on b makes its master leave.
   const script = 'echo {/} >>ran; [ {/} = b ] && [ -e again ] && rm again && warn-master; false';
@@ -124,7 +124,7 @@ test('all allocations are one run: failed items are retried once, and a late one
   );
 });
 
-test('--max-time holds for all allocations together, and their own ends still count @gate', async (context) => {
+test("--max-time covers all allocations together, and each allocation's own time limit still applies @gate", async (context) => {
   const { root, run, call, lines } = setUp(context);
   const script = '[ ! -e warned ] || exec sleep 600; touch warned; warn-master';
   await call(
@@ -168,14 +168,14 @@ test(
   },
 );
 
-test('wait ends when the batch jobs are gone without a trace', async (context) => {
+test('wait fails with E_BATCH when the batch jobs disappear from the queue without having run', async (context) => {
   const { run, call } = setUp(context);
   await call('flockstep submit --input in -- cat');
   run(': >queue');
   assert.match((await call('flockstep wait', 69)).stderr, /no allocation is left.*E_BATCH/);
 });
 
-test('a batch job that Slurm has killed for its memory is named, with the remedy', async (context) => {
+test('flockstep why reports a batch job killed for exceeding its memory and suggests --memory-per-item', async (context) => {
   const { root, run, call } = setUp(context);
   await call('flockstep submit --input in --output 100%j -- cat');
   run(': >queue; rm -f 100%j/.flockstep/submissions/1/queue.json');
@@ -203,7 +203,7 @@ test('when the work is done, the batch job of a dead node is cancelled too @gate
 /** With this before `begin`, every file system appears as Lustre with local locks. */
 const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, '../targets/localflock.js')}`;
 
-test('a node with local locks leaves the job to the others, and is named', async (context) => {
+test('a node with host-local locks is rejected and reported, and the other nodes run the job', async (context) => {
   const { run, call, lines } = setUp(context);
   const refusal = /host \S+ may not start a job[^]*\(localflock\)/;
   await call(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
@@ -217,7 +217,7 @@ test('a node with local locks leaves the job to the others, and is named', async
   assert.deepEqual(lines('ran').toSorted(), ['a', 'b']);
 });
 
-test('if all nodes have local locks the job ends with 65, but one node or names work', async (context) => {
+test('a multi-node job exits with 65 if all nodes have local locks, but works on one node or with --lock names', async (context) => {
   const { run, call } = setUp(context);
   await call('flockstep submit --nodes 2 --input in -- cat');
   run(`${LOCALFLOCK} begin 1`, 65);
@@ -229,7 +229,7 @@ test('if all nodes have local locks the job ends with 65, but one node or names 
   run(`${LOCALFLOCK} begin 4`);
 });
 
-test('a master that may not found a view leaves none behind', async (context) => {
+test('a master that is not allowed to start a new run exits without writing a view', async (context) => {
   const { root, run } = setUp(context);
   const options = { command: ['true'], join: { anyRun: true } };
   const ports = await openHost(
@@ -240,7 +240,7 @@ test('a master that may not found a view leaves none behind', async (context) =>
   assert.deepEqual([error?.code, run('ls out/.flockstep/views').stdout], ['E_INTERRUPTED', '']);
 });
 
-test('a queued job takes a pause and added items before its first master, and stop cancels the rest', async (context) => {
+test('a queued job accepts pause and add before any master starts, and stop cancels its batch jobs', async (context) => {
   const { run, call, lines } = setUp(context);
   await call(`flockstep submit --nodes 2 --input in --workers 1 -- sh -c 'echo {/} >>ran'`);
   run('mkdir more; echo >more/c');
@@ -256,7 +256,7 @@ test('a queued job takes a pause and added items before its first master, and st
   assert.deepEqual(lines('ran').toSorted(), ['a', 'b', 'c']);
 });
 
-test('a queued job refuses an added row whose need cannot be read', async (context) => {
+test('add rejects a row with an invalid timeout value for a queued job', async (context) => {
   const { run, call } = setUp(context);
   run(`printf 'name,limit\\na,1h\\n' >rows`);
   await call(`flockstep submit --table rows --timeout {limit} -- echo '--cpus-per-item={name}'`);
@@ -268,7 +268,7 @@ test('a queued job refuses an added row whose need cannot be read', async (conte
   assert.match((await call('flockstep add --table good')).stdout, /1 item added/);
 });
 
-test('an item that fits no host keeps no idle node, and has none recalled', async (context) => {
+test('an item that fits no host neither keeps an idle node allocated nor causes a new one to be requested', async (context) => {
   const { run, call, lines } = setUp(context);
   const script = 'echo >>ran; for i in $(seq 900); do [ -e left ] && exit; sleep 0.2; done; false';
   run(`printf 'name,cpus\\nlong,1\\nhuge,4000\\n' >runs.csv`);
@@ -281,7 +281,7 @@ test('an item that fits no host keeps no idle node, and has none recalled', asyn
   golden(context, (await call('flockstep wait out', 1)).stderr);
 });
 
-test('files and values multiply in a batch job, with the values that submit has read', async (context) => {
+test('a batch job combines each input file with the values that were read at submit time', async (context) => {
   const { run, call, lines } = setUp(context);
   run(`mkdir two; touch two/a two/b; printf 'seed\\n1\\n2\\n' >seeds`);
   await call(`flockstep submit --input two --header : -- sh -c 'echo {/}{seed} >>ran' :::: seeds`);
@@ -290,7 +290,7 @@ test('files and values multiply in a batch job, with the values that submit has 
   assert.deepEqual(lines('ran').toSorted(), ['a1', 'a2', 'b1', 'b2']);
 });
 
-test('what was added to a queued job runs after stop and the same line', async (context) => {
+test('items added to a queued job still run after it is stopped and resubmitted', async (context) => {
   const { run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
   await call(line);
@@ -301,7 +301,7 @@ test('what was added to a queued job runs after stop and the same line', async (
   assert.deepEqual(lines('ran').toSorted(), ['a', 'x']);
 });
 
-test('a submit after a stop that died once it was stored begins a new submission', async (context) => {
+test('submit starts a new submission after a stop command was killed just after storing its request', async (context) => {
   const { run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
   await call(line);
@@ -311,7 +311,7 @@ test('a submit after a stop that died once it was stored begins a new submission
   assert.deepEqual([lines('ran'), lines('queue')], [['a'], []]);
 });
 
-test('a stop leaves a submission alone that is made while it waits', async (context) => {
+test('a stop that is in progress does not cancel a newer submission', async (context) => {
   const { root, run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
   await call(line);
@@ -328,7 +328,7 @@ test('a stop leaves a submission alone that is made while it waits', async (cont
   assert.deepEqual(lines('ran'), ['a']);
 });
 
-test('a queued rerun hides no result, and a node ends an interrupted one that was undone', (context) => {
+test('a queued rerun keeps old results visible, and submit closes an interrupted rerun after the edit is reverted', (context) => {
   const { run, lines } = setUp(context);
   const line = '--workers 1 --delay 1 -- sh tool {} ::: a b';
   const states = (): string => run('flockstep results --columns state').stdout;
@@ -346,7 +346,7 @@ test('a queued rerun hides no result, and a node ends an interrupted one that wa
   assert.deepEqual(lines('ran'), ['a', 'b']);
 });
 
-test('--rerun changed asks for a node to compare the programs of the setup @gate', (context) => {
+test('submit --rerun changed requests a node to check programs that --setup puts on PATH @gate', (context) => {
   const { run, lines } = setUp(context);
   const line = `--setup 'PATH=$PWD/tools:$PATH' -- tool ::: a`;
   run(`mkdir tools; printf '#!/bin/sh\\necho old >>ran\\n' >tools/tool; chmod +x tools/tool`);

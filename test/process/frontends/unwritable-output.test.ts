@@ -190,7 +190,7 @@ const withoutVerdict = (words: readonly string[], ended: Ended): Ended =>
     ? { ...ended, stderr: ended.stderr.slice(ended.stderr.search(/^flockstep: write/m)) }
     : ended;
 
-test('every command has a row in the table of this test', () => {
+test('the unwritable-output tests cover every command', () => {
   assert.deepEqual(Object.keys(PRINTING).toSorted(), COMMANDS.map(({ name }) => name).toSorted());
 });
 
@@ -209,7 +209,7 @@ test('every command fails when its standard output is a full device', async (t) 
     });
 });
 
-test('a command fails when its standard output is cut by a short write', async (t) => {
+test('a command fails when its standard output is truncated by a short write', async (t) => {
   const fixture = fixtureWithJobs(t);
   // The test above shows that the other commands write through the same stream as these.
   const sample = plainLines.filter(([name = '']) => ['run', 'agent', 'results'].includes(name));
@@ -227,7 +227,7 @@ test('a command fails when its standard output is cut by a short write', async (
     });
 });
 
-test('a closed pipe is no failure, and neither is a remark that cannot be written', async (t) => {
+test('neither a closed output pipe nor an unwritable notice on stderr makes a command fail', async (t) => {
   const { path } = fixtureWithJobs(t);
   const printing = ['run', '--output', 'piped', '--print', ...ECHO];
   for (const words of [...inLongForm(['--version']), ['results', 'out'], printing]) {
@@ -259,7 +259,7 @@ test('a run whose --print fails keeps its results, and the next run reports the 
   }
 });
 
-test('a job log that is cut ends in a whole line, and fails the run and its report @gate', async (t) => {
+test('a failed write to --joblog leaves no partial line and makes the run exit with 75 @gate', async (t) => {
   const fixture = makeFixture(t, 0);
   const log = nearlyFull(fixture, 'log', 10);
   const words = ['run', '--output', 'out', '--joblog', 'log', '--json', '--metrics', 'm', ...ECHO];
@@ -274,7 +274,7 @@ test('a job log that is cut ends in a whole line, and fails the run and its repo
   assertOneLine(full, 75, 'write to /dev/full: ENOSPC');
 });
 
-test('an export or a report that is cut leaves no part of a file, and can be repeated', async (t) => {
+test('an export or report that hits a write error leaves no partial file and can be repeated', async (t) => {
   const noisy = ['--quiet', '--', 'sh', '-c', 'head -c 3000 /dev/zero >&$1', 'sh', '{}', ':::'];
   const { path } = makeFixture(t, 0);
   await finish(path, ['run', '--output', 'out', ...noisy, '1', '2']);
@@ -296,35 +296,39 @@ test('an export or a report that is cut leaves no part of a file, and can be rep
   assert.deepEqual(readdirSync(path), before);
 });
 
-test('an error that only fsync or close reports counts', { skip: shimMissing() }, async (t) => {
-  const { path } = fixtureWithJobs(t);
-  const shim = buildShim(path);
-  const running = ['run', '--output', 'new'];
-  const cases = [
-    { words: ['results', 'out'], struck: '/target$', before: 'exec >target' },
-    { words: [...running, '--print', ...ECHO], struck: '/target$', before: 'exec >target' },
-    { words: [...running, '--joblog', 'target', ...ECHO], struck: '/target$' },
-    { words: [...running, '--metrics', 'target', ...ECHO], struck: '.part$', absent: 'target' },
-    { words: ['report', 'out', '-o', 'target'], struck: '.part$', absent: 'target' },
-    {
-      words: ['results', 'out', '--export', 'target'],
-      struck: 'target/a/',
-      absent: 'target/a/stdout',
-    },
-  ];
-  for (const call of ['fsync', 'close'])
-    for (const { words, struck, before = ':', absent } of cases.filter(
-      (each) => isLong || call === 'fsync' || each.words[0] !== 'run',
-    ))
-      await t.test(`${call}: ${words.join(' ')}`, async (each) => {
-        shim.set([`${call} lost EIO * ${struck} cli/main.js`]);
-        const { environment } = shim;
-        const options = { cwd: path, environment, before: `rm -rf new target; ${before}` };
-        assertOneLine(await flockstep(each, words, options).ended, 69, 'EIO');
-        if (absent !== undefined) assert.ok(!existsSync(join(path, absent)));
-      });
-  shim.set(['mkdir fail EDQUOT * unmade']);
-  const options = { cwd: path, environment: shim.environment };
-  const unmade = await flockstep(t, ['results', 'out', '--export', 'unmade'], options).ended;
-  assertOneLine(unmade, 75, 'unmade: EDQUOT');
-});
+test(
+  'a command fails on a write error that only fsync or close reports',
+  { skip: shimMissing() },
+  async (t) => {
+    const { path } = fixtureWithJobs(t);
+    const shim = buildShim(path);
+    const running = ['run', '--output', 'new'];
+    const cases = [
+      { words: ['results', 'out'], struck: '/target$', before: 'exec >target' },
+      { words: [...running, '--print', ...ECHO], struck: '/target$', before: 'exec >target' },
+      { words: [...running, '--joblog', 'target', ...ECHO], struck: '/target$' },
+      { words: [...running, '--metrics', 'target', ...ECHO], struck: '.part$', absent: 'target' },
+      { words: ['report', 'out', '-o', 'target'], struck: '.part$', absent: 'target' },
+      {
+        words: ['results', 'out', '--export', 'target'],
+        struck: 'target/a/',
+        absent: 'target/a/stdout',
+      },
+    ];
+    for (const call of ['fsync', 'close'])
+      for (const { words, struck, before = ':', absent } of cases.filter(
+        (each) => isLong || call === 'fsync' || each.words[0] !== 'run',
+      ))
+        await t.test(`an EIO from ${call} fails the command: ${words.join(' ')}`, async (each) => {
+          shim.set([`${call} lost EIO * ${struck} cli/main.js`]);
+          const { environment } = shim;
+          const options = { cwd: path, environment, before: `rm -rf new target; ${before}` };
+          assertOneLine(await flockstep(each, words, options).ended, 69, 'EIO');
+          if (absent !== undefined) assert.ok(!existsSync(join(path, absent)));
+        });
+    shim.set(['mkdir fail EDQUOT * unmade']);
+    const options = { cwd: path, environment: shim.environment };
+    const unmade = await flockstep(t, ['results', 'out', '--export', 'unmade'], options).ended;
+    assertOneLine(unmade, 75, 'unmade: EDQUOT');
+  },
+);

@@ -5,7 +5,7 @@ import { StatusFollower } from '../../../src/library/api/status/follower.ts';
 import { waitForJob } from '../../../src/library/api/status/wait.ts';
 import { steeredJob } from '../steering-helpers.ts';
 
-test('wait goes on after it has found a master silent twice in a row, within its TTL', async (t) => {
+test('wait keeps waiting for a silent master whose TTL has not expired', async (t) => {
   const job = steeredJob(t, 1);
   const master = job.work('master --join --create --input in --member-ttl 1h');
   await job.untilBegun(1);

@@ -103,7 +103,7 @@ const COMMAND = '-- ./executor {} {out}';
 const HYBRID = `${JOB} --coverage ./magic --hang-timeout 60`;
 
 test(
-  'afl-fuzz and the explorer feed each other, and no stop erases a queue @gate',
+  'afl-fuzz and explore exchange inputs, and their queues survive every stop @gate',
   { skip },
   async (t) => {
     const job = prepare(t, `exec "${example}/solve.sh" "$@"`);
@@ -191,7 +191,7 @@ for child in $((n + 1)) $(seq -f "leaf-$n-%g" 2 ${CHILDREN}); do
   printf "$child" >"$2/$child"; echo "feature $child" >"$2/$child.features"
 done`;
 
-test('P-254: the queue has no gap after its exporter was killed, and the next one frozen', async (t) => {
+test('P-254: the exported AFL queue has no gaps after one exporting master is killed and the next one stalls', async (t) => {
   const job = prepare(t, BREEDER);
   const line = `master --join --create --member-ttl 5 ${JOB} --afl-sync out/afl ${COMMAND}`;
   for (const step of [0, 4, 8]) fs.writeFileSync(job.path(`hold-${step}`), '');
@@ -254,7 +254,7 @@ echo "$2" >"began-$6"
 while sleep 0.2 9>&-; do :; done`;
 
 test(
-  'P-255: fuzzers are restarted and paused, and a survivor takes over the main',
+  'P-255: fuzzers are restarted and paused as needed, and a surviving master takes over the main fuzzer',
   { skip },
   async (t) => {
     const job = prepare(t, 'true');
@@ -296,29 +296,33 @@ test(
   },
 );
 
-test('masters of one host share its fuzzers, and a plateau ends them', { skip }, async (t) => {
-  const job = prepare(t, 'true');
-  job.build();
-  job.script('bin/afl-fuzz', STUB);
-  const run = job.start(`explore ${HYBRID} --masters 2 --fuzzers 3 ${COMMAND}`);
-  await until(
-    'three fuzzers',
-    () => job.list('.').filter((name) => name.startsWith('began')).length >= 3,
-  );
-  await job.call(0, 'stop out');
-  assert.equal((await run.ended).status, 75);
-  const instances = job.list('out/afl').filter((name) => name.startsWith('fuzzer-'));
-  assert.deepEqual([instances.length, job.roles()], [3, '']);
-  assert.equal(
-    instances.filter((name) => job.list(`out/afl/${name}`).includes('is_main_node')).length,
-    1,
-  );
-  const { stderr } = await job.call(75, `explore ${HYBRID} --fuzzers 1 --plateau 2 ${COMMAND}`);
-  assert.match(stderr, /--plateau/);
-  assert.equal(job.roles(), '');
-});
+test(
+  '--fuzzers is shared among the masters of a host, and --plateau stops the fuzzers',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'true');
+    job.build();
+    job.script('bin/afl-fuzz', STUB);
+    const run = job.start(`explore ${HYBRID} --masters 2 --fuzzers 3 ${COMMAND}`);
+    await until(
+      'three fuzzers',
+      () => job.list('.').filter((name) => name.startsWith('began')).length >= 3,
+    );
+    await job.call(0, 'stop out');
+    assert.equal((await run.ended).status, 75);
+    const instances = job.list('out/afl').filter((name) => name.startsWith('fuzzer-'));
+    assert.deepEqual([instances.length, job.roles()], [3, '']);
+    assert.equal(
+      instances.filter((name) => job.list(`out/afl/${name}`).includes('is_main_node')).length,
+      1,
+    );
+    const { stderr } = await job.call(75, `explore ${HYBRID} --fuzzers 1 --plateau 2 ${COMMAND}`);
+    assert.match(stderr, /--plateau/);
+    assert.equal(job.roles(), '');
+  },
+);
 
-test('a fuzzer that cannot start is one line', { skip }, async (t) => {
+test('a fuzzer that cannot start produces a one-line error', { skip }, async (t) => {
   const job = prepare(t, 'true');
   job.build();
   job.script('bin/afl-fuzz', STUB);

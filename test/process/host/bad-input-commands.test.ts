@@ -20,7 +20,7 @@ const runOn = (fixture: Fixture, more: readonly string[], script: string): strin
   ...['--max-attempts', '1', '--json', ...more, '--', 'sh', '-c', script, 'sh', '{}', '{out}'],
 ];
 
-test('a command that is not there, is no program, or is not executable', async (t) => {
+test('a command that is missing, a directory or not executable is rejected with E_COMMAND', async (t) => {
   const fixture = makeFixture(t, 1);
   makePaths(fixture);
   const plain = join(fixture.path, 'plain.sh');
@@ -39,7 +39,7 @@ test('a command that is not there, is no program, or is not executable', async (
   assertComplete(await masterHere(t, fixture), fixture.output, 1);
 });
 
-test('one that dies by a signal, exits non-zero, cannot be interpreted', async (t) => {
+test('an item fails with the cause if its command is killed, exits non-zero or has a missing interpreter', async (t) => {
   const fixture = makeFixture(t, 3);
   const script = 'case $(cat "$1") in *0) kill -SEGV $$;; *1) exit 9;; esac; cat "$1"';
   const ended = await command(runOn(fixture, [], script));
@@ -71,7 +71,7 @@ const LEFT: readonly (readonly [name: string, script: string, cause: RegExp])[] 
   ['too much in all', 'truncate -s 2000 "$2/a" "$2/b"', /--max-out-bytes/],
 ];
 
-test(`what must not be left in {out}: ${LEFT.map(([name]) => name).join(', ')}`, async (t) => {
+test(`an item fails if its {out} has disallowed content: ${LEFT.map(([name]) => name).join(', ')}`, async (t) => {
   const fixture = makeFixture(t, LEFT.length + 1);
   const cases = LEFT.map(([, script], index) => `*' ${index}') ${script};;`).join('\n');
   const script = `case $(cat "$1") in\n${cases}\n*) mkdir "$2/d"; echo fine >"$2/d/fine";; esac`;

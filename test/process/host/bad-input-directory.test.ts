@@ -18,7 +18,7 @@ import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { mountSmall } from '../../support/mounts.ts';
 
-test('a missing coordination or output directory is named by every master @gate', async (t) => {
+test('every master reports the path of a missing coordination or output directory @gate', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   for (const path of [directoryOf(fixture), fixture.output]) {
@@ -54,7 +54,7 @@ const asNobody = (fixture: Fixture): { status: number | null; stderr: string; st
 };
 
 test(
-  "directories that this user may not write, and another user's",
+  'a directory that is not writable or belongs to another user is rejected with E_DIRECTORY',
   {
     skip: canBecomeNobody() ? false : 'becoming another user needs root and setpriv',
   },
@@ -80,7 +80,7 @@ test(
   },
 );
 
-test('coordination and output directory on different file systems', async (t) => {
+test('coordination and output directories on different file systems are rejected', async (t) => {
   const small = mountSmall(t, 'size=16m');
   if (small === null) return;
   const fixture = makeFixture(t, 2);

@@ -66,7 +66,7 @@ test('unreadable inputs are reported without stopping the others, and run once t
   assertComplete(await command(run), fixture.output, 5);
 });
 
-test('an input that is changed or removed before its turn is never worked on as it was', async (t) => {
+test('an input that is changed or removed while queued is never processed with its old content', async (t) => {
   const fixture = makeFixture(t, 3);
   const run = [...words(fixture), '--', fixture.patient, '{}'];
   const running = flockstep(t, run);
@@ -90,7 +90,7 @@ test('an input that is changed or removed before its turn is never worked on as 
   assert.deepEqual([items, attempts, setAside], [2, 0, 1], 'the removed input is set aside');
 });
 
-test('a list with missing, repeated and odd paths', async (t) => {
+test('an input list ignores duplicate paths and reports missing or invalid ones', async (t) => {
   const fixture = makeFixture(t, 3);
   makePaths(fixture);
   const list = join(fixture.path, 'list');
@@ -126,7 +126,7 @@ test('a list with missing, repeated and odd paths', async (t) => {
   assertExecutedOnce(fixture, 3);
 });
 
-test('no list, an unreadable one, no inputs at all', async (t) => {
+test('a missing input list is a usage error, but empty inputs succeed with zero items', async (t) => {
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   const gone = join(fixture.path, 'no-list');
@@ -150,7 +150,7 @@ test('no list, an unreadable one, no inputs at all', async (t) => {
   }
 });
 
-test('names with spaces, newlines, quotes, leading dashes and more reach the command whole', async (t) => {
+test('file names with spaces, newlines, quotes or leading dashes reach the command unchanged', async (t) => {
   const fixture = makeFixture(t, 0);
   const names = [
     ...['a b', ' ', 'new\nline', `q"u'o\`te`, '-rf', '--help', '$(touch oops)', '*', '{}', '{id}'],

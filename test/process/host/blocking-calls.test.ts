@@ -32,7 +32,7 @@ const assertNoneForEachItem = (shell: Shell): void => {
   );
 };
 
-test('no blocking call is made for an input, a named or declared file, a result or an earlier result @gate', async (context) => {
+test('on a file server, a master makes no blocking per-item calls for inputs, declared files or results @gate', async (context) => {
   const shell = distantShell(context);
   const names = Array.from({ length: ITEMS }, (_, index) => `in/sample ${index}`);
   for (const [index, name] of names.entries())
@@ -55,7 +55,7 @@ test('no blocking call is made for an input, a named or declared file, a result 
   }
 });
 
-test('a named file that is being recalled holds up only its item @gate', async (context) => {
+test('a file being recalled from tiered storage delays only the item that uses it @gate', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline.ref', 'online.ref']) shell.write(name, name);
   const script = 'echo {} >>ran; cat {}.ref; touch recalled';
@@ -63,7 +63,7 @@ test('a named file that is being recalled holds up only its item @gate', async (
   assert.deepEqual(shell.lines('ran'), ['offline', 'online']);
 });
 
-test('a run waits for the recall of a file that every command names', async (context) => {
+test('a run waits for a file that every command uses to be recalled from tiered storage', async (context) => {
   const shell = distantShell(context);
   shell.write('offline.ref', 'reference');
   const run = shell.start('run --output out', 'cat offline.ref; echo {}', ':::', 'a');
@@ -82,7 +82,7 @@ test('no read of an input blocks the master, even if the mount has a local type 
   assert.equal((await run.ended).status, 0);
 });
 
-test('later inputs, small and large, pass one that is being recalled @gate', async (context) => {
+test('later inputs of any size run while an earlier one is being recalled from tiered storage @gate', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline', 'the-large']) shell.write(`in/${name}`, name.repeat(200_000));
   shell.write('in/the-small', 'small');
@@ -92,7 +92,7 @@ test('later inputs, small and large, pass one that is being recalled @gate', asy
 });
 
 test(
-  'the launcher and --masters enlarge the thread pool, and commands inherit only what the user has set @gate',
+  'flockstep enlarges its thread pool, but commands inherit UV_THREADPOOL_SIZE only if the user set it @gate',
   {
     skip: Object.keys(poolVariables()).length === 0 && 'the pool keeps its size under these limits',
   },

@@ -64,7 +64,7 @@ const makeSite = (t: TestContext) => {
   return { cwd, folder, writeBundle, start, run, files };
 };
 
-test('code is used again, but not for other flags or another bundle @gate', async (t) => {
+test('the code cache is reused unless the Node flags or the bundle change @gate', async (t) => {
   const { run, writeBundle } = makeSite(t);
   assert.equal(
     await run({}, ['sh', '-c', 'umask 0; exec "$@"', 'sh', process.execPath]),
@@ -76,7 +76,7 @@ test('code is used again, but not for other flags or another bundle @gate', asyn
   assert.equal(await run(), 'compiled 2');
 });
 
-test('nothing is written if the cache is off, if its directory is missing, or under coverage', async (t) => {
+test('no code cache is written if it is disabled, its directory is missing or V8 coverage is enabled', async (t) => {
   const { cwd, run } = makeSite(t);
   fs.mkdirSync(join(cwd, 'off'), 0o700);
   await run({ FLOCKSTEP_CODE_CACHE: 'off' });
@@ -89,7 +89,7 @@ test('nothing is written if the cache is off, if its directory is missing, or un
   ]);
 });
 
-test('the folder lies in TMPDIR, where it is no input of a job @gate', async (t) => {
+test("the code cache is stored in TMPDIR and is never picked up as a job's input @gate", async (t) => {
   const { cwd, start, files } = makeSite(t);
   const words = [CLI, ...'run --quiet --print --input . -- basename {}'.split(' ')];
   const variables = { FLOCKSTEP_CODE_CACHE: '', TMPDIR: cwd };
@@ -99,7 +99,7 @@ test('the folder lies in TMPDIR, where it is no input of a job @gate', async (t)
   assert.deepEqual(stdout.trim().split('\n').toSorted(), ['bundle.js', 'program.mjs'], stderr);
 });
 
-test('/tmp replaces a TMPDIR that is missing or on a file server @gate', async (t) => {
+test('the code cache falls back to /tmp if TMPDIR is missing or on a file server @gate', async (t) => {
   const { cwd, run } = makeSite(t);
   // It also keeps the process out of the real /tmp.
   const preload = `
@@ -123,7 +123,7 @@ test('/tmp replaces a TMPDIR that is missing or on a file server @gate', async (
   assert.deepEqual(fs.readdirSync(join(cwd, 'server')), []);
 });
 
-test('a later run adds the functions that the first did not call @gate', async (t) => {
+test('later runs extend the code cache with functions that the first run did not call @gate', async (t) => {
   const { run, files } = makeSite(t);
   const hasLarge: boolean[] = [];
   for (const CALL of ['small', 'large', 'large', 'large']) {
@@ -134,7 +134,7 @@ test('a later run adds the functions that the first did not call @gate', async (
   assert.equal(await run({ CALL: 'large' }), 'cached 100000');
 });
 
-test('a damaged file or a FIFO is not used, and is replaced @gate', async (t) => {
+test('a code cache file that is damaged or is a FIFO is ignored and replaced @gate', async (t) => {
   const { run, files } = makeSite(t);
   await run();
   const path = files('.code')[0]!;
@@ -146,7 +146,7 @@ test('a damaged file or a FIFO is not used, and is replaced @gate', async (t) =>
   assert.deepEqual([await run(), await run()], ['compiled 1', 'cached 1']);
 });
 
-test('a file that is truncated, renamed, open to others or a link is not read @gate', (t) => {
+test('a code cache file is ignored if it is truncated, renamed, writable by others or a symlink @gate', (t) => {
   const folder = temporaryDirectory(t);
   const path = join(folder, `${KEY}.code`);
   const other = join(folder, 'other.code');
@@ -169,7 +169,7 @@ test('a file that is truncated, renamed, open to others or a link is not read @g
   }
 });
 
-test('a folder that others can read or replace, or a link, is not used @gate', async (t) => {
+test('a code cache directory is not used if it is a symlink or other users can read or replace it @gate', async (t) => {
   const { cwd, folder, run, files } = makeSite(t);
   fs.chmodSync(cwd, 0o777);
   assert.equal(openCacheDirectory(cwd), null);
@@ -183,35 +183,43 @@ test('a folder that others can read or replace, or a link, is not used @gate', a
   assert.deepEqual(files(''), []);
 });
 
-test('a file or a folder of another user is not used @gate', { skip: needsRoot }, async (t) => {
-  const { folder, run, files } = makeSite(t);
-  await run();
-  for (const path of [...files('.code'), folder]) {
-    fs.chownSync(path, NOBODY, NOBODY);
-    assert.equal(await run(), 'compiled 1', path);
-  }
-});
+test(
+  'a code cache file or directory owned by another user is not used @gate',
+  { skip: needsRoot },
+  async (t) => {
+    const { folder, run, files } = makeSite(t);
+    await run();
+    for (const path of [...files('.code'), folder]) {
+      fs.chownSync(path, NOBODY, NOBODY);
+      assert.equal(await run(), 'compiled 1', path);
+    }
+  },
+);
 
-test('a write that fails halfway leaves no file', async (t) => {
+test('a failed write to the code cache leaves no partial file', async (t) => {
   const { run, files } = makeSite(t);
   const limited = ['sh', '-c', 'ulimit -f 8; exec "$@"', 'sh', process.execPath];
   assert.equal(await run({ CALL: 'large' }, limited), 'compiled 100000');
   assert.deepEqual(files(''), files('.runs'));
 });
 
-test('a disk that is full, or nearly full, gets no code @gate', { skip: needsRoot }, async (t) => {
-  const { cwd, run } = makeSite(t);
-  const lines = `mkdir disk; mount -t tmpfs -o size=1m tmpfs disk
+test(
+  'no code cache is written to a full or nearly full disk @gate',
+  { skip: needsRoot },
+  async (t) => {
+    const { cwd, run } = makeSite(t);
+    const lines = `mkdir disk; mount -t tmpfs -o size=1m tmpfs disk
     fallocate -l 1m disk/filler; "$@"; rm disk/filler; "$@"
     find disk -type f ! -name '*.runs'`;
-  const node = ['unshare', '--mount', 'sh', '-ec', lines, 'sh', process.execPath];
-  assert.equal(
-    await run({ FLOCKSTEP_CODE_CACHE: join(cwd, 'disk') }, node),
-    'compiled 1'.repeat(2),
-  );
-});
+    const node = ['unshare', '--mount', 'sh', '-ec', lines, 'sh', process.execPath];
+    assert.equal(
+      await run({ FLOCKSTEP_CODE_CACHE: join(cwd, 'disk') }, node),
+      'compiled 1'.repeat(2),
+    );
+  },
+);
 
-test('twenty processes that write at once leave one valid file', async (t) => {
+test('twenty processes that write the code cache at once leave one valid file', async (t) => {
   const { cwd, run, files } = makeSite(t);
   const waitForAll = `
     import { appendFileSync, statSync } from 'node:fs';
@@ -228,7 +236,7 @@ test('twenty processes that write at once leave one valid file', async (t) => {
   assert.equal(await run({ CALL: 'large' }), 'cached 100000');
 });
 
-test('files go when they are unused or too many, but only those of the cache @mutants', (t) => {
+test('code cache cleanup removes old or excess cache files and leaves other files alone @mutants', (t) => {
   const folder = temporaryDirectory(t);
   const make = (name: string, days: number, mebibytes = 0): string => {
     const path = join(folder, name);
@@ -251,7 +259,7 @@ test('files go when they are unused or too many, but only those of the cache @mu
 const releases = process.env['FLOCKSTEP_TEST_NODE_RELEASES']?.split(':') ?? [];
 
 test(
-  'two releases of one major version of Node share a folder, but no code',
+  'two Node releases with the same major version share a cache directory but not cached code',
   { skip: releases.length === 0 && 'FLOCKSTEP_TEST_NODE_RELEASES names no releases of Node' },
   async (t) => {
     const { run, start } = makeSite(t);
@@ -268,7 +276,7 @@ test(
   },
 );
 
-test('a master and its worker host run from the cache, import packages, and keep source positions @gate', async (t) => {
+test('a master and its worker host run from the code cache with correct source positions in stack traces @gate', async (t) => {
   const { cwd, start, files } = makeSite(t);
   const preload = `
     const { prototype } = require('node:vm').Script;

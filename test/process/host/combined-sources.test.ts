@@ -27,7 +27,7 @@ const fixture = (t: TestContext) => {
   };
 };
 
-test('each row, line or file runs with each combination', async (t) => {
+test('each row, line or file is combined with every combination of ::: values', async (t) => {
   const dryRun = fixture(t);
   const expected = {
     '--table grid.csv -- echo {n}{k}{1} ::: x y': ['10ax', '10ay', '50bx', '50by'],
@@ -54,7 +54,7 @@ test('each row, line or file runs with each combination', async (t) => {
   }
 });
 
-test('the run says what becomes of values and placeholders that do not meet', async (t) => {
+test('run explains what happens to values without a placeholder and placeholders without a value', async (t) => {
   const dryRun = fixture(t);
   const expected: [line: string, first: string, said: RegExp][] = [
     ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
@@ -77,14 +77,14 @@ test('the run says what becomes of values and placeholders that do not meet', as
   }
 });
 
-test("the placeholders that a Python executor's calls fill in cause no notice", async (t) => {
+test('placeholders that the Python executor fills in are not reported as unreplaced', async (t) => {
   const worker = 'echo x/_worker.py out --flockstep-resident {python-function} {python-arguments}';
   const { status, stderr } = await fixture(t)(`--each-line lines -- ${worker}`);
   assert.equal(status, 0, stderr);
   assert.doesNotMatch(stderr, /is not replaced/);
 });
 
-test('groups that cannot be named or combined are refused', async (t) => {
+test('::: groups with invalid column names or incompatible input options are rejected', async (t) => {
   const dryRun = fixture(t);
   const expected = {
     '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 is not a valid/,
@@ -105,7 +105,7 @@ test('groups that cannot be named or combined are refused', async (t) => {
   }
 });
 
-test('a repeated heading is refused in the command and in every option', async (t) => {
+test('a reference to a duplicated column name is rejected, both in the command and in options', async (t) => {
   const dryRun = fixture(t);
   const withTable = (line: string) => dryRun(`--table repeated.csv ${line}`);
   for (const line of [

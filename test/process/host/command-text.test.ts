@@ -12,7 +12,7 @@ import { startPool } from '../workers-helpers.ts';
 /** Node cannot pass the byte E9, so the shell that starts flockstep puts it in place of each @. */
 const WITH_BYTES = 'e=$(printf "\\351"); rest=("${@:3}"); set -- "$1" "$2" "${rest[@]//@/$e}"';
 
-test('a script gets odd names as text, and the dry run and the job log show it @gate', async (t) => {
+test('shell syntax in a file name is never executed by a script, and --dry-run matches the job log @gate', async (t) => {
   const { path: cwd, input, output } = makeFixture(t, 0);
   const names = ['$(touch ran)', "it's a", '`touch ran`'];
   for (const name of names) writeFileSync(join(input, name), name);
@@ -41,7 +41,7 @@ test('a script gets odd names as text, and the dry run and the job log show it @
   );
 });
 
-test('a value that names a file is one word in a script, and empties no other file @gate', async (t) => {
+test('a value that names a file is quoted in a script, so a redirection cannot truncate the wrong file @gate', async (t) => {
   const { input: cwd } = makeFixture(t, 0);
   const names = ['day', 'day one', 'day (2)'];
   for (const name of names) writeFileSync(join(cwd, name), 'b\na\n');
@@ -88,7 +88,7 @@ test('bytes that are not UTF-8 reach commands through several masters', async (t
   assert.deepEqual(got(), expected);
 });
 
-test('a list names files below a working directory that is not UTF-8', async (t) => {
+test('an input list works in a working directory whose name is not valid UTF-8', async (t) => {
   const { path: cwd, output } = makeFixture(t, 0);
   const before = `${WITH_BYTES}; mkdir d$e; cd d$e; echo text >a; cp /bin/cat cat$e`;
   const words = ['run', '--input', '-', '--output', output, '--', './cat@'];
@@ -97,7 +97,7 @@ test('a list names files below a working directory that is not UTF-8', async (t)
   assert.deepEqual(printedIn(output), { a: 'text\n' });
 });
 
-test('a path of the job that is not UTF-8 is refused before anything is created', async (t) => {
+test('an input or output path that is not valid UTF-8 is rejected before anything is created', async (t) => {
   const { path: cwd } = makeFixture(t, 1);
   for (const [options, more] of [
     [['--input', 'in', '--output', 'o@'], ':'],
@@ -119,7 +119,7 @@ test('a path of the job that is not UTF-8 is refused before anything is created'
   ]);
 });
 
-test('both starters pass any bytes in arguments and variables', async (t) => {
+test('both process spawners pass arbitrary bytes in arguments and environment variables', async (t) => {
   for (const starter of ['threads', 'python'] as const) {
     const bench = await startPool(t, { starter });
     const program = join(bench.directory, 'a=b');
@@ -131,7 +131,7 @@ test('both starters pass any bytes in arguments and variables', async (t) => {
   }
 });
 
-test('a name with a tab or a return stays in the last column of the job log', async (t) => {
+test('tabs and carriage returns in arguments are escaped in the job log', async (t) => {
   const { path: cwd } = makeFixture(t, 0);
   const words = ['run', '--joblog', 'log', '--workers', '1', '--', 'echo', ':::', 'a\tb', 'c\rd'];
   assert.equal((await flockstep(t, words, { cwd }).ended).status, 0);

@@ -92,35 +92,40 @@ const diagnosisOf = async (build: CoverageBuild, text: string): Promise<CrashDia
 const title = async (build: CoverageBuild, text = ''): Promise<string> =>
   bugTitleOf(await diagnosisOf(build, text));
 
-test('each crash has its own whole report, from one session of gdb', { skip }, async () => {
-  const examiner = new CrashExaminer(buildOf([plain()]), fresh(), new Processes());
-  const titles: string[] = [];
-  const sessions = new Set<number>();
-  try {
-    for (const text of ['a', 'b', 'c', 'n3', 'r1', 'd']) {
-      const { diagnosis } = (await examiner.examine(fileWith(text))).examined ?? assert.fail(text);
-      const report = readFileSync(diagnosis.report?.path ?? '');
-      assert.equal(diagnosis.report?.content, hash('sha256', report));
-      assert.match(report.toString(), /^gdb: SIG.*errors\.c:\d+$/ms);
-      titles.push(bugTitleOf(diagnosis));
-      for (const pid of processesWith(plain())) sessions.add(pid);
+test(
+  'a single gdb session produces a separate, complete report for each crash',
+  { skip },
+  async () => {
+    const examiner = new CrashExaminer(buildOf([plain()]), fresh(), new Processes());
+    const titles: string[] = [];
+    const sessions = new Set<number>();
+    try {
+      for (const text of ['a', 'b', 'c', 'n3', 'r1', 'd']) {
+        const { diagnosis } =
+          (await examiner.examine(fileWith(text))).examined ?? assert.fail(text);
+        const report = readFileSync(diagnosis.report?.path ?? '');
+        assert.equal(diagnosis.report?.content, hash('sha256', report));
+        assert.match(report.toString(), /^gdb: SIG.*errors\.c:\d+$/ms);
+        titles.push(bugTitleOf(diagnosis));
+        for (const pid of processesWith(plain())) sessions.add(pid);
+      }
+    } finally {
+      await examiner.close();
     }
-  } finally {
-    await examiner.close();
-  }
-  assert.deepEqual(titles, [
-    'SIGABRT in check (errors.c:26)',
-    'SIGABRT in check (errors.c:27)',
-    'assertion-failure in check (errors.c:28)',
-    'SIGSEGV in descend (errors.c:18)',
-    'stack-overflow in ping (errors.c:20)',
-    'heap-corruption in release (errors.c:13)',
-  ]);
-  assert.equal(sessions.size, 1);
-  assert.deepEqual(processesWith(plain()), []);
-});
+    assert.deepEqual(titles, [
+      'SIGABRT in check (errors.c:26)',
+      'SIGABRT in check (errors.c:27)',
+      'assertion-failure in check (errors.c:28)',
+      'SIGSEGV in descend (errors.c:18)',
+      'stack-overflow in ping (errors.c:20)',
+      'heap-corruption in release (errors.c:13)',
+    ]);
+    assert.equal(sessions.size, 1);
+    assert.deepEqual(processesWith(plain()), []);
+  },
+);
 
-test('without gdb, or with one that fails, the signal is the type', { skip }, async (t) => {
+test('a crash is classified by its signal if gdb is missing or fails', { skip }, async (t) => {
   const [build, tools, { PATH }] = [buildOf([plain()]), mkdtempSync(`${root}/`), process.env];
   symlinkSync(programPath('mkfifo'), `${tools}/mkfifo`);
   t.after(() => void (process.env['PATH'] = PATH));
@@ -130,19 +135,23 @@ test('without gdb, or with one that fails, the signal is the type', { skip }, as
   assert.deepEqual(await diagnosisOf(build, 'n0'), { type: 'SIGSEGV', frames: [] });
 });
 
-test('the sanitizer build comes first, but its leak hides no crash', { skip }, async () => {
-  const sanitizerArgv = buildOf([asan(), '@@']).argv;
-  const variables = ['ASAN_OPTIONS=detect_leaks=1:log_path=/none:symbolize=0:exitcode=0'];
-  const build = buildOf([plain(), '@@'], { sanitizerArgv, variables });
-  const found = await diagnosisOf(build, 'u');
-  assert.equal(bugTitleOf(found), 'heap-use-after-free in use_freed (errors.c:14)');
-  assert.equal(found.isOfSanitizerBuild, true);
-  assert.match(readFileSync(found.report?.path ?? '', 'utf8'), /freed by.* in release /s);
-  assert.equal(await title(build, 'i1'), 'signed-integer-overflow in parse (errors.c:43)');
-  assert.equal(await title(build, 'l1'), 'memory-leak in leak_one (errors.c:22)');
-  const crashing = { ...build, argv: buildOf([script('kill -BUS $$')]).argv };
-  assert.deepEqual(await diagnosisOf(crashing, 'l1'), { type: 'SIGBUS', frames: [], variables });
-});
+test(
+  'crash diagnosis prefers the sanitizer build, but a leak report does not mask a real crash',
+  { skip },
+  async () => {
+    const sanitizerArgv = buildOf([asan(), '@@']).argv;
+    const variables = ['ASAN_OPTIONS=detect_leaks=1:log_path=/none:symbolize=0:exitcode=0'];
+    const build = buildOf([plain(), '@@'], { sanitizerArgv, variables });
+    const found = await diagnosisOf(build, 'u');
+    assert.equal(bugTitleOf(found), 'heap-use-after-free in use_freed (errors.c:14)');
+    assert.equal(found.isOfSanitizerBuild, true);
+    assert.match(readFileSync(found.report?.path ?? '', 'utf8'), /freed by.* in release /s);
+    assert.equal(await title(build, 'i1'), 'signed-integer-overflow in parse (errors.c:43)');
+    assert.equal(await title(build, 'l1'), 'memory-leak in leak_one (errors.c:22)');
+    const crashing = { ...build, argv: buildOf([script('kill -BUS $$')]).argv };
+    assert.deepEqual(await diagnosisOf(crashing, 'l1'), { type: 'SIGBUS', frames: [], variables });
+  },
+);
 
 /** The cause as a host with only this tool sees it. */
 const causeWith = async (tools: string[], program: string, text: string): Promise<unknown> => {
@@ -158,48 +167,62 @@ const causeWith = async (tools: string[], program: string, text: string): Promis
   return [type, ...frames.map((frame) => frame.function)].join(' ');
 };
 
-test('all symbolizers give the same functions, also if stripped', { skip }, async () => {
-  const versioned = join(mkdtempSync(`${root}/`), 'llvm-symbolizer-99');
-  symlinkSync(programPath('llvm-symbolizer'), versioned);
-  assert.deepEqual(findSymbolizers({ PATH: join(versioned, '..') }, []), [versioned]);
-  assert.ok(findSymbolizers({ PATH: '' }).length > 0);
-  const [clang, stripped] = [compiled('clang -fsanitize=address'), join(root, 'stripped')];
-  execFileSync('strip', ['-o', stripped, clang]);
-  const classes = compiled('clang++ -fsanitize=address', 'errors.cc');
-  const offsets = await causeWith([], stripped, 'p');
-  assert.match(String(offsets), /^heap-use-after-free(?: app\+0x[\da-f]+){3}$/);
-  const named = 'heap-use-after-free print_freed parse main';
-  assert.equal(await causeWith([], clang, 'p'), named);
-  for (const tools of [[versioned], [script('exit 1'), programPath('addr2line')]]) {
-    assert.equal(await causeWith(tools, stripped, 'p'), offsets);
-    assert.equal(await causeWith(tools, clang, 'p'), named);
-    assert.equal(await causeWith(tools, clang, 'h8'), 'heap-buffer-overflow store overflow parse');
-    assert.equal(
-      await causeWith(tools, classes, 'h'),
-      'heap-buffer-overflow Table::operator[] shop::run::operator() shop::run',
-    );
-  }
-});
+test(
+  'all symbolizers report the same stack frames, for both stripped and unstripped binaries',
+  { skip },
+  async () => {
+    const versioned = join(mkdtempSync(`${root}/`), 'llvm-symbolizer-99');
+    symlinkSync(programPath('llvm-symbolizer'), versioned);
+    assert.deepEqual(findSymbolizers({ PATH: join(versioned, '..') }, []), [versioned]);
+    assert.ok(findSymbolizers({ PATH: '' }).length > 0);
+    const [clang, stripped] = [compiled('clang -fsanitize=address'), join(root, 'stripped')];
+    execFileSync('strip', ['-o', stripped, clang]);
+    const classes = compiled('clang++ -fsanitize=address', 'errors.cc');
+    const offsets = await causeWith([], stripped, 'p');
+    assert.match(String(offsets), /^heap-use-after-free(?: app\+0x[\da-f]+){3}$/);
+    const named = 'heap-use-after-free print_freed parse main';
+    assert.equal(await causeWith([], clang, 'p'), named);
+    for (const tools of [[versioned], [script('exit 1'), programPath('addr2line')]]) {
+      assert.equal(await causeWith(tools, stripped, 'p'), offsets);
+      assert.equal(await causeWith(tools, clang, 'p'), named);
+      assert.equal(
+        await causeWith(tools, clang, 'h8'),
+        'heap-buffer-overflow store overflow parse',
+      );
+      assert.equal(
+        await causeWith(tools, classes, 'h'),
+        'heap-buffer-overflow Table::operator[] shop::run::operator() shop::run',
+      );
+    }
+  },
+);
 
-test('harnesses get their input without a fork server', { skip }, async () => {
-  const driver = compiled('afl-clang-fast -fsanitize=fuzzer -DDRIVER', 'loops.c');
-  const libFuzzer = compiled('clang -fsanitize=fuzzer,address -DDRIVER', 'loops.c');
-  const persistent = compiled('afl-clang-fast', 'loops.c');
-  for (const argv of [[driver], [driver, '-1000'], [libFuzzer], [persistent, '@@']]) {
-    const { type, frames } = await diagnosisOf(buildOf(argv), 'A');
-    const outer = argv[0] === persistent ? 'main' : 'LLVMFuzzerTestOneInput';
-    assert.deepEqual([type, ...frames.map((frame) => frame.function)], ['SIGABRT', 'look', outer]);
-  }
-});
+test(
+  'crashes in AFL++ and libFuzzer harnesses are reproduced without a fork server',
+  { skip },
+  async () => {
+    const driver = compiled('afl-clang-fast -fsanitize=fuzzer -DDRIVER', 'loops.c');
+    const libFuzzer = compiled('clang -fsanitize=fuzzer,address -DDRIVER', 'loops.c');
+    const persistent = compiled('afl-clang-fast', 'loops.c');
+    for (const argv of [[driver], [driver, '-1000'], [libFuzzer], [persistent, '@@']]) {
+      const { type, frames } = await diagnosisOf(buildOf(argv), 'A');
+      const outer = argv[0] === persistent ? 'main' : 'LLVMFuzzerTestOneInput';
+      assert.deepEqual(
+        [type, ...frames.map((frame) => frame.function)],
+        ['SIGABRT', 'look', outer],
+      );
+    }
+  },
+);
 
-test('an exit is a crash only with the status of AFL_CRASH_EXITCODE', async () => {
+test('an exit status counts as a crash only if it matches AFL_CRASH_EXITCODE', async () => {
   const argv = [script('exit 255')];
   assert.equal(await title(buildOf(argv)), 'unreproduced');
   assert.equal(await title(buildOf(argv, { variables: ['AFL_CRASH_EXITCODE=9'] })), 'unreproduced');
   assert.equal(await title(buildOf(argv, { variables: ['AFL_CRASH_EXITCODE=-1'] })), 'exit-255');
 });
 
-test('a stored crash is tried with its own variables, and then with those of the run', async (t) => {
+test('a stored crash is rerun with its recorded environment first, then with the current one', async (t) => {
   process.env['MALLOC_PERTURB_'] = '7';
   t.after(() => delete process.env['MALLOC_PERTURB_']);
   const variables = ['MALLOC_PERTURB_=7'];
@@ -214,12 +237,12 @@ test('a stored crash is tried with its own variables, and then with those of the
   assert.equal(await crashesWith('1', []), undefined);
 });
 
-test('a crash gets several tries, each with an undamaged input', async () => {
+test('reproducing a crash is retried several times, each with a fresh copy of the input', async () => {
   const third = script('cat "$1" >>"$2"; echo damage >"$1"; [ "$(cat "$2")" = xxx ] && kill -9 $$');
   assert.equal(await title(buildOf([third, '@@', fileWith('')]), 'x'), 'SIGKILL');
 });
 
-test('endless output and a report in the input are only messages', async () => {
+test("a target's huge output is truncated, and a forged sanitizer report in it is not trusted", async () => {
   const noisy = script('head -c 30000000 /dev/zero >&2; cat "$1" >/dev/stderr; kill -9 $$');
   const forged = '\n==1==ERROR: AddressSanitizer: forged\n    #0 0x1 in f /a.c:1\n';
   const { type, frames, report } = await diagnosisOf(buildOf([noisy, '@@']), forged);
@@ -227,7 +250,7 @@ test('endless output and a report in the input are only messages', async () => {
   assert.match(readFileSync(report?.path ?? '', 'utf8'), /^\?{1,8192}\n==1==ERROR/);
 });
 
-test("a run leaves no process, no core file, and no file in the user's directory", async () => {
+test("rerunning a crash leaves no processes, core dumps or files in the user's directory", async () => {
   const [directory, sleeper] = [fresh(), join(root, 'sleeper')];
   symlinkSync(programPath('sleep'), sleeper);
   writeFileSync(join(directory, 'settings'), '');
@@ -238,7 +261,7 @@ test("a run leaves no process, no core file, and no file in the user's directory
   await waitUntil(() => processesWith(sleeper).length === 0, 'the descendants end');
 });
 
-test('a batch that is cut off, or whose program is gone, has failed', async () => {
+test('examining a batch of crashes fails if it is stopped or the target program is missing', async () => {
   const started = join(root, 'started');
   const finding = { kind: 'crash' } as const;
   const file = { name: '', path: fileWith(''), content: '', bytes: 0, isInput: false, finding };
@@ -257,7 +280,7 @@ test('a batch that is cut off, or whose program is gone, has failed', async () =
   assert.ok(!('examination' in (files[0] ?? {})));
 });
 
-test('a sanitizer build without an answer loses no crash, and fixes none', async () => {
+test('a broken sanitizer build neither loses a crash nor marks one as fixed', async () => {
   const crash = { kind: 'crash' } as const;
   const file = { name: '', content: '', bytes: 1, isInput: false, features: [] };
   const stored = { suspected: crash, isStored: true } as const;
@@ -289,7 +312,7 @@ test('a sanitizer build without an answer loses no crash, and fixes none', async
   }
 });
 
-test('a sanitizer build that cannot start has not seen a kept input', async () => {
+test('a kept input does not count as checked if the sanitizer build cannot start', async () => {
   for (const text of [
     'echo "==1==Shadow memory range is taken" >&2; exit 1',
     `echo "app: libc.so.6: version \\\`GLIBC_2.99' not found (required by app)" >&2; exit 1`,
@@ -300,22 +323,26 @@ test('a sanitizer build that cannot start has not seen a kept input', async () =
   }
 });
 
-test('the program may write to its copy of a read-only input', async () => {
+test('a target being rerun gets a writable copy of a read-only input', async () => {
   const input = fileWith('text');
   chmodSync(input, 0o444);
   const build = buildOf([script('case $(ls -l "$1") in -rw*) kill -KILL $$; esac'), '@@']);
   assert.notEqual(await examine(build, input, fresh()), 'unreproduced');
 });
 
-test('a report is found in a directory with both kinds of quotes', { skip }, async () => {
-  const directory = mkdtempSync(join(root, `a"b' c`));
-  const build = buildOf([asan(), '@@']);
-  const diagnosis = await examine(build, fileWith('d'), directory);
-  assert.ok(typeof diagnosis === 'object' && diagnosis.frames.length > 0);
-  assert.equal(bugTitleOf(diagnosis), bugTitleOf(await diagnosisOf(build, 'd')));
-});
+test(
+  'a sanitizer report is found in a directory whose name contains single and double quotes',
+  { skip },
+  async () => {
+    const directory = mkdtempSync(join(root, `a"b' c`));
+    const build = buildOf([asan(), '@@']);
+    const diagnosis = await examine(build, fileWith('d'), directory);
+    assert.ok(typeof diagnosis === 'object' && diagnosis.frames.length > 0);
+    assert.equal(bugTitleOf(diagnosis), bugTitleOf(await diagnosisOf(build, 'd')));
+  },
+);
 
-test('an examined program ends when its master is killed', async (t) => {
+test('a target being rerun for crash diagnosis is terminated when its master is killed', async (t) => {
   const mark = join(root, 'outlives');
   const module = new URL('../../../src/host/fuzzing/crashes/processes.js', import.meta.url);
   const program = `const { Processes } = await import(${JSON.stringify(module)});
@@ -338,7 +365,7 @@ const pasted = (line: string) =>
     encoding: 'utf8',
   });
 
-test('the printed command passes any words on, and keeps the stored file', () => {
+test('the command to reproduce a crash preserves arbitrary arguments and does not modify the stored input', () => {
   const [stored, directory] = [fileWith('text'), fresh()];
   const program = script(
     'printf "%s|" "$PWD" "$GLIBC_TUNABLES" "$1" "$2" "${3##*/}"; f=${3#-i=}; cat "$f"; : >"$f"',
@@ -356,17 +383,21 @@ test('the printed command passes any words on, and keeps the stored file', () =>
   assert.equal(readFileSync(stored, 'utf8'), 'text');
 });
 
-test("the printed command fails with the report, despite the user's options", { skip }, () => {
-  const variables = ['ASAN_OPTIONS=symbolize=0:exitcode=0:log_path=/none'];
-  const build = buildOf([plain()], { sanitizerArgv: buildOf([asan()]).argv, variables });
-  for (const [text, place] of Object.entries({ u: 14, b: 27, i1: 43 })) {
-    const { status, stderr } = pasted(reproducingCommand(build, fileWith(text), true));
-    assert.notEqual(status, 0);
-    assert.match(stderr, new RegExp(`#\\d+ .*errors\\.c:${place}\\b`));
-  }
-});
+test(
+  "the command to reproduce a crash fails with a stack trace, regardless of the user's ASAN_OPTIONS",
+  { skip },
+  () => {
+    const variables = ['ASAN_OPTIONS=symbolize=0:exitcode=0:log_path=/none'];
+    const build = buildOf([plain()], { sanitizerArgv: buildOf([asan()]).argv, variables });
+    for (const [text, place] of Object.entries({ u: 14, b: 27, i1: 43 })) {
+      const { status, stderr } = pasted(reproducingCommand(build, fileWith(text), true));
+      assert.notEqual(status, 0);
+      assert.match(stderr, new RegExp(`#\\d+ .*errors\\.c:${place}\\b`));
+    }
+  },
+);
 
-test('the printed command sets each option of the examination that affects a crash', async () => {
+test('the command to reproduce a crash uses the same crash-related ASAN_OPTIONS as the diagnosis', async () => {
   const [program, stored] = [script('printf %s "$ASAN_OPTIONS" >"$1" # __asan_init'), fileWith('')];
   const [examined, printed] = [fileWith(''), fileWith('')];
   const variables = ['ASAN_OPTIONS=redzone=64:log_path="/a:b":fast_unwind_on_malloc=1'];
@@ -392,7 +423,7 @@ test('the printed command sets each option of the examination that affects a cra
   assert.match(elsewhere, /ASAN_OPTIONS=\S*fast_unwind_on_malloc=0/);
 });
 
-test('minimising tries a crash that varies again, and does not blame a rebuild for it', async () => {
+test('minimising retries a nondeterministic crash and reports that it varies between runs', async () => {
   const outcomeOf = (type: string) => {
     const mark = shellWord(join(fresh(), 'mark'));
     const program = script(`mkdir ${mark} && kill -KILL $$; rmdir ${mark}; exit 3`);
@@ -408,7 +439,7 @@ test('minimising tries a crash that varies again, and does not blame a rebuild f
   });
 });
 
-test('a sanitizer build is tried at the start, and changes the digest', async () => {
+test('--sanitizer-build is validated at startup and included in the build digest', async () => {
   const coverage = buildOf(['/app', '-x', '@@']);
   const [first, second] = [script(':'), script('kill -9 $$')];
   const builds = [];
@@ -429,7 +460,7 @@ test('a sanitizer build is tried at the start, and changes the digest', async ()
     });
 });
 
-test('a build behind a wrapper has the arguments and the content of its own program @gate', async () => {
+test("a build run through a wrapper such as timeout uses the wrapped program's arguments and content hash @gate", async () => {
   const program = script(':');
   const coverage = buildOf(['timeout', '5', program, '-x', '@@']);
   const { sanitizerArgv } = await withSanitizerBuild(coverage, [program]);
@@ -460,14 +491,18 @@ test('explore stores the report of --sanitizer-build', { skip }, async (t) => {
   assert.match(readFileSync(join(bugs, report), 'utf8'), /attempting double-free/);
 });
 
-test('gdb finds the origin of an exception that was thrown again', { skip }, async () => {
+test('gdb finds the origin of a rethrown exception', { skip }, async () => {
   const build = buildOf([compiled('g++', 'rethrow.cc'), '@@']);
   assert.equal(await title(build), 'uncaught-exception int in parse (rethrow.cc:2)');
 });
 
-test('a panic keeps its place before a very long message', { skip }, async () => {
-  const panics = script(`echo "thread 'main' panicked at src/codec.rs:7:5:" >&2
+test(
+  "a Rust panic's source location is found even if a very long message follows it",
+  { skip },
+  async () => {
+    const panics = script(`echo "thread 'main' panicked at src/codec.rs:7:5:" >&2
     printf 'left: %0200000d\\n' 1 >&2; exit 101`);
-  const build = { ...buildOf([panics, '@@']), variables: ['AFL_CRASH_EXITCODE=101'] };
-  assert.equal(await title(build), 'panic in src/codec.rs:7');
-});
+    const build = { ...buildOf([panics, '@@']), variables: ['AFL_CRASH_EXITCODE=101'] };
+    assert.equal(await title(build), 'panic in src/codec.rs:7');
+  },
+);

@@ -40,7 +40,7 @@ const prepare = (t: TestContext) => {
 };
 
 for (const starter of ['python', 'threads'] as const)
-  test(`${starter}: a cancelled command ends with all its descendants, and alone${tagIf(starter === 'threads', '@gate')}`, async (t) => {
+  test(`${starter}: cancelling a command kills all its descendants and no other processes${tagIf(starter === 'threads', '@gate')}`, async (t) => {
     const { stay, pidsIn, escaping } = prepare(t);
     const bench = await startPool(t, { starter, size: 2, commands: { killGraceMs: 50 } });
     const daemon = `setsid bash ${stay} daemon >/dev/null 2>&1 &`;
@@ -60,7 +60,7 @@ for (const starter of ['python', 'threads'] as const)
     await waitUntil(() => others.filter(isRunning).length === 1, 'only the daemon to be left');
   });
 
-test('a descendant outside the group gets TERM and its grace before the result', async (t) => {
+test('a descendant outside the process group gets SIGTERM and its grace period before the result is reported', async (t) => {
   const { place, pidsIn } = prepare(t);
   const bench = await startPool(t, { commands: { killGraceMs: 600_000 } });
   const script = `trap 'sleep 0.2; echo saved >"$0/state"; exit' TERM; echo $$ >"$0/pid"
@@ -76,7 +76,7 @@ test('a descendant outside the group gets TERM and its grace before the result',
   assert.deepEqual(linesIn(join(place, 'state')), ['saved']);
 });
 
-test('the time limit stands still while a command is suspended, then ends its descendants', async (t) => {
+test("a command's timeout pauses while it is suspended, and kills its descendants when it expires", async (t) => {
   const { place, stay, pidsIn, escaping } = prepare(t);
   const bench = await startPool(t, { size: 2, commands: { killGraceMs: 10 } });
   const first = bench.run(['bash', stay, 'first']);
@@ -94,7 +94,7 @@ test('the time limit stands still while a command is suspended, then ends its de
   await first;
 });
 
-test('a suspension is hidden from a shell with job control, and leaves a stopped process so', async (t) => {
+test('suspending a command is invisible to its job-control shell, and already stopped processes stay stopped', async (t) => {
   const { place, stay, pidsIn } = prepare(t);
   const bench = await startPool(t);
   const script = `setsid bash ${stay} held >/dev/null 2>&1 & set -m; bash ${stay} child; echo $?`;
@@ -112,7 +112,7 @@ test('a suspension is hidden from a shell with job control, and leaves a stopped
 });
 
 for (const masters of [1, 2])
-  test(`Ctrl-Z and fg reach the commands of ${masters} masters, and so does a kill in between`, async (t) => {
+  test(`with ${masters} masters, Ctrl-Z and fg reach the commands, and killing a suspended run leaves none stopped`, async (t) => {
     const { place, pidsIn, escaping } = prepare(t);
     const flags = ['--masters', `${masters}`, '--workers', '1', '--shutdown-grace', '0.1'];
     // A job of a shell has a process group whose parent is in the same session.

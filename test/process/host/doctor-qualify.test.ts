@@ -37,7 +37,7 @@ describe('qualify between two bindfs mounts', { skip: bindfsMissing }, () => {
     });
   };
 
-  it('rows 1 and 7: local locks are refused on both, naming the missing lock forwarding @gate', async (test) => {
+  it('rows 1 and 7: qualify rejects local locks on both bindfs mounts and suggests --enable-lock-forwarding @gate', async (test) => {
     const ends = await qualify(test);
     for (const { status, record } of ends) {
       assert.deepEqual([status, record.verified], [65, false]);

@@ -67,7 +67,7 @@ const interrupt = async (
 };
 
 describe('doctor', { concurrency: 2 }, () => {
-  it('says of a directory on a local disk or in memory that it is for one host', async (test) => {
+  it('doctor reports that a local or in-memory directory is suitable for only one host', async (test) => {
     const root = temporaryDirectory(test);
     const answer = await ask(root);
     assert.equal(answer.status, 65);
@@ -79,7 +79,7 @@ describe('doctor', { concurrency: 2 }, () => {
     assertClean(root);
   });
 
-  it('does not take a host that starts processes slowly for a hanging file system', async (test) => {
+  it('doctor does not mistake slow process startup for a hung file system', async (test) => {
     const root = temporaryDirectory(test);
     // The probe of fcntl starts two processes in turn, which together exceed the time limit.
     writeFileSync(
@@ -95,7 +95,7 @@ describe('doctor', { concurrency: 2 }, () => {
     assert.ok((probes.find(({ probe }) => probe === 'fcntl_lock')?.elapsedMs ?? 0) > 12_000);
   });
 
-  it('row 33: says the verdict first, in words, and what to do', async (test) => {
+  it('row 33: doctor prints its conclusion first, followed by advice', async (test) => {
     const root = temporaryDirectory(test);
     const { status, stdout, stderr } = await flockstep(test, ['doctor', root]).ended;
     assert.equal(status, 65);
@@ -108,7 +108,7 @@ describe('doctor', { concurrency: 2 }, () => {
     assert.match(rest.join('\n'), / {2}mount .*\n[\s\S]*→ Use a directory on a shared file system/);
   });
 
-  it('names what is absent, and what is no directory', async (test) => {
+  it('doctor reports a path that is missing or is not a directory', async (test) => {
     const root = temporaryDirectory(test);
     writeFileSync(`${root}/file`, '');
     for (const name of ['absent', 'file']) {
@@ -121,7 +121,7 @@ describe('doctor', { concurrency: 2 }, () => {
     }
   });
 
-  it('says when masters would refuse the very directory', async (test) => {
+  it('doctor reports a world-writable directory, which masters would reject', async (test) => {
     const root = temporaryDirectory(test);
     chmodSync(root, 0o777);
     const answer = await ask(root);
@@ -129,14 +129,14 @@ describe('doctor', { concurrency: 2 }, () => {
     assertClean(root);
   });
 
-  it('removes what it made when it is asked to stop @gate', async (test) => {
+  it('doctor removes its temporary files on SIGTERM @gate', async (test) => {
     const root = temporaryDirectory(test);
     const { status, stderr } = await interrupt(test, root, 'SIGTERM');
     assert.equal(status, 75, stderr);
     assertClean(root);
   });
 
-  it('removes what it made when it is killed', async (test) => {
+  it("doctor's temporary files are removed even after SIGKILL", async (test) => {
     const root = temporaryDirectory(test);
     assert.equal((await interrupt(test, root, 'SIGKILL')).status, null);
     await waitUntil(() => readdirSync(root).length === 0, 'the directory to be empty');
@@ -144,7 +144,7 @@ describe('doctor', { concurrency: 2 }, () => {
 });
 
 describe('doctor on mounts', { skip: mountsMissing }, () => {
-  it('knows tmpfs, and that few inodes are left', async (test) => {
+  it('doctor detects tmpfs and warns about low space and inodes', async (test) => {
     const fixture = new MountFixture(test);
     const point = `${fixture.root}/m`;
     const why = fixture.mount('m', [
@@ -162,7 +162,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
     assertClean(point);
   });
 
-  it('knows an ext4 of few inodes, and one that has none left', async (test) => {
+  it('doctor detects an ext4 file system with few or no free inodes', async (test) => {
     const fixture = new MountFixture(test);
     const { root } = fixture;
     const why =
@@ -188,7 +188,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
     assertClean(`${root}/m`);
   });
 
-  it('knows an overlay, whatever is beneath it', async (test) => {
+  it('doctor reports an overlay mount as unsuitable', async (test) => {
     const fixture = new MountFixture(test);
     const { root } = fixture;
     for (const name of ['lower', 'upper', 'work']) mkdirSync(`${root}/${name}`);
@@ -201,7 +201,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
     assertClean(`${root}/upper`);
   });
 
-  it('knows a read-only mount, and a noexec one', async (test) => {
+  it('doctor detects read-only and noexec mounts', async (test) => {
     const fixture = new MountFixture(test);
     const point = `${fixture.root}/m`;
     const why = fixture.mount('m', ['-t', 'tmpfs', '-o', 'noexec,mode=700', 'tmpfs']);
@@ -214,7 +214,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
     assert.deepEqual([readOnly.status, readOnly.codes[0]], [69, 'mount-read-only']);
   });
 
-  it('knows two mounts that are one client', async (test) => {
+  it('doctor detects that two bind mounts are the same client', async (test) => {
     const fixture = new MountFixture(test);
     const { root } = fixture;
     mkdirSync(`${root}/d`);
@@ -225,7 +225,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
     assert.equal(outcomeOf(answer, 'peer_lock'), 'passed');
   });
 
-  it('says when the second directory is another one', async (test) => {
+  it('doctor reports a --peer-dir that points to a different directory', async (test) => {
     const { root } = new MountFixture(test);
     for (const name of ['a', 'b']) mkdirSync(`${root}/${name}`);
     const answer = await ask(`${root}/a`, '--peer-dir', `${root}/b`);
@@ -247,7 +247,7 @@ describe('doctor on bindfs', { skip: bindfsMissing }, () => {
     return [fixture.bindfs('back', 'a', words), fixture.bindfs('back', 'b', words)];
   };
 
-  it('that forwards locks: fit, shown by two mounts', async (test) => {
+  it('doctor verifies bindfs with lock forwarding across two mounts', async (test) => {
     const [here, there] = twins(test, FORWARDING);
     const answer = await ask(here, '--peer-dir', there);
     // bindfs takes the fcntl locks of all its users in one process, where they never conflict.
@@ -258,14 +258,14 @@ describe('doctor on bindfs', { skip: bindfsMissing }, () => {
     assertClean(here);
   });
 
-  it('that forwards locks, from one mount: fit, but unproven', async (test) => {
+  it('doctor accepts a single bindfs mount with lock forwarding, but reports the lock as unproven', async (test) => {
     const [here] = twins(test, FORWARDING);
     const answer = await ask(here);
     assert.equal(answer.status, 0);
     assert.ok(answer.codes.includes('lock-unproven'));
   });
 
-  it('that keeps locks: told from one mount already, and shown by two', async (test) => {
+  it('doctor rejects bindfs without lock forwarding, given either one mount or two', async (test) => {
     const [here, there] = twins(test, []);
     const alone = await ask(here);
     assert.deepEqual([alone.status, alone.codes[0]], [65, 'lock-kept-here']);

@@ -75,73 +75,82 @@ const assertReproduced = (job: Campaign, command: string | null, letter: Letter)
   assert.deepEqual(first?.slice(1), [PLANTED[letter][1], `${lineOf(letter)}`], stderr);
 };
 
-test('five planted bugs', { skip }, async (t) => {
-  const job = makeCampaign(t);
-  job.compile('target', ASAN);
-  plant(job);
-  await job.call(0, explore('one', 1), EXECUTE);
-  const ids = await assertFive(job, 'one');
+test(
+  'explore groups the crashes from five planted bugs into exactly five bugs',
+  { skip },
+  async (t) => {
+    const job = makeCampaign(t);
+    job.compile('target', ASAN);
+    plant(job);
+    await job.call(0, explore('one', 1), EXECUTE);
+    const ids = await assertFive(job, 'one');
 
-  await t.test(
-    'three masters find them after kill -9 of the one that keeps the findings',
-    async () => {
-      writeFileSync(job.path('marks'), '');
-      writeFileSync(job.path('hold'), '');
-      const run = job.start(explore('killed', 3), ['--member-ttl', '10', ...EXECUTE]);
-      await waitUntil(() => job.executions().length >= 3, 'an execution that waits');
-      process.kill(masterOf(run.child, 0) ?? NaN, 'SIGKILL');
-      rmSync(job.path('hold'));
-      assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
-      assert.deepEqual(await assertFive(job, 'killed'), ids);
-      await job.call(0, 'verify killed');
-      // A master that is killed while it makes a pipe leaves that pipe's directory.
-      const left = readdirSync(job.path('tmp')).find((name) => name.startsWith('flockstep-pipes-'));
-      if (left !== undefined) rmSync(job.path(`tmp/${left}`), { recursive: true });
-    },
-  );
+    await t.test(
+      'three masters find all five planted bugs even if the root master is killed',
+      async () => {
+        writeFileSync(job.path('marks'), '');
+        writeFileSync(job.path('hold'), '');
+        const run = job.start(explore('killed', 3), ['--member-ttl', '10', ...EXECUTE]);
+        await waitUntil(() => job.executions().length >= 3, 'an execution that waits');
+        process.kill(masterOf(run.child, 0) ?? NaN, 'SIGKILL');
+        rmSync(job.path('hold'));
+        assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
+        assert.deepEqual(await assertFive(job, 'killed'), ids);
+        await job.call(0, 'verify killed');
+        // A master that is killed while it makes a pipe leaves that pipe's directory.
+        const left = readdirSync(job.path('tmp')).find((name) =>
+          name.startsWith('flockstep-pipes-'),
+        );
+        if (left !== undefined) rmSync(job.path(`tmp/${left}`), { recursive: true });
+      },
+    );
 
-  await t.test('each printed command reproduces its bug', async () => {
-    for (const [at, letter] of LETTERS.entries()) {
-      const { stdout } = await job.call(0, `findings one ${ids[at]?.slice(0, 8)}`);
-      assert.match(stdout, new RegExp(`ERROR: AddressSanitizer: ${PLANTED[letter][2]} `));
-      assertReproduced(job, /^reproduce: +(.*)/m.exec(stdout)?.[1] ?? null, letter);
-    }
-  });
+    await t.test('each command printed by findings reproduces its bug', async () => {
+      for (const [at, letter] of LETTERS.entries()) {
+        const { stdout } = await job.call(0, `findings one ${ids[at]?.slice(0, 8)}`);
+        assert.match(stdout, new RegExp(`ERROR: AddressSanitizer: ${PLANTED[letter][2]} `));
+        assertReproduced(job, /^reproduce: +(.*)/m.exec(stdout)?.[1] ?? null, letter);
+      }
+    });
 
-  await t.test('minimising keeps each bug, though a shorter input has another', async () => {
-    // B differs from the bug of a shorter input only by its line.
-    for (const letter of isLong ? LETTERS : (['B'] as const)) {
-      const at = LETTERS.indexOf(letter);
-      const [bug] = (await job.findings(`killed ${ids[at]} --minimize --max-seconds 600`)).bugs;
-      assert.equal(bug?.input, job.path(`killed/bugs/${ids[at]}/minimized`));
-      assert.equal(bug.bytes, letter === 'A' ? 1 : 8);
-      assertReproduced(job, bug.command, letter);
-    }
-    assert.deepEqual(readdirSync(job.path('tmp')), []);
-    await job.call(0, 'verify killed');
-  });
+    await t.test(
+      'minimising an input preserves its bug, even if a shorter input triggers a different one',
+      async () => {
+        // B differs from the bug of a shorter input only by its line.
+        for (const letter of isLong ? LETTERS : (['B'] as const)) {
+          const at = LETTERS.indexOf(letter);
+          const [bug] = (await job.findings(`killed ${ids[at]} --minimize --max-seconds 600`)).bugs;
+          assert.equal(bug?.input, job.path(`killed/bugs/${ids[at]}/minimized`));
+          assert.equal(bug.bytes, letter === 'A' ? 1 : 8);
+          assertReproduced(job, bug.command, letter);
+        }
+        assert.deepEqual(readdirSync(job.path('tmp')), []);
+        await job.call(0, 'verify killed');
+      },
+    );
 
-  await t.test(
-    'a rebuild that mends one bug and shifts the lines fixes only that one',
-    async () => {
-      rmSync(job.path('in'), { recursive: true });
-      mkdirSync(job.path('in'));
-      job.seed(
-        'few',
-        LETTERS.flatMap((letter) => [`!${letter}000000`, `!${letter}000001`]),
-      );
-      await job.call(0, explore('few', 1), EXECUTE);
-      const mended = `\n\n${SOURCE.replace('block[4 + ', 'block[3 + ')}`;
-      job.compile('target', ASAN, mended);
-      await job.call(0, explore('few', 1), EXECUTE);
-      const { bugs } = await job.findings('few');
-      assert.deepEqual([bugs.length, bugs.at(-1)?.id, bugs.at(-1)?.state], [5, ids[0], 'fixed']);
-      const open = sorted(bugs.slice(0, -1));
-      assertPlaces(open, LETTERS.slice(1), mended);
-      assert.deepEqual(
-        open.map(({ id }) => id),
-        ids.slice(1),
-      );
-    },
-  );
-});
+    await t.test(
+      'after a rebuild that fixes one bug and shifts line numbers, only that bug is marked as fixed',
+      async () => {
+        rmSync(job.path('in'), { recursive: true });
+        mkdirSync(job.path('in'));
+        job.seed(
+          'few',
+          LETTERS.flatMap((letter) => [`!${letter}000000`, `!${letter}000001`]),
+        );
+        await job.call(0, explore('few', 1), EXECUTE);
+        const mended = `\n\n${SOURCE.replace('block[4 + ', 'block[3 + ')}`;
+        job.compile('target', ASAN, mended);
+        await job.call(0, explore('few', 1), EXECUTE);
+        const { bugs } = await job.findings('few');
+        assert.deepEqual([bugs.length, bugs.at(-1)?.id, bugs.at(-1)?.state], [5, ids[0], 'fixed']);
+        const open = sorted(bugs.slice(0, -1));
+        assertPlaces(open, LETTERS.slice(1), mended);
+        assert.deepEqual(
+          open.map(({ id }) => id),
+          ids.slice(1),
+        );
+      },
+    );
+  },
+);

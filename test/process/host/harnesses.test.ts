@@ -84,17 +84,25 @@ for (const [name, words] of [
   ['loop', ['@@']],
   ['loop', []],
 ] as const)
-  test(`no input sees the state of another: ${[name, ...words].join(' ')}`, { skip }, async (t) => {
-    // In one process, C would hide the crash of M, and P would crash x.
-    const texts = ['C', 'M', 'P', 'x', 'A', '', LARGE + 'x', `S${LARGE}`];
-    assert.equal(await crashesOf(t, [built(name), ...words], texts), 'MAS');
-  });
+  test(
+    `no target state leaks from one input to the next: ${[name, ...words].join(' ')}`,
+    { skip },
+    async (t) => {
+      // In one process, C would hide the crash of M, and P would crash x.
+      const texts = ['C', 'M', 'P', 'x', 'A', '', LARGE + 'x', `S${LARGE}`];
+      assert.equal(await crashesOf(t, [built(name), ...words], texts), 'MAS');
+    },
+  );
 
-test('a loop that cannot be forked for each input is started for each', { skip }, async (t) => {
-  assert.equal(await crashesOf(t, [built('loop')], [...'CMPxA'], { WAITS: '1' }), 'MA');
-});
+test(
+  'a persistent-mode harness that cannot be forked is restarted for each input',
+  { skip },
+  async (t) => {
+    assert.equal(await crashesOf(t, [built('loop')], [...'CMPxA'], { WAITS: '1' }), 'MA');
+  },
+);
 
-test("no option of the user's hides the error of a sanitizer", { skip }, async (t) => {
+test("the user's sanitizer options cannot hide a sanitizer error", { skip }, async (t) => {
   const logs = temporaryDirectory(t);
   const hiding = `abort_on_error=0:halt_on_error=0:exitcode=0:handle_segv=1:log_path=${logs}/log`;
   for (const variables of [
@@ -106,7 +114,7 @@ test("no option of the user's hides the error of a sanitizer", { skip }, async (
   assert.deepEqual(fs.readdirSync(logs), []);
 });
 
-test('a leak is a crash of the input that has caused it', { skip }, async (t) => {
+test('a memory leak is reported as a crash of the input that caused it', { skip }, async (t) => {
   const asked = { ASAN_OPTIONS: 'detect_leaks=1:malloc_context_size=0' };
   for (const [name, variables] of [
     ['lsan', { LSAN_OPTIONS: 'exitcode=0' }],
@@ -118,7 +126,7 @@ test('a leak is a crash of the input that has caused it', { skip }, async (t) =>
 });
 
 test(
-  'a leak that the user has suppressed is no crash',
+  'a leak that the user has suppressed is not reported as a crash',
   { skip: skip || missingPrograms({ 'llvm-symbolizer': 'llvm' }) },
   async (t) => {
     const file = join(temporaryDirectory(t), 'known');
@@ -128,7 +136,7 @@ test(
   },
 );
 
-test('the status of AFL_CRASH_EXITCODE is a crash, and no other one', { skip }, async (t) => {
+test('only the exit status in AFL_CRASH_EXITCODE counts as a crash', { skip }, async (t) => {
   const texts = ['x', 'E', 'F', `E${LARGE}`];
   assert.equal(await crashesOf(t, [built('file'), '@@'], texts), '');
   for (const name of ['file', 'driver', 'loop'] as const)
@@ -138,27 +146,41 @@ test('the status of AFL_CRASH_EXITCODE is a crash, and no other one', { skip }, 
     );
 });
 
-test('the status of a panic is a crash of a Rust program', { skip }, async (t) => {
+test("a Rust program's panic exit status counts as a crash by default", { skip }, async (t) => {
   const argv = [built('rust'), '@@'];
   assert.equal(await crashesOf(t, argv, [...'xEF']), 'E');
   assert.equal(await crashesOf(t, argv, [...'xEF'], { AFL_CRASH_EXITCODE: '1' }), 'F');
 });
 
-test('a kept input is found to crash once its status counts', { skip }, async (t) => {
-  const { path: cwd } = makeFixture(t, 0);
-  fs.writeFileSync(join(cwd, 'in/seed'), 'x');
-  const words = [
-    ...['explore', '--input', 'in', '--output', 'out', '--hang-timeout', '60'],
-    ...['--coverage', built('file'), '--', 'sh', '-c', 'printf E >"$2/child"', 'sh', '{}', '{out}'],
-  ];
-  await flockstep(t, words, { cwd }).ended;
-  assert.doesNotMatch((await command(['findings', 'out'], { cwd })).stdout, /exit-101/);
-  await flockstep(t, words, { cwd, environment: { AFL_CRASH_EXITCODE: '101' } }).ended;
-  assert.match((await command(['findings', 'out'], { cwd })).stdout, /open .*exit-101/);
-});
+test(
+  'a kept input becomes a finding once AFL_CRASH_EXITCODE is set to its exit status',
+  { skip },
+  async (t) => {
+    const { path: cwd } = makeFixture(t, 0);
+    fs.writeFileSync(join(cwd, 'in/seed'), 'x');
+    const words = [
+      ...['explore', '--input', 'in', '--output', 'out', '--hang-timeout', '60'],
+      ...[
+        '--coverage',
+        built('file'),
+        '--',
+        'sh',
+        '-c',
+        'printf E >"$2/child"',
+        'sh',
+        '{}',
+        '{out}',
+      ],
+    ];
+    await flockstep(t, words, { cwd }).ended;
+    assert.doesNotMatch((await command(['findings', 'out'], { cwd })).stdout, /exit-101/);
+    await flockstep(t, words, { cwd, environment: { AFL_CRASH_EXITCODE: '101' } }).ended;
+    assert.match((await command(['findings', 'out'], { cwd })).stdout, /open .*exit-101/);
+  },
+);
 
 test(
-  'a build stores absolute paths, and its digest has the words as typed',
+  'a coverage build stores absolute paths, but its digest uses the arguments as typed',
   { skip },
   async (t) => {
     const program = built('file');
@@ -208,7 +230,7 @@ const prepare = (t: TestContext, script: string, variables: Record<string, strin
 };
 
 test(
-  'a build behind a script is named as not compared, and one behind env is compared',
+  'rebuilds are detected for a target run through env, and a wrapper script causes a warning',
   { skip },
   async (t) => {
     const job = prepare(t, 'true');
@@ -229,36 +251,44 @@ test(
   },
 );
 
-test('a target finds its relative paths, and leaves no file among them', { skip }, async (t) => {
-  const symcc = `[ -r ../needed ] && [ "$1" = "$SYMCC_INPUT_FILE" ] &&
+test(
+  "a target can read relative paths and leaves no files in the user's directory",
+  { skip },
+  async (t) => {
+    const symcc = `[ -r ../needed ] && [ "$1" = "$SYMCC_INPUT_FILE" ] &&
     case $1 in *.img) [ "$(cat "$1")" = seed ] && printf A >"$SYMCC_OUTPUT_DIR/0";; esac`;
-  const job = prepare(t, symcc, { NEEDED_FILE: '../needed', NEEDED_ENDING: '.img' });
-  for (const name of ['../needed', 'a b']) fs.writeFileSync(job.path(name), '');
-  const coverage = `${built('file')} 'a b' {}`;
-  assert.deepEqual(await job.explore(coverage, '--extension .img -- ./executor {}'), []);
-  assert.deepEqual(job.crashes(), ['A']);
-  assert.equal(fs.readdirSync(job.path('out/bugs')).length, 1, 'the second run finds them too');
-  assert.deepEqual(fs.readdirSync(job.path('.')).toSorted(), ['a b', 'executor', 'out', 'seeds']);
-  assert.deepEqual(fs.readdirSync(job.path('../tmp')), []);
-});
+    const job = prepare(t, symcc, { NEEDED_FILE: '../needed', NEEDED_ENDING: '.img' });
+    for (const name of ['../needed', 'a b']) fs.writeFileSync(job.path(name), '');
+    const coverage = `${built('file')} 'a b' {}`;
+    assert.deepEqual(await job.explore(coverage, '--extension .img -- ./executor {}'), []);
+    assert.deepEqual(job.crashes(), ['A']);
+    assert.equal(fs.readdirSync(job.path('out/bugs')).length, 1, 'the second run finds them too');
+    assert.deepEqual(fs.readdirSync(job.path('.')).toSorted(), ['a b', 'executor', 'out', 'seeds']);
+    assert.deepEqual(fs.readdirSync(job.path('../tmp')), []);
+  },
+);
 
-test("another executor keeps the user's directory, and gets the extension", { skip }, async (t) => {
-  const job = prepare(
-    t,
-    'echo "$(cat "$1") ${1##*.} ${FLOCKSTEP_INPUT##*.}" >>seen; printf P >"$2/c"',
-  );
-  await job.explore(built('driver'), '--extension png -- ./executor {} {out}');
-  assert.equal(fs.readFileSync(job.path('seen'), 'utf8'), 'seed png png\nP png png\n');
-});
+test(
+  "a non-SymCC executor runs in the user's directory and gets inputs named with --extension",
+  { skip },
+  async (t) => {
+    const job = prepare(
+      t,
+      'echo "$(cat "$1") ${1##*.} ${FLOCKSTEP_INPUT##*.}" >>seen; printf P >"$2/c"',
+    );
+    await job.explore(built('driver'), '--extension png -- ./executor {} {out}');
+    assert.equal(fs.readFileSync(job.path('seen'), 'utf8'), 'seed png png\nP png png\n');
+  },
+);
 
-test("a SymCC target runs in the user's directory, and must be there", async (t) => {
+test("a SymCC target runs in the user's directory, and the run fails if the target disappears", async (t) => {
   const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved');
   const { status, stderr } = await job.call('--', './executor', '{}');
   assert.notEqual(status, 0, stderr);
   assert.ok(fs.lstatSync(job.path('moved')).isFile());
 });
 
-test('so must an executor that reads standard input, whose own status 127 is fine', async (t) => {
+test("with --stdin, a missing executor fails the run, but an executor's own exit status 127 does not", async (t) => {
   const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved; exit 127');
   const { status, stderr } = await job.call('--stdin', '--', './executor');
   assert.notEqual(status, 0, stderr);
@@ -266,74 +296,82 @@ test('so must an executor that reads standard input, whose own status 127 is fin
   assert.doesNotMatch(stderr, /seed\.img/);
 });
 
-test('a file that the coverage build has moved returns after kill -9', { skip }, async (t) => {
-  const job = prepare(t, '');
-  const source = `#include <stdio.h>
+test(
+  "a user's file that the coverage build has moved is recovered after the master is killed",
+  { skip },
+  async (t) => {
+    const job = prepare(t, '');
+    const source = `#include <stdio.h>
     #include <unistd.h>
     int main(int count, char **words) {
       if (getc(fopen(words[1], "r")) == 's' && rename("spool/job", "current") == 0) pause();
     }`;
-  execFileSync('afl-clang-fast', ['-o', job.path('mover'), '-x', 'c', '-'], {
-    input: source,
-    stdio: 'pipe',
-  });
-  fs.mkdirSync(job.path('spool'));
-  fs.writeFileSync(job.path('spool/job'), 'precious');
-  const words = [
-    '--coverage',
-    job.path('mover'),
-    '--hang-timeout',
-    '600',
-    '--',
-    './executor',
-    '{out}',
-  ];
-  const movers = (): number[] => processesWith(job.path('mover'));
-  t.after(() => signalEach(movers(), 'SIGKILL'));
-  const master = job.start(...words);
-  await waitUntil(() => !fs.existsSync(job.path('spool/job')), 'the move');
-  master.child.kill('SIGKILL');
-  signalEach(movers(), 'SIGKILL');
-  await master.ended;
-  const { status, stderr } = await job.call(...words);
-  assert.equal(status, 0, stderr);
-  // The master of another test may be the one that clears the directory away.
-  await waitUntil(() => fs.existsSync(job.path('current')), 'the return');
-  assert.equal(fs.readFileSync(job.path('current'), 'utf8'), 'precious');
-});
+    execFileSync('afl-clang-fast', ['-o', job.path('mover'), '-x', 'c', '-'], {
+      input: source,
+      stdio: 'pipe',
+    });
+    fs.mkdirSync(job.path('spool'));
+    fs.writeFileSync(job.path('spool/job'), 'precious');
+    const words = [
+      '--coverage',
+      job.path('mover'),
+      '--hang-timeout',
+      '600',
+      '--',
+      './executor',
+      '{out}',
+    ];
+    const movers = (): number[] => processesWith(job.path('mover'));
+    t.after(() => signalEach(movers(), 'SIGKILL'));
+    const master = job.start(...words);
+    await waitUntil(() => !fs.existsSync(job.path('spool/job')), 'the move');
+    master.child.kill('SIGKILL');
+    signalEach(movers(), 'SIGKILL');
+    await master.ended;
+    const { status, stderr } = await job.call(...words);
+    assert.equal(status, 0, stderr);
+    // The master of another test may be the one that clears the directory away.
+    await waitUntil(() => fs.existsSync(job.path('current')), 'the return');
+    assert.equal(fs.readFileSync(job.path('current'), 'utf8'), 'precious');
+  },
+);
 
-test('a build that is replaced during the run is a warning', { skip }, async (t) => {
+test('explore warns if the coverage build is replaced during the run', { skip }, async (t) => {
   const job = prepare(t, 'cp app new; echo >>new; mv new app');
   fs.copyFileSync(built('file'), job.path('app'));
   const warnings = await job.explore('./app', '-- ./executor {} {out}');
   assert.match(warnings.join('\n'), /^[^\n]*\/app changed during the run[^\n]*$/);
 });
 
-test('an empty input that the driver skips is a warning', { skip }, async (t) => {
+test('explore warns if the fuzzing driver skips an empty input', { skip }, async (t) => {
   const job = prepare(t, ': >"$2/empty"');
   const warnings = await job.explore(built('driver'), '-- ./executor {} {out}');
   assert.match(warnings.join('\n'), /^[^\n]*an empty input was not tested[^\n]*$/);
 });
 
-test('each fault of a target is one warning', { skip }, async (t) => {
-  const script = 'for n in P C; do printf $n >"$2/$n"; printf "$n%0200d" 0 >"$2/large$n"; done';
-  for (const [variables, option, warning] of [
-    [{ IS_UNSTABLE: '1' }, '', /unstable: .* differ in \d+ edges?.*AFL_LLVM_DENYLIST/],
-    [{ NEEDED_ENDING: '.img' }, '', /named \*\.img differently.*add --extension img$/],
-    [{}, '--max-item-bytes 100 ', /larger than 100 bytes.*--max-item-bytes/],
-  ] as const) {
-    const job = prepare(t, script, variables);
-    const warnings = await job.explore(built('file'), `${option}-- ./executor {} {out}`);
-    assert.equal(warnings.length, 1, warnings.join('\n'));
-    assert.match(warnings[0] ?? '', warning);
-  }
-});
+test(
+  'explore warns once about an unstable target, a missing --extension or an oversized child',
+  { skip },
+  async (t) => {
+    const script = 'for n in P C; do printf $n >"$2/$n"; printf "$n%0200d" 0 >"$2/large$n"; done';
+    for (const [variables, option, warning] of [
+      [{ IS_UNSTABLE: '1' }, '', /unstable: .* differ in \d+ edges?.*AFL_LLVM_DENYLIST/],
+      [{ NEEDED_ENDING: '.img' }, '', /named \*\.img differently.*add --extension img$/],
+      [{}, '--max-item-bytes 100 ', /larger than 100 bytes.*--max-item-bytes/],
+    ] as const) {
+      const job = prepare(t, script, variables);
+      const warnings = await job.explore(built('file'), `${option}-- ./executor {} {out}`);
+      assert.equal(warnings.length, 1, warnings.join('\n'));
+      assert.match(warnings[0] ?? '', warning);
+    }
+  },
+);
 
 for (const [name, mode] of [
   ['asanDriver', /persistent .*shmem_testcase .*deferred/],
   ['file', /default/],
 ] as const)
-  test(`a fuzzer runs the target in its own mode: ${name}`, { skip }, async (t) => {
+  test(`afl-fuzz runs the target in the mode it was built for: ${name}`, { skip }, async (t) => {
     const job = prepare(t, '', { ASAN_OPTIONS: 'detect_leaks=1' });
     fs.writeFileSync(job.path('my words'), '"word"\n');
     const options = ['--fuzzers', '1', '--fuzzer-options', '-x "my words"', '--extension', 'img'];
@@ -357,7 +395,7 @@ for (const [name, mode] of [
     assert.ok(!fs.existsSync(job.path('written-by-target')));
   });
 
-test('a wrong quote or extension is one line', async (t) => {
+test('an unterminated quote or an invalid --extension is a usage error', async (t) => {
   const job = prepare(t, '');
   for (const [words, message] of [
     [['--coverage', "./app 'a b"], /--coverage: unterminated quote in \.\/app 'a b/],

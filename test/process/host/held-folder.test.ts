@@ -16,7 +16,7 @@ const JOB = 'project/user/job';
 const [OWN, OTHER] = [layout.register('a'.repeat(32)), layout.register('b'.repeat(32))];
 
 test(
-  'a look at a register asks for one name, however deep the job lies',
+  'reading a register on FUSE takes a single lookup, however deeply the job directory is nested',
   { skip: bindfsMissing },
   async (context) => {
     const root = realpathSync(temporaryDirectory(context));

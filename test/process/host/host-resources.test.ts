@@ -77,7 +77,7 @@ const start = async (
   return { pool, ready, deaths, run, results };
 };
 
-test('workers of all masters of a host have numbers of their own, from 1', async (context) => {
+test('FLOCKSTEP_WORKER starts at 1 and is unique across all masters on a host', async (context) => {
   const site = new Site(context);
   const first = await start(site, { size: 2 });
   const second = await start(site);
@@ -86,7 +86,7 @@ test('workers of all masters of a host have numbers of their own, from 1', async
   assert.deepEqual(said.toSorted(), ['1', '2', '3']);
 });
 
-test('commands that run at once have other devices, and a master waits until there are some', async (context) => {
+test('concurrent commands get different GPUs, and a worker waits until one is free', async (context) => {
   const site = new Site(context);
   const all = devicesIn({ CUDA_VISIBLE_DEVICES: '4,5,6' }, { listing: () => '', isAmd: false });
   assert.ok(all !== null);
@@ -102,7 +102,7 @@ test('commands that run at once have other devices, and a master waits until the
   await waitUntil(() => second.ready.size === 2, 'devices that were given back');
 });
 
-test('masters share devices by fractions, and a command goes to the device that runs the fewest', async (context) => {
+test('with fractional GPUs, masters share devices and each command gets the least loaded one', async (context) => {
   const site = new Site(context);
   const all = devicesIn({ CUDA_VISIBLE_DEVICES: '4,5' }, { listing: () => '', isAmd: false });
   assert.ok(all !== null);
@@ -134,7 +134,7 @@ test('each execution has a fresh scratch directory, which is gone afterwards', a
   assert.ok(!existsSync(join(paths[0] ?? '', '..')));
 });
 
-test('scratch lies in the TMPDIR of --setup, and a missing one is named', async (context) => {
+test('the scratch directory is in the TMPDIR that --setup exports, and a missing TMPDIR is reported', async (context) => {
   const site = new Site(context);
   const scratchAfter = async (setup: string): Promise<string> =>
     (await start(site, { command: ['sh', '{scratch}'], setup })).run('echo "$FLOCKSTEP_SCRATCH"');
@@ -161,7 +161,7 @@ test('--setup runs once for all masters of a host, before any command', async (c
   assert.deepEqual(readdirSync(join(place, `flockstep-${process.getuid?.()}`)), ['guard']);
 });
 
-test('a master whose --setup failed says so with its last lines', async (context) => {
+test('a failed --setup is reported with its exit status and last lines of output', async (context) => {
   const setup = 'echo one >&2; echo no such image >&2; exit 4';
   const { deaths, ready } = await start(new Site(context), { setup });
   await waitUntil(() => deaths.length > 0, 'the failure');
@@ -171,13 +171,13 @@ test('a master whose --setup failed says so with its last lines', async (context
   assert.equal(ready.size, 0);
 });
 
-test('a --setup that is under way ends with its master', async (context) => {
+test('a running --setup script is terminated when its master shuts down', async (context) => {
   const { pool, deaths } = await start(new Site(context), { setup: 'sleep 600' });
   const { clean } = await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.deepEqual([clean, deaths], [true, []]);
 });
 
-test('a command that is asked to terminate does not count as failed, whatever its status', async (context) => {
+test('a command that flockstep terminates counts as stopped, not failed, regardless of its exit status', async (context) => {
   const site = new Site(context);
   const { pool, run, results } = await start(site);
   const begun = join(site.place, 'begun');
@@ -188,7 +188,7 @@ test('a command that is asked to terminate does not count as failed, whatever it
   assert.deepEqual([results[0]?.exitStatus, results[0]?.isStopped], [3, true]);
 });
 
-test('an out-of-memory kill is detected from the kernel', (context) => {
+test("out-of-memory kills are detected from the cgroup's memory.events file", (context) => {
   const file = join(new Site(context).place, 'memory.events');
   const count = (kills: number): void => writeFileSync(file, `max 0\noom 1\noom_kill ${kills}\n`);
   count(3);

@@ -43,7 +43,7 @@ for (const { name, macros, words } of [
   { name: 'in both ways', macros: '-DPATH=1 -DSTDIN=1', words: '--stdin -- ./symcc {}' },
 ])
   test(
-    `all builds and the printed commands get the input ${name}${tagIf(name === 'in both ways', '@gate')}`,
+    `all target builds and the crash reproduction commands receive the input ${name}${tagIf(name === 'in both ways', '@gate')}`,
     { skip },
     async (t) => {
       const job = makeCampaign(t);
@@ -68,20 +68,24 @@ for (const { name, macros, words } of [
     },
   );
 
-test('a sanitizer build reads standard input beside a libFuzzer harness', { skip }, async (t) => {
-  const job = makeCampaign(t);
-  writeFileSync(job.path('in/seed'), 'S');
-  job.compile(
-    'afl',
-    'afl-clang-fast -fsanitize=fuzzer',
-    'int LLVMFuzzerTestOneInput() { return 0; }',
-  );
-  job.compile('asan', 'clang -DPATH=1 -DSTDIN=1 -DSANITIZER -fsanitize=address', SOURCE);
-  await job.call(0, `${EXPLORE} --stdin -- true {}`);
-  assert.equal((await job.findings('out')).bugs[0]?.type, 'bad-free');
-});
+test(
+  'with --stdin, a sanitizer build reads standard input even if the coverage build is a libFuzzer harness',
+  { skip },
+  async (t) => {
+    const job = makeCampaign(t);
+    writeFileSync(job.path('in/seed'), 'S');
+    job.compile(
+      'afl',
+      'afl-clang-fast -fsanitize=fuzzer',
+      'int LLVMFuzzerTestOneInput() { return 0; }',
+    );
+    job.compile('asan', 'clang -DPATH=1 -DSTDIN=1 -DSANITIZER -fsanitize=address', SOURCE);
+    await job.call(0, `${EXPLORE} --stdin -- true {}`);
+    assert.equal((await job.findings('out')).bugs[0]?.type, 'bad-free');
+  },
+);
 
-test('with --stdin, a build cannot name a file beside its input', async (t) => {
+test('explore --stdin rejects a path derived from the input, such as {}.out', async (t) => {
   const { stderr } = await makeCampaign(t).call(2, `${EXPLORE} --stdin -- true -o {}.out`);
   assert.match(stderr, /--stdin.*cannot use \{\}\.out/);
 });

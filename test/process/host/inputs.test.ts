@@ -31,7 +31,7 @@ const bash = async (context: TestContext, cwd: string, line: string): Promise<st
   return `${words}exit ${status}`;
 };
 
-test('two directories, a list and standard input: all are run, and again nothing', async (t) => {
+test('--input combines directories, a list and standard input, and a second run repeats nothing', async (t) => {
   const fixture = makeFixture(t, 2);
   const more = join(fixture.path, 'more');
   spawnSync('mkdir', [more]);
@@ -57,7 +57,7 @@ test('two directories, a list and standard input: all are run, and again nothing
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 0], again.stderr);
 });
 
-test('older results are no inputs; what is left out is said in a line each', async (t) => {
+test("--input skips hidden files and other jobs' output directories, and reports each kind once", async (t) => {
   const fixture = makeFixture(t, 2);
   writeFileSync(join(fixture.input, '.hidden'), 'x');
   for (const output of ['first', 'second']) {
@@ -73,7 +73,7 @@ test('older results are no inputs; what is left out is said in a line each', asy
   assert.deepEqual(readdirSync(fixture.input).length, 5);
 });
 
-test('a list that a command writes, slowly, for one master and for several', async (t) => {
+test('--input reads a list from a slow process substitution, with one master or several', async (t) => {
   const fixture = makeFixture(t, 2);
   for (const masters of [1, 2]) {
     const options = `--masters ${masters} --output out${masters} --quiet`;
@@ -87,7 +87,7 @@ test('a list that a command writes, slowly, for one master and for several', asy
   }
 });
 
-test('a pipe without a writer does not block a stop', async (t) => {
+test('a run that is waiting on an input FIFO without a writer still stops on SIGTERM', async (t) => {
   const fixture = makeFixture(t, 0);
   const pipe = join(fixture.path, 'pipe');
   assert.equal(spawnSync('mkfifo', [pipe]).status, 0);
@@ -111,7 +111,7 @@ test('a pipe without a writer does not block a stop', async (t) => {
   assert.equal(ended.status, 75, ended.stderr);
 });
 
-test('gzip unpacks a listed file beside it, as it does without flockstep', async (t) => {
+test('gzip unpacks a listed file next to the original, as it would without flockstep', async (t) => {
   const fixture = makeFixture(t, 2);
   assert.equal(spawnSync('gzip', ['-r', fixture.input]).status, 0);
   const line = `ls in/* | "$1" "$2" run --input - --output out --masters 2 --quiet -- gzip -dk {}`;
@@ -120,7 +120,7 @@ test('gzip unpacks a listed file beside it, as it does without flockstep', async
   assert.equal(readFileSync(join(fixture.input, '1.txt'), 'utf8'), 'input 1\n');
 });
 
-test('directories are items: each has its program in it, once', async (t) => {
+test('a listed directory is one item and runs once, with or without a trailing slash', async (t) => {
   const fixture = makeFixture(t, 2);
   for (const name of ['a', 'b']) {
     spawnSync('mkdir', ['-p', join(fixture.path, 'cases', name)]);
@@ -140,7 +140,7 @@ test('directories are items: each has its program in it, once', async (t) => {
     assert.equal(readFileSync(join(fixture.path, 'cases', name, 'result'), 'utf8'), 'same\n');
 });
 
-test('an output below directories that are missing; an input that is too large stops nothing', async (t) => {
+test('missing parents of --output are created, and an oversized input does not stop the other items', async (t) => {
   const fixture = makeFixture(t, 2);
   writeFileSync(join(fixture.input, 'large'), 'x'.repeat(2_000));
   for (const [command, output] of [

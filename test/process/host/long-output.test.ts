@@ -24,7 +24,7 @@ const bytesBelow = (root: string): number =>
     .map((name) => statSync(join(root, name)))
     .reduce((sum, status) => sum + (status.isFile() ? status.size : 0), 0);
 
-test('long output takes its space once, and logs shows nothing of a damaged file @gate', async (t) => {
+test('long output is stored only once, and logs does not print a damaged output file @gate', async (t) => {
   const output = temporaryDirectory(t);
   assert.equal((await run(output, 'seq 150000 >&2')).status, 0);
   assert.ok(bytesBelow(output) < 1.5 * NUMBERS.length);
@@ -44,7 +44,7 @@ test('long output takes its space once, and logs shows nothing of a damaged file
   assert.match(stderr, /the end of 1 stream is missing/);
 });
 
-test('logs says what is missing if the output directory is gone', async (t) => {
+test('logs reports missing output if the output directory has been removed', async (t) => {
   const root = temporaryDirectory(t);
   const [output, dir] = [join(root, 'output'), join(root, 'records')];
   await run(output, 'seq 150000', ['--dir', dir]);
@@ -54,7 +54,7 @@ test('logs says what is missing if the output directory is gone', async (t) => {
   assert.match(stdout, /its file was removed.*\n--- exit 0/);
 });
 
-test('logs has the long output of each failed attempt, which is stored once', async (t) => {
+test('logs shows the long output of every failed attempt without storing it twice', async (t) => {
   const output = temporaryDirectory(t);
   await run(
     output,
@@ -70,7 +70,7 @@ for (const [what, script] of [
   ['long output', 'head -c 30M /dev/zero'],
   ['a file that the command removes', 'head -c 30M /dev/zero >{out}/f || { rm {out}/f; exit 1; }'],
 ] as const)
-  test(`no room for ${what} stops the run, and costs no attempt${tagIf(what === 'a file that the command removes', '@gate')}`, async (t) => {
+  test(`running out of space for ${what} stops the run without using up an attempt${tagIf(what === 'a file that the command removes', '@gate')}`, async (t) => {
     const disk = mountSmall(t, 'size=24m');
     if (disk === null) return;
     const again = () => run(join(disk, 'o'), script, ['--max-attempts', '1']);
@@ -80,7 +80,7 @@ for (const [what, script] of [
     assert.equal((await again()).status, 0);
   });
 
-test('a message about a full disk counts unless it cannot be about {out}', async () => {
+test("a command's disk-full message is treated as a full output disk unless it cannot refer to {out}", async () => {
   for (const [text, counts, freeBytes = 1e8] of [
     ['/usr/bin/gzip: stdout: No space left on device', true],
     ['write /o/.flockstep-stage/ab/x/out/f: disk quota exceeded\n\tat main\n', true, 1e12],

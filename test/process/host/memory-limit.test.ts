@@ -74,41 +74,61 @@ const measure = async (t: TestContext, coverage: CoverageBuild, texts: readonly 
   }
 };
 
-test('only inputs above the limit are out of memory, in a batch or alone', { skip }, async (t) => {
-  const fates = {
-    x: 'fine',
-    T: 'out-of-memory',
-    y: 'fine',
-    'Reserves addresses': 'fine',
-    'Children share its pages': 'fine',
-    'Five processes are above it together': 'out-of-memory',
-    ['T'.repeat(2 ** 20 + 1)]: 'out-of-memory',
-  };
-  const files = await measure(t, buildOf('plain'), [...Object.keys(fates), 'Kills itself']);
-  assert.deepEqual(files.slice(0, -1).map(fateOf), Object.values(fates));
-  assert.equal(files.at(-1)?.finding?.signal, 'SIGKILL');
-  assert.notEqual(fateOf(files.at(-1) as MeasuredFile), 'out-of-memory');
-});
+test(
+  'only inputs that exceed --memory-limit are classified as out of memory',
+  { skip },
+  async (t) => {
+    const fates = {
+      x: 'fine',
+      T: 'out-of-memory',
+      y: 'fine',
+      'Reserves addresses': 'fine',
+      'Children share its pages': 'fine',
+      'Five processes are above it together': 'out-of-memory',
+      ['T'.repeat(2 ** 20 + 1)]: 'out-of-memory',
+    };
+    const files = await measure(t, buildOf('plain'), [...Object.keys(fates), 'Kills itself']);
+    assert.deepEqual(files.slice(0, -1).map(fateOf), Object.values(fates));
+    assert.equal(files.at(-1)?.finding?.signal, 'SIGKILL');
+    assert.notEqual(fateOf(files.at(-1) as MeasuredFile), 'out-of-memory');
+  },
+);
 
-test('the addresses that ASan reserves do not count', { skip }, async (t) => {
-  const files = await measure(t, buildOf('asan'), ['Reserves', 'T']);
-  assert.deepEqual(files.map(fateOf), ['fine', 'out-of-memory']);
-});
+test(
+  'address space reserved by ASan does not count towards --memory-limit',
+  { skip },
+  async (t) => {
+    const files = await measure(t, buildOf('asan'), ['Reserves', 'T']);
+    assert.deepEqual(files.map(fateOf), ['fine', 'out-of-memory']);
+  },
+);
 
-test('an input that is still growing at the time limit is no hang', { skip }, async (t) => {
-  const files = await measure(t, buildOf('plain', 1_000), ['Grows slowly', 'Holds a little']);
-  assert.deepEqual(files.map(fateOf), ['out-of-memory', 'hang']);
-});
+test(
+  'an input whose memory use is still growing at the timeout is classified as out of memory, not as a hang',
+  { skip },
+  async (t) => {
+    const files = await measure(t, buildOf('plain', 1_000), ['Grows slowly', 'Holds a little']);
+    assert.deepEqual(files.map(fateOf), ['out-of-memory', 'hang']);
+  },
+);
 
-test('no input is blamed for the growth of a persistent loop', { skip }, async (t) => {
-  const files = await measure(t, buildOf('persistent'), ['P1', 'P2', 'P3', 'P4', 'T', 'x']);
-  assert.deepEqual(files.map(fateOf), ['fine', 'fine', 'fine', 'fine', 'out-of-memory', 'fine']);
-});
+test(
+  'memory that accumulates in a persistent-mode loop is not blamed on any input',
+  { skip },
+  async (t) => {
+    const files = await measure(t, buildOf('persistent'), ['P1', 'P2', 'P3', 'P4', 'T', 'x']);
+    assert.deepEqual(files.map(fateOf), ['fine', 'fine', 'fine', 'fine', 'out-of-memory', 'fine']);
+  },
+);
 
-test('an input that is killed in its batch but runs well alone is fine', { skip }, async (t) => {
-  const files = await measure(t, buildOf('plain'), [`O${scratchDirectory(t)}/mark`]);
-  assert.deepEqual(files.map(fateOf), ['fine']);
-});
+test(
+  'an input that is killed in a batch but succeeds on its own is not a finding',
+  { skip },
+  async (t) => {
+    const files = await measure(t, buildOf('plain'), [`O${scratchDirectory(t)}/mark`]);
+    assert.deepEqual(files.map(fateOf), ['fine']);
+  },
+);
 
 const inputOf = (t: TestContext, text: string): string => {
   const path = `${scratchDirectory(t)}/input`;
@@ -118,33 +138,41 @@ const inputOf = (t: TestContext, text: string): string => {
 
 for (const kind of ['plain', 'asan'] as const) {
   const lacks = skip || (kind === 'plain' && missingPrograms({ gdb: 'gdb' }));
-  test(`two places that take too much are two bugs (${kind})`, { skip: lacks }, async (t) => {
-    const files = await measure(t, buildOf(kind), ['Table', 'List']);
-    const [table, list] = files.map(({ examination }) => examination as CrashDiagnosis);
-    assert.deepEqual(
-      [table, list].map((each) => familyOf(each as CrashDiagnosis)),
-      ['grow_table', 'grow_list'].map((name) => `["out-of-memory","${name}","run","main"]`),
-    );
-    const report = readFileSync(table?.report?.path ?? '', 'utf8');
-    assert.match(report, /^out of memory: the program took more than 100 MiB .*\n +#0 /);
-  });
+  test(
+    `out-of-memory errors at two different allocation sites are reported as two bugs (${kind})`,
+    { skip: lacks },
+    async (t) => {
+      const files = await measure(t, buildOf(kind), ['Table', 'List']);
+      const [table, list] = files.map(({ examination }) => examination as CrashDiagnosis);
+      assert.deepEqual(
+        [table, list].map((each) => familyOf(each as CrashDiagnosis)),
+        ['grow_table', 'grow_list'].map((name) => `["out-of-memory","${name}","run","main"]`),
+      );
+      const report = readFileSync(table?.report?.path ?? '', 'utf8');
+      assert.match(report, /^out of memory: the program took more than 100 MiB .*\n +#0 /);
+    },
+  );
 
-  test(`the reproducing command stops at the limit (${kind})`, { skip }, (t) => {
-    const repeat = (text: string) => {
-      const input = inputOf(t, text);
-      const line = reproducingCommand(buildOf(kind), input, false, 'out-of-memory');
-      const env = { ...process.env, TMPDIR: dirname(input) };
-      return spawnSync('sh', ['-c', `ulimit -c 0; ${line}`], { encoding: 'utf8', env });
-    };
-    const { status, stderr } = repeat(kind === 'plain' ? 'Five processes' : 'Table');
-    assert.notEqual(status, 0);
-    assert.match(stderr, /^out of memory: the program took more than 100 MiB/);
-    if (kind === 'asan') assert.match(stderr, /#\d+ 0x/);
-    assert.equal(repeat('Reserves').status, 0);
-  });
+  test(
+    `the command to reproduce an out-of-memory finding enforces the memory limit (${kind})`,
+    { skip },
+    (t) => {
+      const repeat = (text: string) => {
+        const input = inputOf(t, text);
+        const line = reproducingCommand(buildOf(kind), input, false, 'out-of-memory');
+        const env = { ...process.env, TMPDIR: dirname(input) };
+        return spawnSync('sh', ['-c', `ulimit -c 0; ${line}`], { encoding: 'utf8', env });
+      };
+      const { status, stderr } = repeat(kind === 'plain' ? 'Five processes' : 'Table');
+      assert.notEqual(status, 0);
+      assert.match(stderr, /^out of memory: the program took more than 100 MiB/);
+      if (kind === 'asan') assert.match(stderr, /#\d+ 0x/);
+      assert.equal(repeat('Reserves').status, 0);
+    },
+  );
 }
 
-test('a run in which ASan has given no stack is repeated', { skip }, async (t) => {
+test('an out-of-memory input is rerun if ASan reports an empty stack', { skip }, async (t) => {
   const directory = scratchDirectory(t);
   const empty = '==1==ERROR: AddressSanitizer: ABRT on unknown address\\n    <empty stack>\\n';
   // The name of the runtime makes the script count as a build with ASan.
@@ -195,36 +223,40 @@ const EXPLORE = 'explore --input in --output out --workers 1';
 const HOST = { directory: '/there', processors: 8, randomRun: 'abcd' };
 const EXECUTOR = '-- ./executor {} {out}';
 
-test('an executor above the limit ends with its descendants', { skip }, async (t) => {
-  // The memory is that of a process in another session, or of one that has lost its parent.
-  const script = `
+test(
+  'an executor that exceeds --memory-limit is killed along with its descendants',
+  { skip },
+  async (t) => {
+    // The memory is that of a process in another session, or of one that has lost its parent.
+    const script = `
     cat "$1" >>marks; echo >>marks
     case $(cat "$1") in
       T) printf child >"$2/child"; setsid ${program('plain')} "$1" & echo $! >>pids; wait ;;
       L) (${program('plain')} "$1" & echo $! >>pids); sleep 60 ;;
     esac`;
-  const job = prepare(t, ['T', 'L'], script);
-  const line = `${EXPLORE} --memory-limit 100M --max-attempts 3 ${EXECUTOR}`;
-  const { stderr } = await job.call(0, line);
-  assert.equal(stderr.match(/an executor exceeded --memory-limit/g)?.length, 1, stderr);
-  assert.deepEqual(job.executions().toSorted(), ['L', 'T', 'child']);
-  const pids = readFileSync(job.path('pids'), 'utf8').trim().split('\n').map(Number);
-  assert.deepEqual(
-    pids.map((pid) => processState(pid)?.isAlive === true),
-    [false, false],
-  );
-  const ended = (await job.rows('results out')).filter(({ reason }) => reason !== '');
-  assert.deepEqual(
-    ended.map(({ input, status, reason }) => `${input} ${status}: ${reason}`).toSorted(),
-    ['L', 'T'].map((name) => `${name} done: exceeded its memory (--memory-limit)`),
-  );
-  const { stdout } = await job.call(0, 'logs --output out T');
-  assert.match(stdout, /^--- ran out of memory after /m);
-  assert.deepEqual(await job.bugs(), ['out-of-memory 2']);
-});
+    const job = prepare(t, ['T', 'L'], script);
+    const line = `${EXPLORE} --memory-limit 100M --max-attempts 3 ${EXECUTOR}`;
+    const { stderr } = await job.call(0, line);
+    assert.equal(stderr.match(/an executor exceeded --memory-limit/g)?.length, 1, stderr);
+    assert.deepEqual(job.executions().toSorted(), ['L', 'T', 'child']);
+    const pids = readFileSync(job.path('pids'), 'utf8').trim().split('\n').map(Number);
+    assert.deepEqual(
+      pids.map((pid) => processState(pid)?.isAlive === true),
+      [false, false],
+    );
+    const ended = (await job.rows('results out')).filter(({ reason }) => reason !== '');
+    assert.deepEqual(
+      ended.map(({ input, status, reason }) => `${input} ${status}: ${reason}`).toSorted(),
+      ['L', 'T'].map((name) => `${name} done: exceeded its memory (--memory-limit)`),
+    );
+    const { stdout } = await job.call(0, 'logs --output out T');
+    assert.match(stdout, /^--- ran out of memory after /m);
+    assert.deepEqual(await job.bugs(), ['out-of-memory 2']);
+  },
+);
 
 test(
-  'the default binds only the coverage build, and no limit is in its digest',
+  'the default memory limit applies only to the coverage build, and the limit never affects the build digest',
   { skip },
   async () => {
     const limitsOf = async (...flags: string[]) => {
@@ -246,7 +278,7 @@ test(
   },
 );
 
-test('a fuzzer has the limit too', { skip }, async (t) => {
+test('--memory-limit also applies to targets run by afl-fuzz', { skip }, async (t) => {
   const job = prepare(t, ['x'], '');
   // The first try of the build has an input above the limit too, and would wait for this timeout.
   const flags = `--coverage ${program('fuzzed')} --hang-timeout 3600 --memory-limit 100M`;

@@ -51,7 +51,7 @@ const printedBy = (cwd: string, lines: string): string => {
 };
 
 describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
-  test('each item has its own result under run and under mpirun, where a command may call mpirun @gate', (t) => {
+  test('MPI programs run as independent items under both run and mpirun, and may call mpirun themselves @gate', (t) => {
     const cwd = temporaryDirectory(t);
     compile(cwd);
     const command = `sh -c '[ $0 = 100 ] && exec mpirun --oversubscribe -n 2 ./sum $0; ./sum $0' {}`;
@@ -75,7 +75,7 @@ describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
 
   const skip = availableParallelism() < 2 && 'needs two processors';
   test(
-    "mpirun's default binding does not reach a command, and the user's does @gate",
+    'commands inherit an explicit mpirun CPU binding, but not the default one @gate',
     { skip },
     (t) => {
       const run = (options: string, output: string): string =>
@@ -88,7 +88,7 @@ describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
 });
 
 test(
-  'on Slurm, each item has its own result under submit and under srun, where a command may call srun @gate',
+  'on Slurm, MPI programs run as independent items under both submit and srun, and may call srun themselves @gate',
   { skip: missingMpi || missingSlurm() },
   async (t) => {
     const site = await Site.open(t, { nodes: 2, items: 0 });
@@ -120,7 +120,7 @@ if nodes:
 `;
 
 test(
-  'on Slurm, the mpiexec of --env uses both nodes, whose ranks outlive USR2 and TERM @gate',
+  'on Slurm, mpiexec from flockstep.mpi --env uses both nodes, and its ranks survive SIGUSR2 and SIGTERM @gate',
   { skip: missingSlurm() },
   async (t) => {
     const site = await Site.open(t, { nodes: 2, items: 0 });

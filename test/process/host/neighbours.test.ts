@@ -22,7 +22,7 @@ const meet = (context: TestContext, place: string): Neighbours => {
   return neighbours;
 };
 
-test('nobody gets what another one has, and what was given back is free', async (context) => {
+test('masters on one host get distinct worker numbers, and released numbers are reused', async (context) => {
   const place = temporaryDirectory(context);
   const [first, second, third] = [meet(context, place), meet(context, place), meet(context, place)];
   assert.deepEqual([first, second].map(takeLowest), [1, 2]);
@@ -30,7 +30,7 @@ test('nobody gets what another one has, and what was given back is free', async 
   assert.equal(takeLowest(third), 1);
 });
 
-test('a killed master leaves nothing behind once its commands exit', async (context) => {
+test("a killed master's worker numbers and scratch directories are freed once its commands exit", async (context) => {
   const place = temporaryDirectory(context);
   const left = newScratch(place);
   const foreign = join(place, 'foreign');
@@ -55,7 +55,7 @@ test('a killed master leaves nothing behind once its commands exit', async (cont
   assert.ok(existsSync(foreign), 'no scratch directory');
 });
 
-test('a shared directory is removed with its last user', async (context) => {
+test('a shared scratch directory is removed when the last master using it exits', async (context) => {
   const place = temporaryDirectory(context);
   const shared = newScratch(place);
   mkdirSync(shared);
@@ -67,7 +67,7 @@ test('a shared directory is removed with its last user', async (context) => {
   assert.ok(!existsSync(shared));
 });
 
-test('a place that others can write to is not trusted', (context) => {
+test('masters refuse to keep per-host state in a directory that is not private to the user', (context) => {
   const places = [temporaryDirectory(context), temporaryDirectory(context)];
   const open = join(places[0] ?? '', `flockstep-${process.getuid?.()}`);
   mkdirSync(open, { mode: 0o777 });

@@ -36,7 +36,7 @@ const exported = async ({ path, output }: Fixture, folder = 'exported') => {
   return { ...ended, namesOf: (item: string) => fs.readdirSync(join(root, item)).join(' ') };
 };
 
-test('a tree that cannot be stored fails its item with the reason, and its stage goes', async (t) => {
+test('an {out} tree that cannot be stored fails its item with a reason and is cleaned up', async (t) => {
   const fixture = makeFixture(t, 0);
   const script = `case $1 in
     deep) deep 45 file;;
@@ -58,7 +58,7 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
   assert.deepEqual(stagesIn(fixture), []);
 });
 
-test('a result whose paths are too long for an export is left out alone', async (t) => {
+test('export skips a result whose paths would be too long and still exports the others', async (t) => {
   const fixture = makeFixture(t, 0);
   const ended = await run(fixture, '[ $1 = deep ] && deep 18 f || echo x >f', 'deep flat');
   assert.equal(ended.status, 0, ended.stderr);
@@ -69,7 +69,7 @@ test('a result whose paths are too long for an export is left out alone', async 
   assert.equal((await exported(fixture)).status, 0);
 });
 
-test('collecting removes a tree of any depth, also in several parts', async (t) => {
+test('gc removes an arbitrarily deep tree, even if that takes several passes', async (t) => {
   const { path } = makeFixture(t, 0);
   const root = join(path, 'tree');
   fs.mkdirSync(root);
@@ -85,7 +85,7 @@ test('collecting removes a tree of any depth, also in several parts', async (t) 
   assert.deepEqual([fs.existsSync(root), fs.existsSync(join(path, 'outside'))], [false, true]);
 });
 
-test('forbidden files fail their item, and forbidden directories are removed', (t) => {
+test('unreadable files or directories in {out} fail the item and are still cleaned up', (t) => {
   const { path } = makeFixture(t, 0);
   fs.chmodSync(path, 0o777);
   const home = join(path, 'home');
@@ -123,7 +123,7 @@ for (const [how, rest] of [
   ['leaves an empty {out}', 'mkdir -p "$2"; [ ! -e "$2/first" ] || echo 2 >"$2/second"'],
   ['fails', 'echo 2 >"$2/second"'],
 ])
-  test(`P-76: a command that loses its stage and ${how} runs again without using an attempt`, async (t) => {
+  test(`P-76: a command that loses its staging directory and ${how} is rerun without using up an attempt`, async (t) => {
     const fixture = makeFixture(t, 0);
     const [began, go] = [join(fixture.path, 'began'), join(fixture.path, 'go')];
     const script = `echo 1 >first; touch '${began}'; until [ -e '${go}' ]; do sleep 0.02; done; ${rest}`;
@@ -140,7 +140,7 @@ for (const [how, rest] of [
     assert.equal((await exported(fixture)).namesOf('a'), 'first second stderr stdout');
   });
 
-test('P-76: long output whose stage is removed is not published in part', async (t) => {
+test('P-76: long output is not published truncated if its staging file is removed', async (t) => {
   const { path, output } = makeFixture(t, 0);
   const script = `seq 100000; mkdir '${path}/once' || exit 0
     until rm '${output}'/.flockstep-stage/*/*/stdout; do sleep 0.02; done 2>/dev/null`;
@@ -150,7 +150,7 @@ test('P-76: long output whose stage is removed is not published in part', async 
   assert.equal(ended.stdout.split('\n').length, 100_001);
 });
 
-test('P-76: a command may replace its {out}; one that removes its stage fails in the end', async (t) => {
+test('P-76: a command may recreate {out}, but eventually fails if it keeps removing the parent directory', async (t) => {
   const fixture = makeFixture(t, 0);
   const script = `cd /; [ $1 = out ] && rm -rf "$2" || rm -rf "\${2%/out}"; mkdir -p "$2"; echo x >"$2/f"`;
   const ended = await run(fixture, script, 'out stage', 2);
@@ -163,7 +163,7 @@ test('P-76: a command may replace its {out}; one that removes its stage fails in
   assert.equal((await exported(fixture)).namesOf('out'), 'f stderr stdout');
 });
 
-test('commands that run together each have the directory above {out} to themselves', async (t) => {
+test('concurrent commands do not share the parent directory of {out}', async (t) => {
   const { path, output } = makeFixture(t, 0);
   const script = `echo $1 >"$2/../tmp"; echo $1 >>'${path}/starts'
     until [ $(wc -l <'${path}/starts') -ge 2 ]; do sleep 0.02; done

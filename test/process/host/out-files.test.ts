@@ -43,7 +43,7 @@ const treeOf = (root: string, prefix = ''): Record<string, string> => {
 
 const SILENT = { stdout: '', stderr: '' };
 
-test('links and odd names survive, and no later export follows a link', async (t) => {
+test("export preserves symlinks and unusual names, and never writes through an earlier export's symlink", async (t) => {
   const fixture = makeFixture(t, 1);
   const outside = join(fixture.path, 'outside');
   fs.mkdirSync(outside);
@@ -80,7 +80,7 @@ test('links and odd names survive, and no later export follows a link', async (t
   assert.deepEqual(treeOf(outside), { x: 'mine' });
 });
 
-test('with --feedback a link does not become an item, also in a second run', async (t) => {
+test('with --feedback, a symlink in {out} never becomes an item, even in a second run', async (t) => {
   const fixture = makeFixture(t, 1);
   const script = 'echo child >child; ln -s "$1" link';
   for (let runs = 0; runs < 2; runs++) {
@@ -90,7 +90,7 @@ test('with --feedback a link does not become an item, also in a second run', asy
 });
 
 for (const results of ['files', 'table'])
-  test(`a failed item keeps its last files, and a limit fails it once (${results})`, async (t) => {
+  test(`a failed item keeps its last attempt's files, and exceeding an output limit is not retried (${results})`, async (t) => {
     const fixture = makeFixture(t, 5);
     const script = `cat "$1" >>'${fixture.path}/marks'
       case $(cat "$1") in
@@ -125,7 +125,7 @@ for (const results of ['files', 'table'])
 const peakResidentBytes = (pid: number): number =>
   1024 * Number(/^VmHWM:\s*(\d+) kB$/m.exec(procFile(pid, 'status'))?.[1] ?? 0);
 
-test('a large output is linked into place in little memory, and no master is lost', async (t) => {
+test('a large output file is hard-linked into place with little memory and without any master being dropped', async (t) => {
   const fixture = makeFixture(t, 4);
   const [bytes, memberTtl] = isLong ? [5e9, '3'] : [3e8, '60'];
   const script = `case $(cat "$1") in *0) truncate -s ${bytes} large; stat -c %i large;; esac`;

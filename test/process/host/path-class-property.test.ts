@@ -117,7 +117,7 @@ const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): 
 };
 
 for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
-  test(`an edit of a named path outdates a result, or the run has named it, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
+  test(`editing a path in the command outdates a result unless the run reported it as not compared, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
     const root = enterNewDirectory(context);
     const paths = pathsOf(seed);
     const write = (name: string, text: string): void => {

@@ -15,7 +15,7 @@ import { SEED, shell, startPool, type Bench } from '../workers-helpers.ts';
 const AFFINITY = 'grep Cpus_allowed_list /proc/self/status | cut -f2';
 const skip = availableParallelism() < 2 && 'needs two processors';
 
-test('a thread variable is set unless it would override a choice of the user', () => {
+test('thread count variables such as OMP_NUM_THREADS are set unless the user has already chosen a value', () => {
   const all = threadVariables(4, {}, {});
   assert.deepEqual(new Set(Object.values(all)), new Set(['4', 'none']));
   const omitted = (common: NodeJS.ProcessEnv, own = {}): string[] =>
@@ -30,7 +30,7 @@ test('a thread variable is set unless it would override a choice of the user', (
   assert.equal(threadVariables(128, {}, {})['NUMEXPR_NUM_THREADS'], '64');
 });
 
-test("a batch system's counts are lowered to those of the command, and never added or raised", () => {
+test("a batch system's CPU count variables are lowered to the command's share, but never added or raised", () => {
   const changes = (common: NodeJS.ProcessEnv): object =>
     Object.fromEntries(
       Object.entries(threadVariables(2, common, {})).filter(([name]) => name in common),
@@ -48,7 +48,7 @@ test("a batch system's counts are lowered to those of the command, and never add
   assert.deepEqual(changes(slot), { CUBACORES: '2', GOMAXPROCS: '2' });
 });
 
-test('on an imitated host, small commands get different cores and large ones whole cores', () => {
+test('pinning spreads small commands across physical cores and gives large commands whole cores', () => {
   const read = (path: string): string => {
     if (path.endsWith('status')) return 'Cpus_allowed:\tf3\nCpus_allowed_list:\t0-1,4-7\n';
     const core = Number(/cpu(\d+)/.exec(path)?.[1]) % 4;
@@ -58,7 +58,7 @@ test('on an imitated host, small commands get different cores and large ones who
   assert.deepEqual(allowedCpus(false, read), [0, 4, 1, 5, 6]);
 });
 
-test('pooled processors are taken all at once, and lent to one command at a time', () => {
+test('pooled CPUs are reserved all or nothing, and each is assigned to one command at a time', () => {
   const pinning = new Pinning({ program: 'taskset', all: [0, 1, 2, 3], pooled: 3 }, 1);
   assert.deepEqual([pinning.reserve(3, [0, 1]), pinning.admits(1)], [[], false]);
   assert.deepEqual(pinning.reserve(0, []), []);
@@ -69,7 +69,7 @@ test('pooled processors are taken all at once, and lent to one command at a time
 });
 
 test(
-  'masters with either starter pin to other processors, and a third waits',
+  'two masters pin their commands to different CPUs, and a third waits until one is free',
   { skip },
   async (t) => {
     const place = temporaryDirectory(t);
@@ -90,7 +90,7 @@ test(
   },
 );
 
-test('--pin stays within the affinity of the master @gate', { skip }, async (t) => {
+test("--pin uses only CPUs in the master's own affinity mask @gate", { skip }, async (t) => {
   const last = allowedCpus(true).at(-1);
   const options = { cwd: temporaryDirectory(t), before: `taskset -pc ${last} $$ >/dev/null` };
   const words = ['--quiet', '--print', '--pin', '--', ...shell(AFFINITY), ':::', 'a', 'b'];
@@ -101,18 +101,23 @@ test('--pin stays within the affinity of the master @gate', { skip }, async (t) 
   assert.match(refused.stderr, /--pin: each command needs 2 CPUs, but this master has 1/);
 });
 
-test('a column gives each command its threads and its pinned processors', { skip }, async (t) => {
-  const cwd = temporaryDirectory(t);
-  writeFileSync(join(cwd, 'table.csv'), 'name,cpus\na,2\nb,1\nc,\n');
-  const words = ['run', '--quiet', '--print', '--keep-order', '--table', 'table.csv'];
-  const script = 'echo "$GOMAXPROCS" $(env -u OMP_NUM_THREADS nproc)';
-  const flags = ['--cpus-per-item', '{cpus}', '--pin', '--', ...shell(script)];
-  const ended = await flockstep(t, [...words, ...flags], { cwd, before: 'unset GOMAXPROCS' }).ended;
-  assert.deepEqual([ended.status, ended.stdout], [0, '2 2\n1 1\n1 1\n'], ended.stderr);
-});
+test(
+  "--cpus-per-item from a table column sets each command's thread count and pinned CPUs",
+  { skip },
+  async (t) => {
+    const cwd = temporaryDirectory(t);
+    writeFileSync(join(cwd, 'table.csv'), 'name,cpus\na,2\nb,1\nc,\n');
+    const words = ['run', '--quiet', '--print', '--keep-order', '--table', 'table.csv'];
+    const script = 'echo "$GOMAXPROCS" $(env -u OMP_NUM_THREADS nproc)';
+    const flags = ['--cpus-per-item', '{cpus}', '--pin', '--', ...shell(script)];
+    const ended = await flockstep(t, [...words, ...flags], { cwd, before: 'unset GOMAXPROCS' })
+      .ended;
+    assert.deepEqual([ended.status, ended.stdout], [0, '2 2\n1 1\n1 1\n'], ended.stderr);
+  },
+);
 
 test(
-  'a master gives its idle processors to another job, and gets them back',
+  'with --pin, a master releases idle CPUs to another job and reclaims them later',
   { skip },
   async (t) => {
     const cwd = temporaryDirectory(t);

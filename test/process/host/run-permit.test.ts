@@ -26,21 +26,21 @@ const suspendedCommand = async (t: TestContext) => {
   return { pool, directory, result };
 };
 
-test('P-332: a command is suspended when the permit expires, and resumes with the next one', async (t) => {
+test("P-332: a command is suspended when its master's heartbeats stop, and resumes when they return", async (t) => {
   const { pool, directory, result } = await suspendedCommand(t);
   writeFileSync(`${directory}/go`, '');
   pool.permitRunning(HOUR_MS);
   assert.equal((await result).exitStatus, 0);
 });
 
-test('P-332: a command without a permit is killed without running again @mutants', async (t) => {
+test('P-332: a command suspended for missed heartbeats is killed without being resumed first @mutants', async (t) => {
   const { pool, directory, result } = await suspendedCommand(t);
   pool.killAll();
   assert.equal((await result).signal, 'SIGKILL');
   assert.equal(existsSync(`${directory}/handled`), false);
 });
 
-test('P-332: a command that is assigned without a permit does not start', async (t) => {
+test("P-332: a command does not start while its master's heartbeat is overdue", async (t) => {
   const bench = await startPool(t);
   bench.pool.permitRunning(0);
   const result = bench.run(['touch', `${bench.directory}/started`]);

@@ -23,43 +23,47 @@ int main(int count, char **words) {
 const EXPLORE =
   'explore --input in --output out --workers 1 --afl-sync sync --coverage ./app --hang-timeout 60';
 
-test('every saved crash is listed, and a fixed one does not come back', { skip }, async (t) => {
-  const { path: cwd } = makeFixture(t, 0);
-  const path = (name: string): string => join(cwd, name);
-  const save = (name: string, text: string): void =>
-    writeFileSync(path(`sync/one/crashes/id:00000${name}`), text);
-  const explore = async (isFixed: number, crashes: number): Promise<string[]> => {
-    const options = ['-g', '-O0', `-DIS_FIXED=${isFixed}`, '-o', 'app', 'app.c'];
-    execFileSync('afl-clang-fast', options, { cwd, env: { ...process.env, AFL_QUIET: '1' } });
-    const words = [...EXPLORE.split(' '), '--', 'true', '{}', '{out}'];
-    const run = flockstep(t, words, { cwd, environment: { AFL_CRASH_EXITCODE: '101' } });
-    const areKept = (): boolean => readdirSync(path('out/crashes')).length >= crashes;
-    await waitUntil(areKept, 'the saved crashes', 120_000);
-    run.child.kill('SIGTERM');
-    const { status, stderr } = await run.ended;
-    assert.equal(status, 75, stderr);
-    const { bugs } = await bugsOf(await openJob(path('out/.flockstep'), 'findings'));
-    return bugs.map(({ kind, type, fixedAt, inputs }) => {
-      const texts = inputs.map((input) => readFileSync(path(`out/${input.path}`), 'utf8'));
-      return `${fixedAt === null ? kind : 'fixed'} ${type}: ${texts.join()}`;
-    });
-  };
-  mkdirSync(path('sync/one/crashes'), { recursive: true });
-  mkdirSync(path('out/crashes'), { recursive: true });
-  writeFileSync(path('app.c'), TARGET);
-  writeFileSync(path('in/seed'), 'seed');
-  save('0,sig:06', 'A');
-  save('1,sig:06', 'A on the same path');
-  save('2,sig:00', 'E');
-  save('3,sig:11', 'seed');
-  const others = ['crash exit-101: E', 'unreproduced SIGSEGV: seed'];
-  assert.deepEqual(await explore(0, 3), ['crash SIGABRT: A', ...others]);
-  save('4,sig:07', 'later');
-  assert.deepEqual(await explore(1, 4), [
-    'fixed SIGABRT: A',
-    ...others,
-    'unreproduced SIGBUS: later',
-  ]);
-  const verified = await command(['verify', 'out'], { cwd });
-  assert.equal(verified.status, 0, verified.stdout);
-});
+test(
+  'every crash saved by a fuzzer is listed, and a fixed crash is not reopened',
+  { skip },
+  async (t) => {
+    const { path: cwd } = makeFixture(t, 0);
+    const path = (name: string): string => join(cwd, name);
+    const save = (name: string, text: string): void =>
+      writeFileSync(path(`sync/one/crashes/id:00000${name}`), text);
+    const explore = async (isFixed: number, crashes: number): Promise<string[]> => {
+      const options = ['-g', '-O0', `-DIS_FIXED=${isFixed}`, '-o', 'app', 'app.c'];
+      execFileSync('afl-clang-fast', options, { cwd, env: { ...process.env, AFL_QUIET: '1' } });
+      const words = [...EXPLORE.split(' '), '--', 'true', '{}', '{out}'];
+      const run = flockstep(t, words, { cwd, environment: { AFL_CRASH_EXITCODE: '101' } });
+      const areKept = (): boolean => readdirSync(path('out/crashes')).length >= crashes;
+      await waitUntil(areKept, 'the saved crashes', 120_000);
+      run.child.kill('SIGTERM');
+      const { status, stderr } = await run.ended;
+      assert.equal(status, 75, stderr);
+      const { bugs } = await bugsOf(await openJob(path('out/.flockstep'), 'findings'));
+      return bugs.map(({ kind, type, fixedAt, inputs }) => {
+        const texts = inputs.map((input) => readFileSync(path(`out/${input.path}`), 'utf8'));
+        return `${fixedAt === null ? kind : 'fixed'} ${type}: ${texts.join()}`;
+      });
+    };
+    mkdirSync(path('sync/one/crashes'), { recursive: true });
+    mkdirSync(path('out/crashes'), { recursive: true });
+    writeFileSync(path('app.c'), TARGET);
+    writeFileSync(path('in/seed'), 'seed');
+    save('0,sig:06', 'A');
+    save('1,sig:06', 'A on the same path');
+    save('2,sig:00', 'E');
+    save('3,sig:11', 'seed');
+    const others = ['crash exit-101: E', 'unreproduced SIGSEGV: seed'];
+    assert.deepEqual(await explore(0, 3), ['crash SIGABRT: A', ...others]);
+    save('4,sig:07', 'later');
+    assert.deepEqual(await explore(1, 4), [
+      'fixed SIGABRT: A',
+      ...others,
+      'unreproduced SIGBUS: later',
+    ]);
+    const verified = await command(['verify', 'out'], { cwd });
+    assert.equal(verified.status, 0, verified.stdout);
+  },
+);

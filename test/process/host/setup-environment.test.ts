@@ -24,7 +24,7 @@ const runSetup = (t: TestContext, command: string, variables: NodeJS.ProcessEnv 
   return { status, stdout, stderr, changes: readChanges(cwd) };
 };
 
-test('the variables are read however the setup ends', (t) => {
+test('variables exported by --setup are captured regardless of how the script exits', (t) => {
   const endings = [
     '',
     '# a comment',
@@ -43,18 +43,18 @@ test('the variables are read however the setup ends', (t) => {
   }
 });
 
-test('a variable that the setup names is passed on, even if that has changed nothing here', (t) => {
+test('a variable that --setup exports or unsets is passed on even if its value did not change', (t) => {
   const script = `export A=1 N="x E"; eval 'B=1; export B'; export "C=1"; unset D; (export E=1); E=1 true`;
   const { changes } = runSetup(t, script, { A: '1', B: '1', C: '1', E: '1' });
   assert.deepEqual(changes, { A: '1', B: '1', C: '1', D: null, N: 'x E' });
 });
 
-test('variables that could not be saved are not taken for none', (t) => {
+test('a failure to capture the --setup environment is not mistaken for an unchanged environment', (t) => {
   assert.equal(runSetup(t, 'export A=1; trap - DEBUG EXIT; exit 0').changes, null);
   assert.equal(runSetup(t, 'printf "A=1\\0" >after; trap - DEBUG EXIT; kill -9 $$').changes, null);
 });
 
-test('a setup for /bin/sh keeps its output and its exit status', (t) => {
+test('a --setup script has the same output and exit status as under /bin/sh', (t) => {
   const scripts = [
     String.raw`echo "a\tb"; echo $#`,
     'false',
@@ -70,7 +70,7 @@ test('a setup for /bin/sh keeps its output and its exit status', (t) => {
   }
 });
 
-test('module and conda activate are loaded from imitated installations', (t) => {
+test('--setup can use module load and conda activate without initializing them first', (t) => {
   const home = temporaryDirectory(t);
   writeProgram(join(home, 'init/bash'), 'module() { export LOADED=$2; }');
   writeProgram(join(home, 'etc/profile.d/conda.sh'), 'conda() { export ACTIVE=$2; }');
@@ -83,7 +83,7 @@ test('module and conda activate are loaded from imitated installations', (t) => 
   assert.equal(runSetup(t, 'command -v module').status, 1);
 });
 
-test('micromamba and mamba activate an imitated environment, or fail the setup', (t) => {
+test('--setup can activate a mamba or micromamba environment, and fails if the environment is missing', (t) => {
   const home = temporaryDirectory(t);
   for (const name of ['micromamba', 'mamba']) {
     const program = join(home, 'bin', name);
@@ -100,7 +100,7 @@ test('micromamba and mamba activate an imitated environment, or fail the setup',
 });
 
 for (const starter of ['python', 'threads'] as const)
-  test(`${starter}: the commands of all masters get the variables, and the setup's daemon lives on`, async (t) => {
+  test(`${starter}: commands of all masters get the --setup variables, and a daemon started there keeps running`, async (t) => {
     const place = temporaryDirectory(t);
     t.after(() => killAllWith(place));
     writeProgram(join(place, 'bin/tool'), 'echo "tool $OMP_NUM_THREADS $GOMAXPROCS"');
@@ -124,7 +124,7 @@ for (const starter of ['python', 'threads'] as const)
     assert.ok(isRunning(Number(linesIn(join(place, 'daemon'))[0])));
   });
 
-test('the program is looked for after the setup, and no variable is stored with the job', async (t) => {
+test('the command is looked up in PATH after --setup, and setup variables are not stored in the job', async (t) => {
   const cwd = temporaryDirectory(t);
   writeProgram(join(cwd, 'bin/tool'), 'echo "${#SECRET}"');
   writeFileSync(join(cwd, 'activate'), 'export PATH=$PWD/bin:$PATH SECRET=swordfish\n');

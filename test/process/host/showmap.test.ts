@@ -54,43 +54,59 @@ const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = [
   return { root, workspace, measure, untilHanging, untilGone };
 };
 
-test('a batch leaves nothing to the next one, which may be large', { skip }, async (t) => {
-  const { root, measure } = prepare(t);
-  const [loop, crash, plain, ...repeated] = await measure('Lx', 'A', 'x', 'x');
-  assert.deepEqual([crash, repeated], ['crash', []]);
-  assert.ok(Number(loop) > Number(plain) && Number(plain) > 0);
-  assert.deepEqual(await measure('y'), [plain]);
-  for (const folder of ['inputs', 'maps'])
-    assert.deepEqual(readdirSync(join(root, 'workspace', folder)), []);
-  // As a cleaner of temporary files may do. The messages about the next batch overfill a pipe.
-  rmSync(join(root, 'workspace'), { recursive: true });
-  const many = Array.from({ length: 700 }, (_, number) => `${number % 100 ? 'x' : 'A'}${number}`);
-  assert.deepEqual(
-    await measure(...many),
-    many.map((_, number) => (number % 100 ? plain : 'crash')),
-  );
-});
+test(
+  'coverage measurement cleans up between batches and handles a large batch',
+  { skip },
+  async (t) => {
+    const { root, measure } = prepare(t);
+    const [loop, crash, plain, ...repeated] = await measure('Lx', 'A', 'x', 'x');
+    assert.deepEqual([crash, repeated], ['crash', []]);
+    assert.ok(Number(loop) > Number(plain) && Number(plain) > 0);
+    assert.deepEqual(await measure('y'), [plain]);
+    for (const folder of ['inputs', 'maps'])
+      assert.deepEqual(readdirSync(join(root, 'workspace', folder)), []);
+    // As a cleaner of temporary files may do. The messages about the next batch overfill a pipe.
+    rmSync(join(root, 'workspace'), { recursive: true });
+    const many = Array.from({ length: 700 }, (_, number) => `${number % 100 ? 'x' : 'A'}${number}`);
+    assert.deepEqual(
+      await measure(...many),
+      many.map((_, number) => (number % 100 ? plain : 'crash')),
+    );
+  },
+);
 
 for (const words of [['@@'], []])
-  test(`empty and large inputs are run whole, from ${words[0] ?? 'stdin'}`, { skip }, async (t) => {
-    const { measure } = prepare(t, { words });
-    const large = 'x'.repeat(2 ** 20);
-    const [plain, ...others] = await measure('x', '', `${large}!`, `${large}x`);
-    assert.deepEqual(others, ['crash', 'crash', plain]);
-    assert.deepEqual(await prepare(t, { words, hangMs: 500 }).measure(`H${large}`), ['hang']);
-    assert.deepEqual(await measure(''), ['crash']);
-  });
+  test(
+    `coverage measurement passes empty and large inputs in full via ${words[0] ?? 'stdin'}`,
+    { skip },
+    async (t) => {
+      const { measure } = prepare(t, { words });
+      const large = 'x'.repeat(2 ** 20);
+      const [plain, ...others] = await measure('x', '', `${large}!`, `${large}x`);
+      assert.deepEqual(others, ['crash', 'crash', plain]);
+      assert.deepEqual(await prepare(t, { words, hangMs: 500 }).measure(`H${large}`), ['hang']);
+      assert.deepEqual(await measure(''), ['crash']);
+    },
+  );
 
-test('scratch may lie in /dev/shm', { skip: skip || !existsSync('/dev/shm') }, async (t) => {
-  assert.deepEqual(await prepare(t, { parent: '/dev/shm' }).measure('A', ''), ['crash', 'crash']);
-});
+test(
+  'coverage measurement works with its scratch directory in /dev/shm',
+  { skip: skip || !existsSync('/dev/shm') },
+  async (t) => {
+    assert.deepEqual(await prepare(t, { parent: '/dev/shm' }).measure('A', ''), ['crash', 'crash']);
+  },
+);
 
-test('a stop ends the input that is running, and fails its batch', { skip }, async (t) => {
-  const { workspace, measure, untilHanging, untilGone } = prepare(t, { hangMs: 600_000 });
-  const measured = measure('H', 'x');
-  await untilHanging();
-  await workspace.stop();
-  assert.match(String(await measured), /aborted by user/);
-  assert.equal(await workspace.clear(), false);
-  await untilGone();
-});
+test(
+  'stopping coverage measurement kills the running target and fails the batch',
+  { skip },
+  async (t) => {
+    const { workspace, measure, untilHanging, untilGone } = prepare(t, { hangMs: 600_000 });
+    const measured = measure('H', 'x');
+    await untilHanging();
+    await workspace.stop();
+    assert.match(String(await measured), /aborted by user/);
+    assert.equal(await workspace.clear(), false);
+    await untilGone();
+  },
+);

@@ -22,14 +22,18 @@ const inNamespaces = (cwd: string, lines: string) =>
     { cwd, env: cleanEnvironment, encoding: 'utf8', timeout: 120_000, input: 'typed\n' },
   );
 
-test('a mount that ignores modes is named, with a remedy that works', { skip }, (t) => {
-  const lines = `mkdir disk drive; bindfs --perms=a+rwx --chmod-ignore disk drive
+test(
+  'run rejects output on a mount that ignores file modes and suggests a working alternative',
+  { skip },
+  (t) => {
+    const lines = `mkdir disk drive; bindfs --perms=a+rwx --chmod-ignore disk drive
     "$@" run --output drive/out -- echo ::: a || echo $?
     echo b >drive/input; "$@" run --quiet --output out --print -- cat ::: drive/input`;
-  const { stdout, stderr } = inNamespaces(temporaryDirectory(t), lines);
-  assert.equal(stdout, '69\nb\n', stderr);
-  assert.match(stderr, /mount ignores file modes.*on a Linux file system/);
-});
+    const { stdout, stderr } = inNamespaces(temporaryDirectory(t), lines);
+    assert.equal(stdout, '69\nb\n', stderr);
+    assert.match(stderr, /mount ignores file modes.*on a Linux file system/);
+  },
+);
 
 test('without a writable temporary directory, --setup asks for TMPDIR', { skip }, (t) => {
   const lines = `mount --bind "$PWD" "$PWD"; cd "$PWD"
@@ -41,7 +45,7 @@ test('without a writable temporary directory, --setup asks for TMPDIR', { skip }
   assert.match(stderr, /set TMPDIR/);
 });
 
-test('the launcher script works with BusyBox alone, also as the first process', { skip }, (t) => {
+test('the launcher script works with only BusyBox installed, even as PID 1', { skip }, (t) => {
   const cwd = temporaryDirectory(t);
   mkdirSync(join(cwd, 'a=b/bin'), { recursive: true });
   writeFileSync(join(cwd, 'a=b/bin/start'), standaloneLauncher('sh', 'main'), { mode: 0o755 });
@@ -56,7 +60,7 @@ test('the launcher script works with BusyBox alone, also as the first process', 
   assert.deepEqual([status, stdout], [7, 'typed one word\n'], stderr);
 });
 
-test('outside Linux, a run says so', (t) => {
+test('run fails with E_PLATFORM on systems other than Linux', (t) => {
   const imitate = `data:text/javascript,Object.defineProperty(process,'platform',{value:'darwin'})`;
   const words = ['--import', imitate, CLI, 'run', '--', 'echo', ':::', 'a'];
   const options = { cwd: temporaryDirectory(t), env: cleanEnvironment, encoding: 'utf8' } as const;

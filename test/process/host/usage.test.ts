@@ -18,7 +18,7 @@ while time.process_time() < 0.3: pass'; echo '{"cpu-time":"own"}' ;;
 esac`;
 
 test(
-  'usage is measured, or empty where a figure would be wrong, and moves no other column',
+  'results shows CPU time and peak memory, and leaves them empty when they would be inaccurate',
   { skip: missingPrograms({ python3: 'python3' }) },
   async (t) => {
     const { path: cwd } = makeFixture(t, 0);
@@ -58,7 +58,7 @@ test(
   },
 );
 
-test('results names the items whose last line looks like JSON and gives no fields', async (t) => {
+test('results warns about items whose last line looks like JSON but cannot be parsed', async (t) => {
   const { path: cwd } = makeFixture(t, 0);
   const script = `case $1 in
     nan) echo '{"n":1,"loss":-nan}' ;; text) echo fine ;; dict) echo "{'n': 1}" ;;

@@ -217,7 +217,7 @@ class History {
   }
 }
 
-test('nothing that the user has written is lost, and a rerun without an edit leaves no copy', async (context) => {
+test('user edits at declared paths are never lost, and a rerun makes no backup of an unedited file', async (context) => {
   const top = enterNewDirectory(context);
   const [system, reached] = [new OddFileSystem(context), new Set<string>()];
   const first = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 0);
@@ -237,7 +237,7 @@ test('nothing that the user has written is lost, and a rerun without an edit lea
   ]);
 });
 
-test('--touch changes no file, leaves nothing to rerun, and makes no file the job’s', async (context) => {
+test("--touch makes results up to date without modifying the user's files or treating them as job output", async (context) => {
   const top = enterNewDirectory(context);
   let touched = 0;
   for (let seed = 0; seed < amount('FLOCKSTEP_TOUCH_SEEDS', 2, 100); seed += 1) {

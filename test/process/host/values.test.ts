@@ -25,7 +25,7 @@ const place = (t: TestContext) => {
   return { ...fixture, run, file };
 };
 
-test('lines from standard input, with two masters; again only what is new', async (t) => {
+test('--each-line reads standard input with two masters, and a second run processes only new lines', async (t) => {
   const { run, output } = place(t);
   const words = ['--each-line', '-', '--workers', '1', '--output', 'out', '--json'];
   const command = [...words, '--', 'sh', '-c', 'echo "$1 $FLOCKSTEP_NAME ${#}"', 'sh'];
@@ -39,7 +39,7 @@ test('lines from standard input, with two masters; again only what is new', asyn
   assert.equal(verified.status, 0, verified.stdout + verified.stderr);
 });
 
-test('rows of a table are arguments and variables, which no shell reads', async (t) => {
+test('table cells are passed as arguments and variables without shell expansion', async (t) => {
   const { run, file, path, output } = place(t);
   file('t.csv', 'alpha;taken;file\r\n1,5;007;"$(touch bad)"\r\n');
   const command = ['--table', 't.csv', '--workers', '1', '--output', 'out', '--json', '--'];
@@ -55,7 +55,7 @@ test('rows of a table are arguments and variables, which no shell reads', async 
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 1], again.stderr);
 });
 
-test('the names of built-in properties are ordinary text', async (t) => {
+test('columns and values named __proto__, constructor or toString are treated as ordinary text', async (t) => {
   const { run, file, output } = place(t);
   file('t.jsonl', '{"__proto__":"a","constructor":"b"}\n{"__proto__":"toString"}\n');
   const command = ['sh', '-c', 'echo "$__proto__ $1"', 'sh', '{constructor}'];
@@ -67,7 +67,7 @@ test('the names of built-in properties are ordinary text', async (t) => {
   assert.equal((await inProcess(['completion', 'constructor'])).status, 2);
 });
 
-test('::: makes all combinations', async (t) => {
+test('::: runs every combination of its values', async (t) => {
   const { run, output } = place(t);
   const words = ['--workers', '2', '--output', 'out', '--', 'echo', '{2}{1}', '{}'];
   const ended = await run([...words, ':::', 'a', 'b', ':::', '1', '2']);
@@ -75,7 +75,7 @@ test('::: makes all combinations', async (t) => {
   assert.deepEqual(printedIn(output), ['1a a 1\n', '1b b 1\n', '2a a 2\n', '2b b 2\n']);
 });
 
-test('--dry-run prints the first commands, and makes nothing', async (t) => {
+test('--dry-run prints the first commands and creates no files', async (t) => {
   const { run, file, path, input } = place(t);
   mkdirSync(join(input, 'sub'));
   for (let index = 10; index < 22; index += 1) writeFileSync(join(input, 'sub', `${index} x`), 'x');
@@ -105,7 +105,7 @@ test('--dry-run prints the first commands, and makes nothing', async (t) => {
   assert.deepEqual(readdirSync(path), before);
 });
 
-test('--dry-run refuses what the run refuses', async (t) => {
+test('--dry-run rejects invalid command lines with the same errors as a real run', async (t) => {
   const { run, file, path } = place(t);
   file('t.csv', 'a,a\n1,2\n');
   const before = readdirSync(path);
@@ -123,7 +123,7 @@ test('--dry-run refuses what the run refuses', async (t) => {
   assert.deepEqual(readdirSync(path), before);
 });
 
-test('files times values: only new values and edited files run, and a later step groups by file', async (t) => {
+test('with --input and :::, only new values and edited files rerun, and a downstream step can group by file', async (t) => {
   const { run, file, path } = place(t);
   mkdirSync(join(path, 'files'));
   for (const name of ['a', 'b c']) file(`files/${name}`, 'old');
@@ -150,7 +150,7 @@ test('files times values: only new values and edited files run, and a later step
   ]);
 });
 
-test('a listed directory with values runs again once a file in it is edited', async (t) => {
+test('a listed directory combined with ::: values is rerun when a file inside it is edited', async (t) => {
   const { run, file, path } = place(t);
   mkdirSync(join(path, 'case'));
   file('list', 'case\n');
@@ -162,7 +162,7 @@ test('a listed directory with values runs again once a file in it is edited', as
   }
 });
 
-test('the longest line that is accepted reaches its command', async (t) => {
+test('an input line of the maximum allowed length reaches its command intact', async (t) => {
   const { run, file, path, output } = place(t);
   file('long', `${'x'.repeat(VALUES_BYTES_MAX)}\n`);
   const ended = await run([

@@ -32,7 +32,7 @@ const LEGACY = {
   'cases/b/INPUT': 'two\n',
 };
 
-test('a program with fixed file names runs in each case directory, and again in an edited one', async (t) => {
+test('--workdir runs a program in each case directory, and reruns it only in an edited one', async (t) => {
   const { run, read, write } = project(t, LEGACY);
   const line = '-j 1 --rerun changed --workdir {} -- ./legacy ::: cases/a/ cases/b/';
   await run(line);
@@ -45,7 +45,7 @@ test('a program with fixed file names runs in each case directory, and again in 
   assert.deepEqual([read('ran'), read('cases/b/OUTPUT')], ['a\nb\nb\n', 'THREE\n']);
 });
 
-test('the line that --dry-run prints does what the run would do', async (t) => {
+test('commands printed by --dry-run include the change to --workdir', async (t) => {
   const { run, read, cwd } = project(t, LEGACY);
   const { stdout } = await run('--dry-run --workdir {} -- ./legacy ::: cases/a/ cases/b/');
   execFileSync('sh', ['-c', stdout], { cwd: '/' });
@@ -56,7 +56,7 @@ test('the line that --dry-run prints does what the run would do', async (t) => {
   assert.match(stderr, /looks for legacy in its --workdir.*"\$PWD"\/legacy/);
 });
 
-test('a path that leads elsewhere than it seems to gets its right spelling', async (t) => {
+test('run warns about relative paths that resolve differently under --workdir and suggests a fix', async (t) => {
   const { run } = project(t, LEGACY);
   const { stderr } = await run(
     '--dry-run --workdir {out} --makes OUTPUT -- sh -c',
@@ -76,7 +76,7 @@ test('a path that leads elsewhere than it seems to gets its right spelling', asy
   assert.doesNotMatch(right.stderr, /warning/);
 });
 
-test('the programs of --setup, the files of --with and earlier results are found from there', async (t) => {
+test('--setup programs, --with files and upstream results are still found under --workdir', async (t) => {
   const { run, read } = project(t, {
     'bin/tool': '#!/bin/sh\ncat "$@" >OUTPUT\n',
     'in/x.txt': 'input\n',
@@ -92,14 +92,14 @@ test('the programs of --setup, the files of --with and earlier results are found
   assert.equal(read('e/x.txt/OUTPUT'), 'input\nreference\n1\n');
 });
 
-test('a batch job of submit starts its commands there too', (t) => {
+test('--workdir also applies to commands in a submitted batch job', (t) => {
   const { run, lines } = setUp(t);
   run("flockstep submit --delay 0.1 --workdir runs/{/} --input in -- sh -c 'ls {} >seen'; begin 1");
   assert.match(lines('runs/a/seen').join(), /\/in\/a$/);
 });
 
 for (const starter of ['python', 'threads'] as const)
-  test(`the starter with ${starter} makes the directory, whatever its bytes, and returns from it`, async (t) => {
+  test(`the ${starter} spawner creates --workdir, even with a non-UTF-8 name, without affecting later commands`, async (t) => {
     const bench = await startPool(t, { starter });
     const placeOf = async (directory?: string): Promise<string> => {
       const result = await bench.run(shell('pwd -P'), directory === undefined ? {} : { directory });
@@ -112,7 +112,7 @@ for (const starter of ['python', 'threads'] as const)
     assert.match(await placeOf(process.execPath), /^--workdir .* is a file/);
   });
 
-test('a lasting process is replaced for another directory', async (t) => {
+test('a persistent worker process is restarted when the working directory changes', async (t) => {
   const bench = await startPool(t);
   const root = realpathSync(bench.directory);
   const worker = join(root, '_worker.py');

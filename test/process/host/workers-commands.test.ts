@@ -13,7 +13,7 @@ import { processesWith } from '../../support/processes.ts';
 const out = (result: { stdoutBase64: string }): Buffer =>
   Buffer.from(result.stdoutBase64, 'base64');
 
-test('exit status, both streams, environment and an empty standard input', async (t) => {
+test('a command gets its environment and an empty stdin, and its exit status and output are recorded', async (t) => {
   const bench = await startPool(t);
   const result = await bench.run(shell('cat; printf %s "$FLOCKSTEP_ITEM"; echo no >&2; exit 3'), {
     environment: { FLOCKSTEP_ITEM: 'the item' },
@@ -32,7 +32,7 @@ test('exit status, both streams, environment and an empty standard input', async
   assert.ok(result.durationMs > 0);
 });
 
-test('a command that is not there, or not executable, is a start error with its errno', async (t) => {
+test('a missing or non-executable command is reported as a start error with its errno', async (t) => {
   const bench = await startPool(t);
   const absent = await bench.run(['/nonexistent/program']);
   assert.match(absent.startError ?? '', /\/nonexistent\/program: ENOENT/);
@@ -47,7 +47,7 @@ test('a command that is not there, or not executable, is a start error with its 
   assert.equal((await bench.run(['true'])).exitStatus, 0, 'the worker goes on');
 });
 
-test('output is opened again through /dev/stdout and /dev/stderr, as with a shell pipe', async (t) => {
+test('a command can reopen its output through /dev/stdout and /dev/stderr', async (t) => {
   const bench = await startPool(t);
   const result = await bench.run(shell('echo one > /dev/stdout; echo two > /dev/stderr'));
   assert.equal(result.exitStatus, 0);
@@ -64,7 +64,7 @@ test('binary output comes back byte for byte', async (t) => {
   assert.equal(result.stdout.sha256, sha256(expected));
 });
 
-test('of 10 MB the beginning is kept, and all of it counted and hashed', async (t) => {
+test('a result keeps only the start of a 10 MB output, but counts and hashes all of it', async (t) => {
   const bench = await startPool(t);
   const result = await bench.run(
     shell('yes 0123456789 | head -c 10000000; yes e | head -c 3000000 >&2'),
@@ -77,7 +77,7 @@ test('of 10 MB the beginning is kept, and all of it counted and hashed', async (
   assert.equal(result.stderr.bytes, 3_000_000);
 });
 
-test('a command inherits three descriptors, and none of the master or its launcher', async (t) => {
+test('a command inherits only stdin, stdout and stderr', async (t) => {
   const bench = await startPool(t);
   const lock = join(bench.directory, 'lock');
   const descriptor = openSync(lock, 'w+');
@@ -94,7 +94,7 @@ test('a command inherits three descriptors, and none of the master or its launch
   assert.match(links[2] ?? '', /^2 -> .*(pipe:|\/flockstep-pipes-)/);
 });
 
-test('what a command leaves behind in its group dies with it', async (t) => {
+test("background processes in a command's process group are killed after it exits", async (t) => {
   const bench = await startPool(t, { commands: { leftoverWaitMs: 100 } });
   const mark = `left-behind-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -103,7 +103,7 @@ test('what a command leaves behind in its group dies with it', async (t) => {
   await waitUntil(() => processesWith(mark).length === 0, 'the background process is gone');
 });
 
-test('a process that left its group cannot write into the next output', async (t) => {
+test("a process that escaped its process group cannot write into the next command's output", async (t) => {
   const bench = await startPool(t, { commands: { leftoverWaitMs: 100 } });
   const escaped = join(bench.directory, 'escaped');
   // It ends with the directory, so that also a failed test leaves nothing behind.
@@ -118,7 +118,7 @@ test('a process that left its group cannot write into the next output', async (t
   assert.equal(out(next).toString(), 'clean\n');
 });
 
-test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
+test('a timeout sends SIGTERM, then SIGKILL to a grandchild that ignores it', async (t) => {
   const bench = await startPool(t, { commands: { killGraceMs: 200 } });
   const mark = `ignores-term-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -130,7 +130,7 @@ test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
   assert.equal((await bench.run(['true'])).exitStatus, 0, 'the worker goes on');
 });
 
-test('timeout: a group that cleans up within the grace is not killed', async (t) => {
+test('a timed-out command may finish cleaning up within the grace period', async (t) => {
   const bench = await startPool(t, { commands: { killGraceMs: 60_000 } });
   const done = join(bench.directory, 'cleaned');
   // The leader ends at once, its child needs a moment.
@@ -140,7 +140,7 @@ test('timeout: a group that cleans up within the grace is not killed', async (t)
   assert.ok(existsSync(done));
 });
 
-test('killAll ends running commands, and their results still come', async (t) => {
+test('killAll terminates running commands and still reports their results', async (t) => {
   const bench = await startPool(t, { size: 2, commands: { killGraceMs: 200 } });
   const polite = bench.run(['sleep', '600']);
   const trapped = join(bench.directory, 'trapped');
@@ -152,7 +152,7 @@ test('killAll ends running commands, and their results still come', async (t) =>
   assert.equal((await polite).timedOut, false);
 });
 
-test('two hundred quick commands: READY, RESULT, READY for each worker', async (t) => {
+test('each worker alternates READY and RESULT messages over 200 short commands', async (t) => {
   const bench = await startPool(t, { size: 3 });
   const waiting = Array.from({ length: 200 }, (_, index) => index + 1);
   let looked = 0;
@@ -193,7 +193,7 @@ test('two hundred quick commands: READY, RESULT, READY for each worker', async (
   assert.equal(lines(), 600);
 });
 
-test('an assignment that its master sends only after a hang comes back unstarted', async (t) => {
+test("commands whose dispatch was delayed by a master's hang are returned without being started", async (t) => {
   const bench = await startPool(t);
   const made = (token: number): string => join(bench.directory, `made-${token}`);
   bench.idle.clear();
@@ -213,7 +213,7 @@ test('an assignment that its master sends only after a hang comes back unstarted
   assert.equal((await bench.run(['true'])).exitStatus, 0);
 });
 
-test('releaseQueued returns the waiting assignments, and lets the running command end', async (t) => {
+test('releaseQueued returns the queued commands and lets the running one finish', async (t) => {
   const bench = await startPool(t);
   const host = bench.pool.hostPid!;
   // The host then reads all messages together, before the first command can end.

@@ -35,7 +35,7 @@ const EXIT_ON_TERM = 'trap "echo half; exit 0" TERM';
 const SPIN = 'while :; do sleep 0.05; done';
 
 for (const starter of ['threads', 'python'] as const) {
-  test(`${starter}: a command that answers a stop or a timeout with exit 0 is marked`, async (t) => {
+  test(`${starter}: a command that exits with 0 on SIGTERM is still marked as stopped or timed out`, async (t) => {
     const bench = await startPool(t, { starter, commands: { killGraceMs: 20_000 } });
     const { result } = await begin(bench, EXIT_ON_TERM, SPIN);
     bench.pool.killAll();
@@ -45,7 +45,7 @@ for (const starter of ['threads', 'python'] as const) {
     assert.deepEqual([late.isStopped, late.timedOut], [undefined, true]);
   });
 
-  test(`${starter}: a command that ended just before the stop is not marked`, async (t) => {
+  test(`${starter}: a command that exited just before a stop is not marked as stopped`, async (t) => {
     const bench = await startPool(t, { starter });
     const go = join(bench.directory, 'go');
     const wait = `until [ -e ${go} ]; do sleep 0.01; done; echo whole`;
@@ -64,7 +64,7 @@ for (const starter of ['threads', 'python'] as const) {
     assert.deepEqual([ended.exitStatus, ended.isStopped, out(ended)], [0, undefined, 'whole\n']);
   });
 
-  test(`${starter}: a signal to all processes of the job marks the running command`, async (t) => {
+  test(`${starter}: a signal sent to all processes of the job marks the running command as interrupted`, async (t) => {
     const bench = await startPool(t, { starter });
     const { pid, parent, result } = await begin(bench, EXIT_ON_TERM, SPIN);
     process.kill(parent, 'SIGTERM');
@@ -74,7 +74,7 @@ for (const starter of ['threads', 'python'] as const) {
     assert.equal((await bench.run(['true'])).interruptedBy, undefined);
   });
 
-  test(`${starter}: a real-time signal is reported, and no exit status is taken for one`, async (t) => {
+  test(`${starter}: death by a real-time signal is reported and never confused with an exit status`, async (t) => {
     const bench = await startPool(t, { starter });
     for (const signal of [34, 35, 64]) {
       const result = await bench.run(shell(`kill -${signal} $$`));
@@ -97,7 +97,7 @@ for (const starter of ['threads', 'python'] as const) {
     for (const { signal } of await Promise.all(runs)) assert.equal(signal, 'SIG36');
   });
 
-  test(`${starter}: processes that hold the output of a command may finish`, async (t) => {
+  test(`${starter}: background processes that hold a command's output open are given time to finish`, async (t) => {
     const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 20_000 } });
     const file = join(bench.directory, 'file');
     const piped = await bench.run(bash('exec > >(sleep 0.4; cat; seq 100000); echo answer'));
@@ -111,7 +111,7 @@ for (const starter of ['threads', 'python'] as const) {
     assert.deepEqual(bench.notices, []);
   });
 
-  test(`${starter}: leftovers that outlast the wait are killed and reported`, async (t) => {
+  test(`${starter}: background processes that outlast the grace period are killed and reported`, async (t) => {
     const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 300 } });
     const mark = `leftover-${starter}-${process.pid}`;
     t.after(() => killAllWith(mark));
@@ -126,7 +126,7 @@ for (const starter of ['threads', 'python'] as const) {
     assert.deepEqual(bench.notices, [`${warning}; its output may be incomplete`, warning]);
   });
 
-  test(`${starter}: a stop during the wait for leftovers marks the command`, async (t) => {
+  test(`${starter}: a command is marked as stopped if a stop arrives while its background processes are running`, async (t) => {
     const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 600_000 } });
     const { pid, result } = await begin(bench, 'exec > >(sleep 600; cat)', 'echo answer');
     await waitUntil(() => hasEnded(pid), 'the end of the leader');
@@ -136,14 +136,14 @@ for (const starter of ['threads', 'python'] as const) {
   });
 }
 
-test('a signal to the worker host alone does not mark the commands of the starter', async (t) => {
+test("a signal sent only to the worker host does not mark the Python spawner's commands as interrupted", async (t) => {
   const bench = await startPool(t, { starter: 'python' });
   const { result } = await begin(bench, ':', 'sleep 0.3');
   process.kill(bench.pool.hostPid ?? NaN, 'SIGTERM');
   assert.equal((await result).interruptedBy, undefined);
 });
 
-test('commands beyond the number of spawn threads start and end while others run', async (t) => {
+test('commands still start and finish when more are running than there are spawn threads', async (t) => {
   const size = 20;
   const bench = await startPool(t, { starter: 'threads', size });
   const go = join(bench.directory, 'go');
@@ -158,7 +158,7 @@ test('commands beyond the number of spawn threads start and end while others run
   for (const { token, exitStatus } of await Promise.all(runs)) assert.equal(exitStatus, token);
 });
 
-test('the time in which a slow file system holds leftovers back is not counted', async (t) => {
+test("time blocked on a slow file system does not count against a background process's grace period", async (t) => {
   const bench = await startPool(t, { commands: { leftoverWaitMs: 1000, outputBytesMax: 1000 } });
   const slow = join(bench.directory, 'stdout');
   execFileSync('mkfifo', [slow]);

@@ -41,7 +41,7 @@ const startMaster = async (t: TestContext, script: string): Promise<[ChildProces
   return [master, Number(/host (\d+)/.exec(text)?.[1])];
 };
 
-test('a master killed by KILL takes its worker host and every command group with it @gate', async (t) => {
+test('killing a master with SIGKILL also terminates its worker host and all commands @gate', async (t) => {
   const mark = `master-killed-${process.pid}`;
   t.after(() => killAllWith(mark));
   const noted = join(temporaryDirectory(t), 'noted');
@@ -54,7 +54,7 @@ test('a master killed by KILL takes its worker host and every command group with
   assert.ok(existsSync(noted), 'the commands got their TERM first');
 });
 
-test('the host ignores what a launcher sends to every process of a job', async (t) => {
+test('the worker host ignores SIGINT, SIGTERM and SIGHUP', async (t) => {
   const bench = await startPool(t);
   const host = bench.pool.hostPid as number;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(host, signal);
@@ -62,7 +62,7 @@ test('the host ignores what a launcher sends to every process of a job', async (
   assert.deepEqual(bench.deaths, []);
 });
 
-test('a worker host killed by KILL: the pool dies once, and every command group is gone @gate', async (t) => {
+test('when the worker host is killed, the pool reports it once and kills all commands @gate', async (t) => {
   const bench = await startPool(t, { size: 2 });
   const mark = `host-killed-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -86,7 +86,7 @@ test('a worker host killed by KILL: the pool dies once, and every command group 
   assert.equal(outcome.communicationErrors, 1);
 });
 
-test('a descriptor of the launcher reaches no command, whatever its number', async (t) => {
+test("commands do not inherit a launcher's file descriptors, even high-numbered ones", async (t) => {
   const directory = temporaryDirectory(t);
   // Beyond the first gap, where the runtime does not mark inherited descriptors any more.
   const lock = join(directory, 'lock');
@@ -108,7 +108,7 @@ test('a descriptor of the launcher reaches no command, whatever its number', asy
   assert.ok(!holders().includes(lock), holders());
 });
 
-test('shutdown: every worker acknowledges exactly its own STOP, and the host is gone', async (t) => {
+test('on shutdown, every worker acknowledges its stop message and the worker host exits', async (t) => {
   const bench = await startPool(t, { size: 3 });
   const host = bench.pool.hostPid as number;
   assert.equal((await bench.run(['true'])).exitStatus, 0);
@@ -137,7 +137,7 @@ test('shutdown: a late result is delivered before its worker is stopped', async 
   assert.deepEqual(outcome.acknowledged, [1, 2]);
 });
 
-test('shutdown: a silent worker is pending after the grace, and its command is gone', async (t) => {
+test('on shutdown, a worker still busy after the grace period is reported as pending and its command is killed', async (t) => {
   const bench = await startPool(t, { size: 2, commands: { killGraceMs: 100 } });
   const mark = `silent-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -163,7 +163,7 @@ test('shutdown: a silent worker is pending after the grace, and its command is g
   assert.deepEqual(bench.deaths, []);
 });
 
-test('a host that cannot start is an error of start(), not an event', async (t) => {
+test('start() rejects instead of emitting a died event if the worker host cannot start', async (t) => {
   const directory = temporaryDirectory(t);
   const saved = process.env['PATH'];
   process.env['PATH'] = directory;

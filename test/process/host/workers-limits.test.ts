@@ -24,7 +24,7 @@ const bothVerdicts = (argv: readonly string[]): [boolean, boolean] => {
   return [error === undefined, whyTooLong(argv, {}, startLimits()) === null];
 };
 
-test('the limits are the kernel’s own, for one text and for all together', () => {
+test("the limits on single and total argument size match the kernel's", () => {
   const { textBytesMax, totalBytesMax } = startLimits();
   const program = '/bin/true';
   assert.deepEqual(bothVerdicts([program, 'x'.repeat(textBytesMax - 1)]), [true, true]);
@@ -68,7 +68,7 @@ test('a command that is too long for every item is rejected at startup', async (
   assert.ok(!existsSync(fixture.output), 'nothing was written');
 });
 
-test('an item whose command grows too long fails by name, with its cause', async (t) => {
+test('an item whose expanded command is too long fails with E2BIG and an explanation', async (t) => {
   const fixture = makeFixture(t, 2);
   const long = 'x'.repeat(startLimits().textBytesMax - 12);
   const ended = await inProcess(runOn(fixture, [], ['echo', `${long}{}`]));
@@ -79,7 +79,7 @@ test('an item whose command grows too long fails by name, with its cause', async
     assert.match(reason, /could not be started: E2BIG .*argument 1 has \d+ bytes, the limit is/);
 });
 
-test('whatever the worker host refuses ends its attempt, and the worker goes on', async (t) => {
+test('a command that the worker host rejects fails its attempt, and the worker stays usable', async (t) => {
   const bench = await startPool(t);
   const grown = Array.from({ length: 500 }, () => 'x'.repeat(100_000));
   for (const [argv, overrides, cause] of [
@@ -100,7 +100,7 @@ test('whatever the worker host refuses ends its attempt, and the worker goes on'
 
 // Both wait for the same fixed time of the pool.
 describe('a suspended worker host', { concurrency: true }, () => {
-  test('killAll ends also the commands of a host that does not answer', async (t) => {
+  test('killAll terminates commands even if the worker host is unresponsive', async (t) => {
     const bench = await startPool(t, { commands: { killGraceMs: 100 } });
     const mark = `deaf-host-${process.pid}`;
     t.after(() => killAllWith(mark));
@@ -115,7 +115,7 @@ describe('a suspended worker host', { concurrency: true }, () => {
     await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
   });
 
-  test('two TERMs end a run whose worker host does not answer', async (t) => {
+  test('a second SIGTERM ends a run whose worker host is unresponsive', async (t) => {
     const fixture = makeFixture(t, 1);
     const run = flockstep(t, runOn(fixture, [], [fixture.patient]));
     await waitUntil(() => fixture.executions().length > 0, 'the command');

@@ -27,7 +27,7 @@ const output = (entries: readonly LogEntry[], stream: 'stdout' | 'stderr'): Buff
   );
 const kinds = (entries: readonly LogEntry[]): string[] => entries.map(({ kind }) => kind);
 
-test('executions of one item on two masters, oldest first', async (t) => {
+test("the log lists an item's attempts from two masters, oldest first", async (t) => {
   const directory = temporaryDirectory(t);
   const first = await startPool(t, { logPath: logOf(directory, 'b'.repeat(32)) });
   const second = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)) });
@@ -86,7 +86,7 @@ test('binary output and characters split by the pipe come back byte for byte', a
   assert.deepEqual(output(binary, 'stderr'), Buffer.from([0xc3]));
 });
 
-test('each stream is logged up to its bound, and the end record says so', async (t) => {
+test('each stream is logged up to its size limit, and the completion record notes any truncation', async (t) => {
   const directory = temporaryDirectory(t);
   const outputBytesMax = 1_000_000;
   const bench = await startPool(t, {
@@ -124,7 +124,7 @@ test('output of a running command is in the log before it ends', async (t) => {
   assert.equal((await running).signal, 'SIGTERM');
 });
 
-test('damaged lines are named, a torn last line is not, and nothing else is lost', async (t) => {
+test('the log reader reports damaged lines, ignores a torn last line and returns everything else', async (t) => {
   const directory = temporaryDirectory(t);
   const path = logOf(directory, 'a'.repeat(32));
   const bench = await startPool(t, { logPath: path });
@@ -155,7 +155,7 @@ test('damaged lines are named, a torn last line is not, and nothing else is lost
   assert.equal(entries.at(-1)?.kind, 'end');
 });
 
-test('a log that cannot be written is told once and stops no command', async (t) => {
+test('an unwritable log is reported once and does not affect commands', async (t) => {
   const directory = temporaryDirectory(t);
   const logPath = join(directory, 'file', 'log');
   writeFileSync(dirname(logPath), 'a file where a directory must be');
@@ -184,7 +184,7 @@ const tokensIn = (text: string): number[] =>
     }
   });
 
-test('a log of an earlier version, without names of hosts, is read whole', async (t) => {
+test('a log from an earlier version that has no host names is still readable', async (t) => {
   const directory = temporaryDirectory(t);
   const writer = new LogWriter(logOf(directory, 'a'.repeat(32)), () => {});
   writer.append(startRecord(1, 'in/old'));
@@ -217,7 +217,7 @@ test('the log is closed between batches, so that other clients can read it', asy
   assert.ok(!open.some((status) => isSameFile(status, cachedStatus(path))));
 });
 
-test('records are written in order, and lost ones are counted', async (t) => {
+test('the log writer preserves record order and counts the records it could not write', async (t) => {
   const path = join(temporaryDirectory(t), 'sub', 'log');
   const writer = new LogWriter(path, () => {});
   const tokens = Array.from({ length: 500 }, (_, index) => index + 1);
@@ -237,7 +237,7 @@ test('records are written in order, and lost ones are counted', async (t) => {
 });
 
 test(
-  'after a full file system the log goes on, on a line of its own',
+  'logging resumes on a new line after a full file system has space again',
   { skip: mountsMissing },
   async (t) => {
     const directory = temporaryDirectory(t);

@@ -47,7 +47,7 @@ const brokenPool = async (t: TestContext, behaviour: string, size: number) => {
 
 const unreported = (logPath: string): number[] => processesWith(`MARK=${logPath}`);
 
-test('acknowledgements that are not exact are quarantined and counted, and the exact ones count', async (t) => {
+test('shutdown accepts valid worker acknowledgements, and quarantines and counts invalid ones', async (t) => {
   const { pool, deaths } = await brokenPool(t, 'odd-acks', 2);
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.equal(outcome.clean, true);
@@ -58,14 +58,14 @@ test('acknowledgements that are not exact are quarantined and counted, and the e
   assert.deepEqual(deaths, []);
 });
 
-test('a worker that never acknowledges is pending after the grace', async (t) => {
+test('a worker that never acknowledges shutdown is reported as pending after the grace period', async (t) => {
   const { pool } = await brokenPool(t, 'silent', 2);
   // The other worker has to answer within the grace, also on a busy machine.
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 5_000 });
   assert.deepEqual([outcome.clean, outcome.acknowledged, outcome.pending], [false, [2], [1]]);
 });
 
-test('a result that comes after the outcome reaches nobody', async (t) => {
+test('a result that arrives after shutdown has completed is discarded', async (t) => {
   const { pool, give, results } = await brokenPool(t, 'late-result', 1);
   give();
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 100 });
@@ -73,7 +73,7 @@ test('a result that comes after the outcome reaches nobody', async (t) => {
   assert.deepEqual(results, []);
 });
 
-test('a host that goes away in the middle of a shutdown ends it at once, not clean', async (t) => {
+test('shutdown returns immediately as unclean if the worker host exits partway through', async (t) => {
   const { pool, deaths, give, logPath } = await brokenPool(t, 'gone', 2);
   t.after(() => killAllWith(`MARK=${logPath}`));
   give();
@@ -87,7 +87,7 @@ test('a host that goes away in the middle of a shutdown ends it at once, not cle
 });
 
 for (const behaviour of ['malformed-result', 'garbage', 'unknown-worker'])
-  test(`a host that sends ${behaviour} is not believed any more`, async (t) => {
+  test(`the pool treats the worker host as dead after an invalid message (${behaviour})`, async (t) => {
     const { pool, deaths, notices, give } = await brokenPool(t, behaviour, 1);
     give();
     await waitUntil(() => deaths.length > 0, 'the death');
@@ -100,7 +100,7 @@ for (const behaviour of ['malformed-result', 'garbage', 'unknown-worker'])
     give();
   });
 
-test('the host quarantines what a broken master sends, and goes on', async (t) => {
+test('the worker host quarantines invalid messages from its master and keeps running', async (t) => {
   const directory = temporaryDirectory(t);
   const configuration = {
     workers: 1,

@@ -28,7 +28,7 @@ const countingHosts = (t: TestContext) => {
   return { run, setMkfifo };
 };
 
-test('an unchanged run starts no worker host, for a command and for a step @gate', async (t) => {
+test('rerunning an unchanged job or pipeline step starts no worker host @gate', async (t) => {
   const { run } = countingHosts(t);
   const first = ['--output', 'first', '--', 'echo', ':::', 'a'];
   const second = ['--output', 'second', '--from', 'first', '--', 'ls', '{}'];
@@ -74,7 +74,7 @@ test('a resumed job with a new item reports why its workers cannot start', async
   assert.doesNotMatch(withoutPipes.stderr, /in time/);
 });
 
-test('a pool that is shut down while it starts on demand has no worker to wait for @gate', async (t) => {
+test('an on-demand worker pool shuts down cleanly while it is still starting @gate', async (t) => {
   const logPath = join(temporaryDirectory(t), 'log');
   const pool = new HostedWorkerPool({ size: 2, logPath, startsOnDemand: true });
   const fail = (): void => assert.fail('the pool reports nothing');

@@ -45,7 +45,7 @@ const giveLong = (bench: Bench, script: string, spool?: OutputSpool): void => {
   bench.pool.assign(worker, { ...lease, argv: shell(script), ...(spool && { spool }) });
 };
 
-test('a stream longer than its kept part stands whole in a file, a shorter one in the result', async (t) => {
+test('long output is stored in full in a file, and short output is stored inline in the result', async (t) => {
   const bench = await startPool(t);
   const directory = join(bench.directory, 'not', 'yet', 'there');
   const spool = { directory, bytesMax: UNBOUNDED };
@@ -80,7 +80,7 @@ test('a stream longer than its kept part stands whole in a file, a shorter one i
   assert.equal((await bench.run(shell('seq 1000000'))).spooled, undefined, 'only where asked');
 });
 
-test('a file holds the beginning and the end, and the rest is still counted', async (t) => {
+test('output over the limit keeps its start and end, and the byte count and hash cover all of it', async (t) => {
   const bench = await startPool(t, { commands: { outputBytesMax: 1000 } });
   const bytesMax = 100_000;
   const directory = join(bench.directory, 'spool');
@@ -96,7 +96,7 @@ test('a file holds the beginning and the end, and the rest is still counted', as
   );
 });
 
-test('a slow file system stops only the command that writes to it, with bounded memory', async (t) => {
+test('a slow file system blocks only the command that writes to it, and memory use stays bounded', async (t) => {
   const bench = await startPool(t, { size: 2, commands: { outputBytesMax: 1000 } });
   const directory = join(bench.directory, 'slow');
   mkdirSync(directory);
@@ -115,7 +115,7 @@ test('a slow file system stops only the command that writes to it, with bounded 
   assert.deepEqual([bench.results[20]?.spooled?.stdout, read], [bytes, bytes]);
 });
 
-test('a slow log holds its commands back, with bounded memory, and loses nothing', async (t) => {
+test('a slow log applies backpressure to commands, with bounded memory and no lost output', async (t) => {
   const logPath = join(temporaryDirectory(t), 'log');
   assert.equal(spawnSync('mkfifo', [logPath]).status, 0);
   const bench = await startPool(t, { logPath, commands: { outputBytesMax: UNBOUNDED } });
@@ -137,7 +137,7 @@ test('a slow log holds its commands back, with bounded memory, and loses nothing
   assert.deepEqual([bench.results[0]?.stdout.bytes, logged], [bytes, bytes]);
 });
 
-test('a file that cannot be written cuts the output, is told, and fails no command', async (t) => {
+test('a failure to store long output is reported as truncation and does not fail the command', async (t) => {
   const bench = await startPool(t);
   const file = join(bench.directory, 'file');
   writeFileSync(file, '');
@@ -157,7 +157,7 @@ test('a file that cannot be written cuts the output, is told, and fails no comma
   assert.match(bench.notices[1] ?? '', /ENOSPC/);
 });
 
-test('long output of a command that is given back leaves nothing in the stage @gate', async (t) => {
+test("an interrupted command's long output is removed from the staging directory @gate", async (t) => {
   const fixture = makeFixture(t, 1);
   const begun = join(fixture.path, 'begun');
   const run = ['run', '--input', fixture.input, '--output', fixture.output, '--', 'sh', '-c'];
@@ -176,7 +176,7 @@ test('long output of a command that is given back leaves nothing in the stage @g
   );
 });
 
-test('logs hold 2 MB whole, and say what --max-output has cut', async (t) => {
+test('logs prints 2 MB of output in full and reports truncation by --max-output', async (t) => {
   const fixture = makeFixture(t, 1);
   const script = 'seq 300000; seq 200000 >&2';
   const logsAfter = async (output: string, more: readonly string[]): Promise<string> => {

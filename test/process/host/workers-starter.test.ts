@@ -31,7 +31,7 @@ const setVariable = (t: TestContext, name: string, value: string): void => {
 const STATE = `cat /proc/$$/status | grep -E '^Sig(Blk|Ign|Cgt)'; ls /proc/$$/fd; pwd; umask; ulimit -n
   cut -d' ' -f5-6 /proc/$$/stat | sed "s/$$/itself/g"; env | grep -Ev '^(FLOCKSTEP_HOST|PATH=)' | sort`;
 
-test('a command meets the same, whoever starts it @gate', async (t) => {
+test('commands behave identically under the thread spawner and the Python spawner @gate', async (t) => {
   setVariable(t, 'ODD', 'two\nlines = \u00e9 \ufffd');
   const said: string[] = [];
   for (const starter of ['threads', 'python'] as const) {
@@ -81,7 +81,7 @@ test('a real-time signal that the master ignores does not end a command', async 
   assert.equal(status, 0, stderr);
 });
 
-test('quick commands and long output in turn: every byte comes', async (t) => {
+test('no output is lost when commands with short and long output alternate', async (t) => {
   const bench = await startPool(t, { starter: 'python' });
   for (const bytes of [0, 10, 300_000, 1, 65_536, 0, 2_000_000, 70_000]) {
     const result = await bench.run(
@@ -94,7 +94,7 @@ test('quick commands and long output in turn: every byte comes', async (t) => {
   assert.equal((await bench.run(shell('head -c 200000 /dev/zero >&2'))).stderr.bytes, 200_000);
 });
 
-test('a starter that is killed takes its commands along, and the next ones run', async (t) => {
+test('killing the spawner process kills its commands, and later commands still run', async (t) => {
   const bench = await startPool(t, { size: 2, starter: 'python' });
   const mark = `starter-killed-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -111,7 +111,7 @@ test('a starter that is killed takes its commands along, and the next ones run',
   assert.deepEqual(bench.deaths, []);
 });
 
-test('a command whose start the starter could not tell is killed too', async (t) => {
+test('a command is reported as killed if the spawner dies before confirming its start', async (t) => {
   const bench = await startPool(t, { starter: 'python' });
   const mark = `start-untold-${process.pid}`;
   t.after(() => killAllWith(mark));
@@ -127,7 +127,7 @@ test('a command whose start the starter could not tell is killed too', async (t)
   assert.equal((await bench.run(['true'])).exitStatus, 0);
 });
 
-test('without a python3 that is a program the host starts all commands', async (t) => {
+test('the worker host spawns commands itself if python3 is only a wrapper script', async (t) => {
   const programs = temporaryDirectory(t);
   for (const name of ['sh', 'mkfifo', 'true']) symlinkSync(`/bin/${name}`, join(programs, name));
   writeFileSync(join(programs, 'python3'), '#!/bin/sh\nexec sleep 600\n', { mode: 0o755 });
@@ -137,7 +137,7 @@ test('without a python3 that is a program the host starts all commands', async (
   for (let count = 0; count < 3; count++) assert.equal((await bench.run(['true'])).exitStatus, 0);
 });
 
-test('a python3 that never answers does not keep commands from starting', async (t) => {
+test('an unresponsive python3 does not prevent commands from starting', async (t) => {
   const programs = temporaryDirectory(t);
   writeFileSync(
     join(programs, 'hang.c'),
@@ -149,7 +149,7 @@ test('a python3 that never answers does not keep commands from starting', async 
   assert.equal(out(await bench.run(['echo', 'started'])), 'started\n');
 });
 
-test('the starter ends with its host', async (t) => {
+test('the spawner process exits when the worker host is killed', async (t) => {
   const bench = await startPool(t);
   await waitUntil(() => starterOf(bench) !== null, 'the starter');
   const starter = starterOf(bench) ?? 0;
@@ -158,13 +158,13 @@ test('the starter ends with its host', async (t) => {
   await waitUntil(() => !processesWith('posix_spawn').includes(starter), 'the starter is gone');
 });
 
-test('commands get the certificates that the worker host was started without', async (t) => {
+test('commands inherit NODE_EXTRA_CA_CERTS even though the worker host starts without it', async (t) => {
   setVariable(t, 'NODE_EXTRA_CA_CERTS', '/some/certificates');
   const bench = await startPool(t);
   assert.equal(out(await bench.run(['printenv', 'NODE_EXTRA_CA_CERTS'])), '/some/certificates\n');
 });
 
-test('the processor time of commands counts for whoever waits for the master', async (t) => {
+test("the CPU time of commands is included in the master's child CPU time", async (t) => {
   // Field cutime, in hundredths of a second.
   const counted = (): number =>
     Number(readFileSync('/proc/self/stat', 'latin1').split(') ')[1]?.split(' ')[13]);

@@ -95,7 +95,7 @@ const signalledInPbs = async (t: TestContext, answer: string, hitsShell: boolean
 };
 
 describe('signals', { concurrency: 4 }, () => {
-  it('the TERM with which PBS ends a job ends the commands, which get none', async (t) => {
+  it('when PBS ends a job by sending SIGTERM only to the master, the master terminates its commands', async (t) => {
     assert.equal(await (await signalledInPbs(t, 'substate = 42', true)).published, 0);
     assert.equal(await (await signalledInPbs(t, 'substate = 60', false)).published, 0);
   });
@@ -108,7 +108,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(await published, 1);
   });
 
-  it("the ALRM of Flux's time limit ends the commands, which get none @gate", async (t) => {
+  it("on SIGALRM from Flux's time limit, the master terminates its commands @gate", async (t) => {
     const fixture = makeFixture(t, 2);
     const environment = { FLUX_JOB_ID: 'f1' };
     const running = flockstep(t, runOf(fixture, 1, [fixture.patient]), { environment });
@@ -127,7 +127,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
   });
 
-  it('the early warning does so too with --shutdown-grace and --masters @gate', async (t) => {
+  it("Slurm's early warning lets commands finish, even with --shutdown-grace and several masters @gate", async (t) => {
     const fixture = makeFixture(t, 8);
     pathWith(fixture, 'scontrol', 'echo JobId=7 PreemptTime=None');
     const PATH = pathWith(fixture, 'squeue', 'echo 7 RUNNING');
@@ -144,12 +144,12 @@ describe('signals', { concurrency: 4 }, () => {
     assert.deepEqual(await outcomeOf(running), [75, 2, 0]);
   });
 
-  it('a cancelled Slurm job ends its commands by itself', async (t) => {
+  it('a master terminates its commands when its Slurm job is cancelled', async (t) => {
     const { running } = await signalledBySlurm(t, 'COMPLETING');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
 
-  it('it does so too if CONT and TERM were pending together, which delivers TERM first @gate', async (t) => {
+  it('a Slurm cancellation is recognized even if SIGTERM is delivered before SIGCONT @gate', async (t) => {
     // Real signals may go to different threads, so the program emits them in this order itself.
     const program = `
       import { onStopSignals } from '${import.meta.resolve('../../../src/frontends/terminal/stop-requests.js')}';
@@ -163,14 +163,14 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(stdout, 'SIGTERM\nSIGTERM\n', 'a second request follows the first');
   });
 
-  it('the time limit after a warning ends the commands', async (t) => {
+  it("a second SIGTERM after Slurm's early warning terminates the commands", async (t) => {
     const { fixture, running } = await signalledBySlurm(t, 'RUNNING');
     await untilDraining(fixture.output);
     running.child.kill('SIGTERM');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
 
-  it("the job's state identifies a warning, and without it the time that is left", async (t) => {
+  it("Slurm's early warning is recognized by the job state, or by the remaining time if squeue fails", async (t) => {
     const fixture = makeFixture(t, 0);
     const isWarning = async (squeue: string, leftSeconds: number): Promise<boolean> => {
       const SLURM_JOB_END_TIME = `${Math.round(Date.now() / 1000) + leftSeconds}`;
@@ -186,7 +186,7 @@ describe('signals', { concurrency: 4 }, () => {
   });
 
   for (const signal of ['SIGUSR2', 'SIGXCPU'] as const)
-    it(`${signal} to every process, twice: only a command that ignores it is done`, async (t) => {
+    it(`after ${signal} is sent twice to every process, only a command that ignores it counts as done`, async (t) => {
       const fixture = makeFixture(t, 4);
       const script = `ulimit -c 0; case $1 in
         */0.txt) trap '' USR2 XCPU; exec ${fixture.patient} "$1";;
@@ -210,7 +210,7 @@ describe('signals', { concurrency: 4 }, () => {
     ['nohup', 0],
     ['env', 75],
   ] as const)
-    it(`HUP to a run that ${starter} started: exit ${status} @gate`, async (t) => {
+    it(`a run started by ${starter} exits with ${status} after SIGHUP @gate`, async (t) => {
       const fixture = makeFixture(t, 2);
       const words = [CLI, ...runOf(fixture, 1, [fixture.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
@@ -224,7 +224,7 @@ describe('signals', { concurrency: 4 }, () => {
     });
 });
 
-it('the shell header passes on arguments, exported functions and odd variables', (t) => {
+it("the CLI's shell wrapper preserves arguments, exported functions and unusually named variables", (t) => {
   const { path } = makeFixture(t, 0);
   const odd = { 'a.b': `it's "$(exit 3)" \\ \n two\n`, 'BASH_FUNC_f%%': '() {  echo called\n}' };
   const command = ['bash', '-c', 'f; printenv a.b FLOCKSTEP_NOHUP; echo "$1"', 'bash', '{}'];
@@ -255,7 +255,7 @@ it('each Slurm task uses all devices that are bound to it', async (t) => {
   for (const { ended } of masters) assert.equal((await ended).status, 0);
 });
 
-it('a command gets its master’s rank only in a variable that its line names @gate', async (t) => {
+it("a command inherits a launcher's rank variable only if its command line mentions that variable @gate", async (t) => {
   const fixture = makeFixture(t, 0);
   const environment = { SLURM_STEP_ID: '0', SLURM_LOCALID: '3', SLURM_NODEID: '5' };
   const script = 'echo $SLURM_LOCALID; printenv SLURM_{}';
@@ -266,16 +266,20 @@ it('a command gets its master’s rank only in a variable that its line names @g
 
 const hasPython = spawnSync('/usr/bin/python3', ['-c', 'from os import posix_spawn']).status === 0;
 
-it('the next python3 starts commands if the first is unfit', { skip: !hasPython }, async (t) => {
-  const fixture = makeFixture(t, 1);
-  symlinkSync('/bin/false', join(fixture.path, 'python3'));
-  const parents = join(fixture.path, 'parents');
-  // Node starts the commands until Python is ready, so the item fails until then.
-  const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
-  const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
-  await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;
-  assert.match(readFileSync(parents, 'utf8'), /^python/);
-});
+it(
+  'commands are spawned by the next python3 in PATH if the first one is unusable',
+  { skip: !hasPython },
+  async (t) => {
+    const fixture = makeFixture(t, 1);
+    symlinkSync('/bin/false', join(fixture.path, 'python3'));
+    const parents = join(fixture.path, 'parents');
+    // Node starts the commands until Python is ready, so the item fails until then.
+    const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
+    const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
+    await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;
+    assert.match(readFileSync(parents, 'utf8'), /^python/);
+  },
+);
 
 const FILES_NEEDED = { 64: 416, 1024: 6176 };
 const hasFiles = spawnSync('sh', ['-c', `ulimit -n ${FILES_NEEDED[1024]}`]).status === 0;

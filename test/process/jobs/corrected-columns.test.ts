@@ -20,7 +20,7 @@ const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise
   return shell.lines('ran');
 };
 
-test('a step keeps its results after a correction, and passes on the corrected value @gate', async (context) => {
+test('a step keeps its results when an unused column is corrected, and passes the new value downstream @gate', async (context) => {
   const shell = new Shell(context);
   const second = ['run --output b --from a', 'cat {}/stdout >>ran'] as const;
   const third = ['run --output c --from b', 'echo {remark} >>ran'] as const;
@@ -48,7 +48,7 @@ test('a step keeps its results after a correction, and passes on the corrected v
   assert.deepEqual(again, ['ann', 'bob']);
 });
 
-test('a column that a script of the step names is not kept, also with --with and values @gate', async (context) => {
+test('a step reruns an item only if its script uses the corrected column, even with --with and ::: @gate', async (context) => {
   const shell = new Shell(context);
   shell.write('reference', 'x');
   shell.write('call', '#!/bin/sh\necho "$sample $dose" >>ran\n');
@@ -62,7 +62,7 @@ test('a column that a script of the step names is not kept, also with --with and
   assert.deepEqual(await ranBy(shell, ...second), ['ann 2']);
 });
 
-test('a step does not keep a result if the output has changed with the column @gate', async (context) => {
+test('a step reruns an item if correcting a column also changed the upstream output @gate', async (context) => {
   const shell = new Shell(context);
   const second = ['run --output b --from a', 'cat {}/stdout >>ran'] as const;
   for (const remark of ['femal', 'female']) {

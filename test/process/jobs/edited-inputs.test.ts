@@ -11,7 +11,7 @@ const outdatedIn = async (shell: Shell, job: string): Promise<string[]> => {
   return Array.from(stdout.matchAll(/^outdated\t(.*)$/gm), ([, name]) => name as string).toSorted();
 };
 
-test('an edited input file outdates its result, and only those of later steps that read it', async (context) => {
+test('editing an input file outdates its result and only the downstream results that depend on it', async (context) => {
   const shell = new Shell(context);
   const large = 'x'.repeat(5000);
   const files = { ann: '1', bob: large, cy: '3' };
@@ -43,7 +43,7 @@ test('an edited input file outdates its result, and only those of later steps th
   assert.deepEqual([await outdatedIn(shell, 'a'), await outdatedIn(shell, 'b')], [[], ['bob']]);
 });
 
-test('a listed file is compared although it is older than its result', async (context) => {
+test('replacing a listed file outdates its result even if the new file has an older timestamp', async (context) => {
   const shell = new Shell(context);
   for (const folder of ['new', 'in']) shell.write(`${folder}/ann`, folder);
   shell.write('list', 'in/ann\n');
@@ -56,7 +56,7 @@ test('a listed file is compared although it is older than its result', async (co
   assert.deepEqual(await outdatedIn(shell, 'a'), ['in/ann']);
 });
 
-test('an edited table outdates the results of the rows that it no longer has', async (context) => {
+test("editing a table row outdates only that row's result", async (context) => {
   const shell = new Shell(context);
   shell.write('sheet', 'sample,value\nann,1\nbob,2\n');
   const line = ['run --table sheet --output a', 'echo {value}'] as const;
@@ -94,7 +94,7 @@ test('a row that is edited into an invalid or a repeated row outdates its result
   }
 });
 
-test('an exported function is compared like a script', async (context) => {
+test('editing an exported shell function outdates results, as editing a script does', async (context) => {
   const shell = new Shell(context);
   const withHelper = async (text: string, line: string): Promise<string> => {
     const environment = {
@@ -114,7 +114,7 @@ test('an exported function is compared like a script', async (context) => {
   assert.equal(await withHelper('echo new', run), 'new\n');
 });
 
-test('the scripts and files that a function names are compared, but Lmod is not', async (context) => {
+test("changes to files used by a shell function outdate results, but changes to Lmod's functions do not", async (context) => {
   const shell = new Shell(context);
   const run = (line: string, ml = 'true') =>
     command(line.split(' '), {
@@ -138,7 +138,7 @@ test('the scripts and files that a function names are compared, but Lmod is not'
   );
 });
 
-test('an input that is changed back is listed with the result of that version', async (context) => {
+test('reverting an input file restores the result of that earlier version', async (context) => {
   const shell = new Shell(context);
   for (const text of ['first\n', 'second\n']) {
     shell.write('in/ann', text);

@@ -19,7 +19,7 @@ const READERS = {
 };
 
 for (const [options, words] of Object.entries(READERS))
-  test(`undoing the edit outdates a result of ${options}, even after --touch`, async (context) => {
+  test(`reverting an edit to upstream output outdates a result built with ${options}, even after --touch`, async (context) => {
     const shell = new Shell(context);
     const seenBy = async (flags: string) => {
       shell.remove('seen');
@@ -35,7 +35,7 @@ for (const [options, words] of Object.entries(READERS))
     assert.deepEqual(await seenBy('--rerun changed'), ['1']);
   });
 
-test('a further edit in a declared directory outdates the result', async (context) => {
+test("a second edit in an upstream step's declared directory outdates the downstream result again", async (context) => {
   const shell = new Shell(context);
   const run = () => shell.expect(0, 'run --output b --from a --rerun changed', 'sh read {1}');
   await runAndEdit(shell, 'out/{}');
@@ -46,7 +46,7 @@ test('a further edit in a declared directory outdates the result', async (contex
   assert.deepEqual(shell.lines('seen'), ['1', '100', '20']);
 });
 
-test('two steps that modify the path in place do not outdate each other', async (context) => {
+test('two steps that modify the same upstream file in place do not outdate each other', async (context) => {
   const shell = new Shell(context);
   await runAndEdit(shell, 'out/{}/n');
   shell.write('append', 'echo $2 >>out/$1/n');
@@ -55,7 +55,7 @@ test('two steps that modify the path in place do not outdate each other', async 
   assert.deepEqual(shell.lines('out/ann/n'), ['100', 'b', 'c']);
 });
 
-test('a step can run inside the edited directory', async (context) => {
+test('a step run from inside an edited upstream output directory does not outdate itself', async (context) => {
   const shell = new Shell(context);
   await runAndEdit(shell, 'out/{}');
   const words = 'run --from ../../a --output b --export e --rerun changed -- echo {1}'.split(' ');

@@ -72,7 +72,7 @@ test('an export keeps times, modes, empty directories and links within {out}', a
   assert.ok(fs.existsSync(at('bare/empty/inner')));
 });
 
-test('--current removes only what this job has exported, and another job is not replaced silently', async (t) => {
+test("an export with --current removes only this job's files, and replacing another job's result is reported", async (t) => {
   const { call, at } = jobOn(t);
   const run = (output: string, ...values: string[]): Promise<string> =>
     call('run', '--output', output, '--', 'sh', '-c', 'mkdir {out}/d; : {}', ':::', ...values);
@@ -95,7 +95,7 @@ test('--current removes only what this job has exported, and another job is not 
   assert.deepEqual(fs.readdirSync(at('noted')), ['mine']);
 });
 
-test('--current removes nothing while the last run has refused an input @mutants', async (t) => {
+test('an export with --current removes nothing if the last run rejected an input @mutants', async (t) => {
   const shell = new Shell(t);
   const run = ['run --input in --output o --export e', 'cat {}'] as const;
   for (const name of ['a', 'b']) shell.write(`in/${name}`, `${name}\n`);
@@ -112,7 +112,7 @@ test('--current removes nothing while the last run has refused an input @mutants
   assert.deepEqual(shell.lines('e/b/stdout'), []);
 });
 
-test("an export keeps and names the user's files, whether it repairs, replaces or removes @mutants", async (t) => {
+test('an export preserves and reports files that the user has edited or added @mutants', async (t) => {
   const { call, at } = jobOn(t);
   const run = (script: string, ...values: string[]): Promise<string> =>
     call(
@@ -152,7 +152,7 @@ test("an export keeps and names the user's files, whether it repairs, replaces o
   assert.match(await call('results', '--current', '--export', 'ex'), /were kept: ex\/a\/old\n/);
 });
 
-test('the files of an interrupted export are named while they are outdated, and then removed', async (t) => {
+test('outdated files from an interrupted export are reported, and the next full export removes them', async (t) => {
   const { call, at } = jobOn(t);
   const run = (name: string): Promise<string> =>
     call('run', '--rerun', 'changed', '--', 'sh', '-c', `echo {} >{out}/${name}`, ':::', 'a', 'b');
@@ -170,7 +170,7 @@ test('the files of an interrupted export are named while they are outdated, and 
   assert.deepEqual(fs.readdirSync(at('a')).toSorted(), ['new', 'stderr', 'stdout']);
 });
 
-test('a relative link out of {out} resolves in an export, and verify sees a file cut through one', async (t) => {
+test('a relative symlink out of {out} still resolves after export, and verify detects truncation through a hard link', async (t) => {
   const { call, at } = jobOn(t);
   const script = `echo data >{}; ln -s ../../../../../{} {out}/source; cat {out}/source &&
     head -c 2000000 /dev/zero >{out}/large`;
@@ -183,7 +183,7 @@ test('a relative link out of {out} resolves in an export, and verify sees a file
   assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
 });
 
-test('the current result has the plain name, and whatever else stays is named @mutants', async (t) => {
+test('an export gives the current result the unsuffixed name and reports any leftover results @mutants', async (t) => {
   const shell = new Shell(t);
   const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
   const exportFrom = async (batch: string): Promise<string> => {
@@ -216,7 +216,7 @@ test('the current result has the plain name, and whatever else stays is named @m
 const isRoot = process.geteuid?.() === 0;
 
 test(
-  'all files get the group of a setgid directory @gate',
+  'all exported files inherit the group of a setgid directory @gate',
   { skip: !isRoot && 'needs root' },
   async (t) => {
     const { call, at } = jobOn(t);
@@ -232,7 +232,7 @@ test(
 );
 
 test(
-  'a large file is checked if links are refused on its own device',
+  'an export verifies a large file that it cannot hard-link on the same device',
   { skip: !isRoot && 'needs root' },
   async (t) => {
     const shell = new Shell(t);
@@ -243,7 +243,7 @@ test(
   },
 );
 
-test('a file is not moved aside to a name that is being written', async (t) => {
+test("an export does not rename a user's file to a name that it is writing concurrently", async (t) => {
   const { path: root } = makeFixture(t, 0);
   const guard = new ExportGuard(new ExportTree(root), []);
   fs.writeFileSync(join(root, 'd'), 'notes');
@@ -255,7 +255,7 @@ test('a file is not moved aside to a name that is being written', async (t) => {
   );
 });
 
-test('names that differ only in case both survive on a case-insensitive file system', async (t) => {
+test('an export keeps both files whose names differ only in case on a case-insensitive file system', async (t) => {
   const { path: root } = makeFixture(t, 0);
   const tree = new ExportTree(root);
   t.mock.method(tree, 'hostPath', (path: string) => Buffer.from(join(root, path.toLowerCase())));
@@ -267,7 +267,7 @@ test('names that differ only in case both survive on a case-insensitive file sys
   );
 });
 
-test('a file that grows while it is compared belongs to the user', async (t) => {
+test('an exported file that grows during comparison is preserved as a user edit', async (t) => {
   const { path: root } = makeFixture(t, 0);
   const tree = new ExportTree(root);
   const bytes = Buffer.from('result\n');
@@ -291,7 +291,7 @@ test('a file that grows while it is compared belongs to the user', async (t) => 
 });
 
 test(
-  'an export writes again what another client has removed @mutants',
+  'an export restores files that another client has removed @mutants',
   { skip: bindfsMissing },
   async (t) => {
     const fixture = new MountFixture(t);

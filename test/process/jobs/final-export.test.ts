@@ -7,7 +7,7 @@ import { setUp } from '../submit-fixture.ts';
 
 const WRITES = `sh -c 'mkdir {out}/d; echo {} | tee -a ran >{out}/d/f; [ {} != bad ]'`;
 
-test('a run exports its done items, or else ends with the line that does', async (t) => {
+test('run --export exports the done items, and a run without it prints the export command', async (t) => {
   const { root, call, lines } = setUp(t);
   const exported = (): string[] => readdirSync(join(root, 'e')).filter((name) => name[0] !== '.');
   chmodSync(root, 0o2755);
@@ -24,7 +24,7 @@ test('a run exports its done items, or else ends with the line that does', async
   assert.equal(statSync(join(root, 'e/c/d')).mode & 0o2000, 0o2000, 'setgid is kept');
 });
 
-test('an unfit directory is refused before anything runs', async (t) => {
+test('an unsuitable --export directory is rejected before anything runs', async (t) => {
   const { root, call } = setUp(t);
   for (const name of ['run', 'submit'])
     for (const folder of ['.', 'o', 'o/files', 'o/.flockstep/x', 'in/e', 'bin']) {
@@ -34,7 +34,7 @@ test('an unfit directory is refused before anything runs', async (t) => {
   assert.ok(!existsSync(join(root, 'o')));
 });
 
-test('wait fails if the export fails or its batch job dies, and the same line completes it', async (t) => {
+test('wait fails if the export fails or its batch job dies, and resubmitting completes the export', async (t) => {
   const { root, run, call, lines } = setUp(t);
   const line = `flockstep submit --output o --export e -- ${WRITES} ::: a`;
   await call(line);

@@ -31,11 +31,11 @@ const reported = async (t: TestContext): Promise<Campaign> => {
   return job;
 };
 
-test('an exploration without builds', async (t) => {
+test('findings works on an exploration that has no coverage or sanitizer build', async (t) => {
   const job = await reported(t);
 
   await t.test(
-    'the list has the open bugs first, counts what was not kept, and names the next command',
+    'findings lists open bugs first, counts discarded findings and suggests the next command',
     async (each) => {
       const { stdout } = await job.call(0, 'findings out');
       golden(each, stdout.replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, 'DATE'));
@@ -58,7 +58,7 @@ test('an exploration without builds', async (t) => {
   );
 
   await t.test(
-    'a bug is named by the beginning of its id, with or without the directory',
+    'findings selects a bug by ID prefix, with or without the output directory',
     async () => {
       const id = (await job.findings('out')).bugs[0]?.id ?? '';
       renameSync(job.path('out'), job.path('flockstep-out'));
@@ -76,7 +76,7 @@ test('an exploration without builds', async (t) => {
   );
 
   await t.test(
-    'a job that does not explore, or has lost its records, is refused in one line',
+    'findings prints a one-line error for a job that is not an exploration or has lost its records',
     async () => {
       await job.call(0, 'run --output plain -- echo ::: 1');
       assert.match(
@@ -159,7 +159,7 @@ const assertLeakStays = async (job: Campaign, source: string): Promise<void> => 
 
 for (const [name, harness] of Object.entries(HARNESSES))
   test(
-    `--minimize keeps the bug with ${name}`,
+    `findings --minimize preserves the bug with ${name}`,
     { skip: (harness.isRare && skipUnlessLong) || skip },
     async (t) => {
       const { type, options, compiler = ASAN, source, environment } = harness;
@@ -190,8 +190,9 @@ for (const [name, harness] of Object.entries(HARNESSES))
       else
         assert.match(stderr, type === OVERFLOW ? /heap-buffer-overflow/ : /detected memory leaks/);
       if (type === 'memory-leak')
-        await t.test('only a repair fixes it, whatever the variables of later runs are', () =>
-          assertLeakStays(job, source ?? ''),
+        await t.test(
+          "a leak is marked as fixed only when the code is fixed, not when a later run's environment changes",
+          () => assertLeakStays(job, source ?? ''),
         );
     },
   );
@@ -226,99 +227,127 @@ const withoutTmin = (job: Campaign): { PATH: string } => {
   return { PATH: job.path('bin') };
 };
 
-test('--minimize', { skip }, async (t) => {
-  const job = await observed(t, `!B010101${'-after'.repeat(100)}`);
-  const [{ id, input: kept } = assert.fail()] = (await job.findings('out')).bugs;
-  const minimized = job.path(`out/bugs/${id}/minimized`);
-  const environment = withoutTmin(job);
-  const assertTidy = async (): Promise<void> => {
-    assert.deepEqual(readdirSync(job.path('tmp')), []);
-    await waitUntil(() => processesWith(job.path('tmp')).length === 0, 'the end of all processes');
-  };
+test(
+  'findings --minimize handles interruptions, moved files and changed builds',
+  { skip },
+  async (t) => {
+    const job = await observed(t, `!B010101${'-after'.repeat(100)}`);
+    const [{ id, input: kept } = assert.fail()] = (await job.findings('out')).bugs;
+    const minimized = job.path(`out/bugs/${id}/minimized`);
+    const environment = withoutTmin(job);
+    const assertTidy = async (): Promise<void> => {
+      assert.deepEqual(readdirSync(job.path('tmp')), []);
+      await waitUntil(
+        () => processesWith(job.path('tmp')).length === 0,
+        'the end of all processes',
+      );
+    };
 
-  await t.test('ends afl-tmin and the target at Ctrl-C', async () => {
-    const run = job.start('findings out --minimize --max-seconds 600', [], { WAIT_BYTES: '0' });
-    await waitUntil(() => runsOf(job, 'waits') > 0, 'afl-tmin');
-    process.kill(-(run.child.pid ?? NaN), 'SIGINT');
-    const { status, stdout } = await run.ended;
-    assert.deepEqual([status, existsSync(minimized)], [75, false]);
-    assert.match(stdout, /still 608 bytes, unfinished/);
-    await assertTidy();
-  });
+    await t.test('Ctrl-C during --minimize terminates afl-tmin and the target', async () => {
+      const run = job.start('findings out --minimize --max-seconds 600', [], { WAIT_BYTES: '0' });
+      await waitUntil(() => runsOf(job, 'waits') > 0, 'afl-tmin');
+      process.kill(-(run.child.pid ?? NaN), 'SIGINT');
+      const { status, stdout } = await run.ended;
+      assert.deepEqual([status, existsSync(minimized)], [75, false]);
+      assert.match(stdout, /still 608 bytes, unfinished/);
+      await assertTidy();
+    });
 
-  await t.test('stores the best input so far at Ctrl-C, also without afl-tmin', async () => {
-    writeFileSync(job.path('runs'), '');
-    const line = 'findings out --minimize --max-seconds 600';
-    // The steps are the input, its last 96 bytes, its first 512, and the last 256 of those.
-    const run = job.start(line, [], { ...environment, WAIT_BYTES: '256' });
-    await waitUntil(() => runsOf(job, 'waits') > 0, 'a slow run');
-    run.child.kill('SIGINT');
-    const { status, stdout, stderr } = await run.ended;
-    assert.equal(status, 75);
-    assert.match(stderr, /^flockstep: warning: afl-tmin is not found in PATH.*\n$/);
-    assert.match(stdout, /from 608 to 512 bytes, unfinished/);
-    await assertTidy();
-  });
+    await t.test(
+      'Ctrl-C during --minimize saves the smallest input so far, even without afl-tmin',
+      async () => {
+        writeFileSync(job.path('runs'), '');
+        const line = 'findings out --minimize --max-seconds 600';
+        // The steps are the input, its last 96 bytes, its first 512, and the last 256 of those.
+        const run = job.start(line, [], { ...environment, WAIT_BYTES: '256' });
+        await waitUntil(() => runsOf(job, 'waits') > 0, 'a slow run');
+        run.child.kill('SIGINT');
+        const { status, stdout, stderr } = await run.ended;
+        assert.equal(status, 75);
+        assert.match(stderr, /^flockstep: warning: afl-tmin is not found in PATH.*\n$/);
+        assert.match(stdout, /from 608 to 512 bytes, unfinished/);
+        await assertTidy();
+      },
+    );
 
-  await t.test('ends at its time limit', async () => {
-    const line = 'findings out --minimize --max-seconds 1';
-    const { stdout } = await job.call(0, line, [], { WAIT_BYTES: '512' });
-    assert.match(stdout, /still 512 bytes, unfinished/);
-    await assertTidy();
-  });
+    await t.test('--minimize stops at --max-seconds', async () => {
+      const line = 'findings out --minimize --max-seconds 1';
+      const { stdout } = await job.call(0, line, [], { WAIT_BYTES: '512' });
+      assert.match(stdout, /still 512 bytes, unfinished/);
+      await assertTidy();
+    });
 
-  await t.test('replaces a file of another bug, and never writes through a link', async () => {
-    writeFileSync(job.path('other'), '!A');
-    rmSync(minimized);
-    linkSync(job.path('other'), minimized);
-    writeFileSync(job.path('runs'), '');
-    await job.call(0, `findings out ${id} --minimize --max-seconds 600`);
-    assert.match(readFileSync(minimized, 'latin1'), /^!B[01]{6}$/);
-    assert.equal(readFileSync(job.path('other'), 'latin1'), '!A');
-    assert.ok(runsOf(job, 'alone') < 100, 'afl-tmin has done most of the work');
-  });
+    await t.test(
+      '--minimize replaces a minimized file that triggers a different bug, without writing through a hard link',
+      async () => {
+        writeFileSync(job.path('other'), '!A');
+        rmSync(minimized);
+        linkSync(job.path('other'), minimized);
+        writeFileSync(job.path('runs'), '');
+        await job.call(0, `findings out ${id} --minimize --max-seconds 600`);
+        assert.match(readFileSync(minimized, 'latin1'), /^!B[01]{6}$/);
+        assert.equal(readFileSync(job.path('other'), 'latin1'), '!A');
+        assert.ok(runsOf(job, 'alone') < 100, 'afl-tmin has done most of the work');
+      },
+    );
 
-  await t.test('is not used by the list unless its file is the smaller one', async () => {
-    assert.equal((await job.findings('out')).bugs[0]?.input, minimized);
-    writeFileSync(minimized, readFileSync(kept));
-    assert.equal((await job.findings('out')).bugs[0]?.input, kept);
-    rmSync(minimized);
-  });
+    await t.test(
+      'findings lists the minimized input only if it is smaller than the original',
+      async () => {
+        assert.equal((await job.findings('out')).bugs[0]?.input, minimized);
+        writeFileSync(minimized, readFileSync(kept));
+        assert.equal((await job.findings('out')).bugs[0]?.input, kept);
+        rmSync(minimized);
+      },
+    );
 
-  await t.test('follows a project that has moved, and so does the printed command', async () => {
-    mkdirSync(job.path('new'));
-    for (const name of ['out', 'target']) renameSync(job.path(name), job.path(`new/${name}`));
-    const [bug] = (await job.findings('new/out --minimize --max-seconds 600')).bugs;
-    assert.equal(bug?.bytes, 8);
-    assert.match(job.reproduce(bug.command).stderr, /AddressSanitizer: ABRT/);
-    renameSync(job.path('new/out'), job.path('out'));
-    const advice = /target does not exist.* has moved, resume the job/;
-    assert.match((await job.call(0, `findings out ${id}`)).stderr, advice);
-    assert.match((await job.call(69, 'findings out --minimize')).stderr, advice);
-    renameSync(job.path('new/target'), job.path('target'));
-    rmSync(minimized);
-  });
+    await t.test(
+      '--minimize and the printed reproduction command still work after the project is moved',
+      async () => {
+        mkdirSync(job.path('new'));
+        for (const name of ['out', 'target']) renameSync(job.path(name), job.path(`new/${name}`));
+        const [bug] = (await job.findings('new/out --minimize --max-seconds 600')).bugs;
+        assert.equal(bug?.bytes, 8);
+        assert.match(job.reproduce(bug.command).stderr, /AddressSanitizer: ABRT/);
+        renameSync(job.path('new/out'), job.path('out'));
+        const advice = /target does not exist.* has moved, resume the job/;
+        assert.match((await job.call(0, `findings out ${id}`)).stderr, advice);
+        assert.match((await job.call(69, 'findings out --minimize')).stderr, advice);
+        renameSync(job.path('new/target'), job.path('target'));
+        rmSync(minimized);
+      },
+    );
 
-  await t.test('reads the stored input if its copy was deleted', async () => {
-    rmSync(kept);
-    const [{ input, command } = assert.fail()] = (await job.findings('out')).bugs;
-    assert.match(job.reproduce(command).stderr, /AddressSanitizer: ABRT/);
-    renameSync(input, job.path('aside'));
-    const { stdout } = await job.call(1, 'findings out --minimize');
-    assert.match(stdout, /not minimised: its input is missing/);
-    renameSync(job.path('aside'), input);
-  });
+    await t.test(
+      "findings falls back to the stored input if the bug's copy of it was deleted",
+      async () => {
+        rmSync(kept);
+        const [{ input, command } = assert.fail()] = (await job.findings('out')).bugs;
+        assert.match(job.reproduce(command).stderr, /AddressSanitizer: ABRT/);
+        renameSync(input, job.path('aside'));
+        const { stdout } = await job.call(1, 'findings out --minimize');
+        assert.match(stdout, /not minimised: its input is missing/);
+        renameSync(job.path('aside'), input);
+      },
+    );
 
-  await t.test('stores nothing if the build has changed or is gone', async () => {
-    const line = `findings out ${id} --minimize`;
-    job.compile('target', ASAN, job.source.replace("== 'B'", "== 'b'"));
-    assert.match((await job.call(1, line)).stdout, /^\w+ +not minimised: .*no longer crashes.*\n$/);
-    job.compile('target', ASAN, job.source.replace("== 'A'", "== 'B'"));
-    const other = `now shows SIGABRT in check \\(five-bugs.c:${lineOf('A', job.source)}\\)`;
-    assert.match((await job.call(1, line)).stdout, new RegExp(other));
-    rmSync(job.path('target'));
-    assert.match((await job.call(69, line)).stderr, /^flockstep: .*target does not exist.*\n$/);
-    assert.ok(!existsSync(minimized));
-    await job.call(0, `findings out ${id}`);
-  });
-});
+    await t.test(
+      '--minimize stores nothing if the build is missing or no longer reproduces the bug',
+      async () => {
+        const line = `findings out ${id} --minimize`;
+        job.compile('target', ASAN, job.source.replace("== 'B'", "== 'b'"));
+        assert.match(
+          (await job.call(1, line)).stdout,
+          /^\w+ +not minimised: .*no longer crashes.*\n$/,
+        );
+        job.compile('target', ASAN, job.source.replace("== 'A'", "== 'B'"));
+        const other = `now shows SIGABRT in check \\(five-bugs.c:${lineOf('A', job.source)}\\)`;
+        assert.match((await job.call(1, line)).stdout, new RegExp(other));
+        rmSync(job.path('target'));
+        assert.match((await job.call(69, line)).stderr, /^flockstep: .*target does not exist.*\n$/);
+        assert.ok(!existsSync(minimized));
+        await job.call(0, `findings out ${id}`);
+      },
+    );
+  },
+);

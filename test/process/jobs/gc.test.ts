@@ -50,7 +50,7 @@ const gc = async (
 const treeOf = (path: string): string[] =>
   readdirSync(path, { recursive: true, encoding: 'utf8' }).sort();
 
-test('a finished job: said first, then done; the next run begins a new one', async (t) => {
+test('gc --retire is a dry run without --yes, and the first run after retirement starts a new job', async (t) => {
   const fixture = makeFixture(t, 3);
   const first = await run(fixture);
   assert.equal(first.status, 0, first.stderr);
@@ -95,7 +95,7 @@ test('a finished job: said first, then done; the next run begins a new one', asy
   assert.equal(verified.status, 0, verified.stdout);
 });
 
-test('a living run is left alone, and resumed after its death', async (t) => {
+test('gc leaves an active run alone, and a killed run can still be resumed after gc', async (t) => {
   const fixture = makeFixture(t, 2);
   const running = flockstep(t, runWords(fixture, fixture.patient));
   await waitUntil(() => fixture.executions().length > 0, 'a command to run');
@@ -117,7 +117,7 @@ test('a living run is left alone, and resumed after its death', async (t) => {
   assert.ok(reportIn(resumed).resumed);
 });
 
-test('a master that stalls beyond the TTL of its job runs the item again, and its result is whole', async (t) => {
+test('a master that stalls past its TTL during gc reruns the item and produces a complete result', async (t) => {
   const fixture = makeFixture(t, 1);
   const [began, go] = [join(fixture.path, 'began'), join(fixture.path, 'go')];
   const script = `echo 1 >"$1/first"; touch ${began}; until [ -e ${go} ]; do sleep 0.1; done; mkdir -p "$1"; echo 2 >"$1/second"`;
@@ -148,7 +148,7 @@ test('a master that stalls beyond the TTL of its job runs the item again, and it
   assert.ok(files.includes('first') && files.includes('second'), files.join());
 });
 
-test('frames under fresh names go with their register: by the next run, and by gc (P-146)', async (t) => {
+test('fresh-name register files are removed by the next run and by gc (P-146)', async (t) => {
   const fixture = makeFixture(t, 1);
   const trails = (): string[] =>
     readdirSync(join(directoryOf(fixture), 'registers')).filter((name) => name.endsWith('.d'));
@@ -185,7 +185,7 @@ const withRetired = async (t: TestContext, files: number): Promise<Fixture> => {
   return fixture;
 };
 
-test('an exhausted budget exits 68, and the next collection continues', async (t) => {
+test('gc exits with 68 when it reaches --max-files, and the next gc continues the work', async (t) => {
   const fixture = await withRetired(t, 1000);
   const retired = join(directoryOf(fixture), 'retired');
   const first = await gc(fixture, '--yes', '--max-files', '300');
@@ -199,7 +199,7 @@ test('an exhausted budget exits 68, and the next collection continues', async (t
 describe('under the fault shim', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  test('kill -9 in the middle of a collection: the same command goes on @gate', async (t) => {
+  test('a gc that was killed partway can be rerun once its lock expires @gate', async (t) => {
     const fixture = await withRetired(t, 500);
     const retired = join(directoryOf(fixture), 'retired');
     const whole = treeOf(retired).length;
@@ -224,7 +224,7 @@ describe('under the fault shim', { skip: shimMissing }, () => {
   });
 });
 
-test('retirement replaces nothing, and that of an earlier release is finished', async (t) => {
+test("gc --retire never overwrites a retired job, and gc completes an older release's interrupted retirement", async (t) => {
   const fixture = makeFixture(t, 1);
   const epoch = reportIn(await run(fixture)).epoch ?? '';
   const dir = directoryOf(fixture);

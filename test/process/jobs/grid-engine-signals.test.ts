@@ -23,12 +23,12 @@ const afterUsr1 = async (t: TestContext, trace: string) => {
   return { outcome: [end.status, published, failed], text: end.stdout + end.stderr };
 };
 
-it('the USR1 of s_rt ends a run as a time limit, and fails no item', async (t) => {
+it("SIGUSR1 from Grid Engine's s_rt limit stops the run without failing any item", async (t) => {
   const { outcome, text } = await afterUsr1(t, TRACED.softLimit);
   assert.deepEqual(outcome, [75, 0, 0]);
   assert.match(text, /stopped in time \(the Grid Engine job has reached its time limit\)/);
 });
 
-it('the USR1 before a suspension ends no run, and its command runs again', async (t) => {
+it('SIGUSR1 before a Grid Engine suspension does not stop the run, and the interrupted command is rerun', async (t) => {
   assert.deepEqual((await afterUsr1(t, TRACED.suspension)).outcome, [0, 2, 0]);
 });

@@ -16,7 +16,7 @@ test('every format of results reports the unfinished items once', async (context
   assert.equal((await shell.expect(0, 'results --all')).stderr, '');
 });
 
-test('the logs are not suggested if no command ran', async (context) => {
+test('messages do not suggest flockstep logs if no command ran', async (context) => {
   const shell = new Shell(context);
   shell.write('file');
   for (const [status, ...words] of [
@@ -30,7 +30,7 @@ test('the logs are not suggested if no command ran', async (context) => {
   }
 });
 
-test('verify reports each damaged record that results cannot do without', async (context) => {
+test('verify reports damage to each record that the results command depends on', async (context) => {
   const shell = new Shell(context);
   shell.write('in/a');
   for (const _ of [1, 2]) await shell.expect(0, 'run --input in --output o', 'true');

@@ -13,7 +13,7 @@ import { skipUnlessLong } from '../../support/long.ts';
 import { capture, CLI } from '../../support/processes.ts';
 import { command as inProcess } from '../../support/command.ts';
 
-test('results stores the listing of a large job, which gives the same rows until the job changes', async (t) => {
+test("results caches a large job's listing and reuses it until the job changes", async (t) => {
   const cwd = temporaryDirectory(t);
   const output = await makeLargeJob(cwd, { items: STORED_ROWS_MIN + 1, done: STORED_ROWS_MIN });
   const dir = join(output, '.flockstep');
@@ -45,7 +45,7 @@ test('results stores the listing of a large job, which gives the same rows until
 
 // The line appears only after a second of reading. unit/frontends/reading-line.test.ts has its rules.
 test(
-  'a terminal shows the progress of results, and keeps none of it',
+  'results shows progress on a terminal and erases it afterwards',
   { skip: skipUnlessLong },
   async (t) => {
     const cwd = temporaryDirectory(t);

@@ -54,7 +54,7 @@ const measured = (...words: readonly string[]): { stdout: string; bytes: number 
 const skip = !existsSync('/proc/self/io') && 'the kernel counts no bytes';
 
 test(
-  'one item of 20 000 costs a small part of the log, and not the ledger',
+  'logs for one of 20,000 items reads only a small part of the log and none of the ledger',
   { skip },
   async (t) => {
     const { input, output, quick } = makeFixture(t, 1);
@@ -81,7 +81,7 @@ test(
   },
 );
 
-test('every attempt is found with a missing, damaged or outdated index', async (t) => {
+test('logs finds every attempt even if its index is missing, damaged or outdated', async (t) => {
   const { path: dir } = makeFixture(t, 0);
   const epoch = 'e'.repeat(64);
   const path = join(dir, layout.log(epoch, 'a'.repeat(32)));
@@ -112,7 +112,7 @@ test('every attempt is found with a missing, damaged or outdated index', async (
   }
 });
 
-test('an indexed item of an earlier run does not hide a newer one that has not started', async (t) => {
+test("logs does not show an old version's output for an edited input that has not started yet", async (t) => {
   const { input, output } = makeFixture(t, 0);
   const run = () => command(['run', '--input', input, '--output', output, '--', 'sh', '{}']);
   writeFileSync(join(input, 'kept'), 'seq 20000');

@@ -21,7 +21,7 @@ const SCRIPT = `
 const plain = (text: string): string =>
   text.replaceAll(/^--- \S+ \(.*UTC$/gm, '---').replaceAll(/ after .*/g, '');
 
-test('the log of a killed command says why it may lack output', async (t) => {
+test("logs warns that a killed command's output may be missing because of buffering", async (t) => {
   const cwd = temporaryDirectory(t);
   const ask = async (...words: string[]): Promise<string> =>
     (await flockstep(t, words, { cwd }).ended).stdout;
@@ -32,7 +32,7 @@ test('the log of a killed command says why it may lack output', async (t) => {
   assert.deepEqual(notes?.toSorted(), ['--- stdout is empty:', '--- stdout may be incomplete:']);
 });
 
-test('an item is followed from before its start to its end, whatever ends it @gate', async (t) => {
+test('logs --follow waits for an item to start and follows it until it ends for any reason @gate', async (t) => {
   const cwd = temporaryDirectory(t);
   const start = (...words: string[]): Watched => {
     const running = flockstep(t, words, { cwd });

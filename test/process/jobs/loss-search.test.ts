@@ -44,7 +44,7 @@ const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
   return { job, output, sh, search, sparesLedger };
 };
 
-test('a deleted record or file is noticed after a search without losses @gate', async (t) => {
+test('a deleted record or file is detected even after a cached check found no lost results @gate', async (t) => {
   const { job, sh, search, sparesLedger } = await scene(t, true);
   assert.deepEqual([await sparesLedger(), await search(), await search()], [false, 0, 'spared']);
   for (const found of [`-x 'file of 7' out/files`, `'"name":"8"' out/results`]) {
@@ -67,7 +67,7 @@ test('a deleted record or file is noticed after a search without losses @gate', 
   assert.equal(await search(), 1);
 });
 
-test('a cut table, and a record that was found damaged, are noticed after a search without losses @gate', async (t) => {
+test('a truncated result table or a damaged record invalidates the cached check for lost results @gate', async (t) => {
   const { job, sh, search, sparesLedger } = await scene(t, false);
   assert.deepEqual([await search(), await search(), await sparesLedger()], [0, 'spared', true]);
 
@@ -84,7 +84,7 @@ test('a cut table, and a record that was found damaged, are noticed after a sear
   assert.deepEqual([await sparesLedger(), await search()], [false, 1]);
 });
 
-test('a job without an index lists a folder of records only if a record is not found there @gate', async (t) => {
+test('without an index, the check for lost results lists a directory only if a record is missing from it @gate', async (t) => {
   const { output, sh, search } = await scene(t, true, 9);
   const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs, 'readdir')];
   const listedFolders = (): string[] =>
@@ -117,7 +117,7 @@ test('a job without an index lists a folder of records only if a record is not f
   assert.equal(await search(), 1);
 });
 
-test('the folders of a store that may be on a file server are listed several at a time', async (t) => {
+test('result store directories are listed concurrently if they may be on a file server', async (t) => {
   const output = temporaryDirectory(t);
   for (let folder = 16; folder < 80; folder++)
     fs.mkdirSync(join(output, 'files', folder.toString(16)), { recursive: true });

@@ -73,7 +73,7 @@ const namesIn = async (options: Parameters<typeof readResults>[0]): Promise<unkn
   return names;
 };
 
-test('all readers follow symbolic links to a job and above it', async (t) => {
+test('all read-only commands follow symlinks to a job or its parent directories', async (t) => {
   const site = makeSite(t);
   const { at } = site;
   cpSync(at('out'), at('moved'), { recursive: true });
@@ -101,7 +101,7 @@ test('all readers follow symbolic links to a job and above it', async (t) => {
   assert.equal(inspected.status, 0, inspected.stderr);
 });
 
-test('all readers refuse a place without a job in the same line', async (t) => {
+test('all read-only commands print the same error for a path that has no job', async (t) => {
   const cwd = temporaryDirectory(t);
   const at = (path: string): string => join(cwd, path);
   const site: Site = { cwd, at, say: (words) => command(words, { cwd }) };
@@ -124,7 +124,7 @@ test('all readers refuse a place without a job in the same line', async (t) => {
   }
 });
 
-test('masters that met and never opened their job have left no job and no damage', async (t) => {
+test('a directory whose masters never opened the job is reported as having no job, not as damaged', async (t) => {
   const site = makeSite(t);
   const dir = site.at('out/.flockstep');
   const [epoch = ''] = readdirSync(join(dir, layout.epochs));
@@ -147,7 +147,7 @@ test('masters that met and never opened their job have left no job and no damage
   assert.match(dry.stderr, /2 items; nothing was run/);
 });
 
-test('of a retired job, or one without its records, only the results can be read', async (t) => {
+test('only the results remain readable after a job is retired or its coordination directory is deleted', async (t) => {
   const site = makeSite(t);
   assert.equal((await site.say(['gc', 'out', '--yes', '--retire'])).status, 0);
   rmSync(site.at('deep/records'), { recursive: true });
@@ -161,7 +161,7 @@ test('of a retired job, or one without its records, only the results can be read
   }
 });
 
-test('`logs` shows the job that the others show, and works without its records', async (t) => {
+test('logs selects the same job as other commands, even if the view records are missing', async (t) => {
   const site = makeSite(t);
   const dir = site.at('out/.flockstep');
   const [epoch = ''] = readdirSync(join(dir, layout.epochs));
@@ -173,7 +173,7 @@ test('`logs` shows the job that the others show, and works without its records',
   assert.equal((JSON.parse(stdout) as { epoch: string }).epoch, epoch);
 });
 
-test('an operand wins over the environment, and is not dropped without a word', async (t) => {
+test('a directory argument overrides the environment, and a warning is printed if --dir overrides it', async (t) => {
   const { say } = makeSite(t);
   const epochOf = ({ stdout }: Ended): unknown => (JSON.parse(stdout) as { epoch: string }).epoch;
   const own = epochOf(await say(['status', 'out', '--json']));
@@ -193,7 +193,7 @@ test('an operand wins over the environment, and is not dropped without a word', 
 
 const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
 
-test('another user reads a job as far as its modes allow', { skip }, (t) => {
+test('another user can read a job as far as its file permissions allow', { skip }, (t) => {
   const { cwd, at } = makeSite(t);
   chmodSync(cwd, 0o755);
   const asUser = resolve(import.meta.dirname, '../../support/as-user.js');

@@ -26,7 +26,7 @@ const requestsOf = async (context: TestContext, results: EarlierResults): Promis
   return count;
 };
 
-test(`behind ${ITEMS} items, a step's requests depend on what is new, and a gather fits 500 MB`, async (context) => {
+test(`with ${ITEMS} upstream items, a step's file requests scale with new results, and --gather stays within 500 MB`, async (context) => {
   const shell = new Shell(context);
   const output = await makeLargeJob(shell.path, { items: ITEMS + NEW, done: ITEMS });
   const own = { directory: join(shell.path, 'none'), output: join(shell.path, 'none') };

@@ -386,7 +386,7 @@ const roundsOf = (random: SeededRandom): (Change | Disturbance)[][] => {
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 1, 10); seed += 1)
-  test(`second runs of a pipeline equal a run from scratch, and repeat nothing (seed ${seed})`, async (context) => {
+  test(`rerunning a changed pipeline matches a run from scratch and repeats no work (seed ${seed})`, async (context) => {
     const random = new SeededRandom(seed);
     const pipeline = new Pipeline(new Shell(context), random);
     for (const changes of roundsOf(random)) {

@@ -14,7 +14,7 @@ const rowsOf = async (shell: Shell, job: string): Promise<string[]> =>
 const namesIn = (shell: Shell, folder: string): string[] =>
   readdirSync(join(shell.path, folder)).filter((name) => !name.startsWith('.'));
 
-test('wrong sources and names are refused before anything is stored', async (context) => {
+test('invalid input sources and item names are rejected before anything is stored', async (context) => {
   const shell = new Shell(context);
   shell.write('sheet', 'sample,kind\nann,x\nbob,x\n');
   await shell.expect(0, 'run --table sheet --output a', 'echo {}');
@@ -43,7 +43,7 @@ test('wrong sources and names are refused before anything is stored', async (con
   assert.match((await shell.expect(2, 'add b ::: 2')).stderr, /--with/);
 });
 
-test('a later step gets each column of a repeated heading, and may not use the heading', async (context) => {
+test('a downstream step must refer to duplicated columns by their numbered names', async (context) => {
   const shell = new Shell(context);
   shell.write('sheet', 'sample,unit,unit\nann,mg,day\n');
   await shell.expect(0, 'run --table sheet --name {sample} --output a', 'echo {sample}');
@@ -52,7 +52,7 @@ test('a later step gets each column of a repeated heading, and may not use the h
   assert.deepEqual(await rowsOf(shell, 'b'), ['ann\tmg day']);
 });
 
-test('names stand in results, exports and groups, and a corrected row replaces its result', async (context) => {
+test('--name applies to results, exports and gathered items, and a corrected row replaces its result', async (context) => {
   const shell = new Shell(context);
   for (const value of ['old', 'new']) {
     shell.write('sheet', `sample,value\nann,${value}\n../up,1\n${value === 'old' ? 'cy,2\n' : ''}`);
@@ -74,7 +74,7 @@ test('names stand in results, exports and groups, and a corrected row replaces i
   assert.match(listed.stderr, /step a, sheet has changed/);
 });
 
-test('the last step names an edited input file of the first, but not a touched one', async (context) => {
+test('wait on the last step reports an edited input of the first step, but not one that was only touched', async (context) => {
   const shell = new Shell(context);
   for (const name of ['ann', 'bob']) shell.write(`in/${name}`, 'old');
   const steps = async (): Promise<void> => {
@@ -91,7 +91,7 @@ test('the last step names an edited input file of the first, but not a touched o
   assert.equal(await notice(), '');
 });
 
-test('unchanged input files run again when a shared directory has another content @gate', async (context) => {
+test('unchanged inputs are rerun when the content of a --with directory changes @gate', async (context) => {
   const shell = new Shell(context);
   // A file of this size is recognised without being read.
   for (const name of ['a', 'b']) shell.write(`in/${name}`, 'x'.repeat(5000));
@@ -112,7 +112,7 @@ test('unchanged input files run again when a shared directory has another conten
   assert.deepEqual(shell.lines('ran'), ['1', '1', '2', '2']);
 });
 
-test('a shared job is prepared once, and no result counts after a shared file has changed @gate', async (context) => {
+test('a --with job is prepared once for all items, and an item fails if a shared file changes while it runs @gate', async (context) => {
   const shell = new Shell(context);
   await shell.expect(0, 'run --output a', 'echo {} >{out}/f', ':::', 'x', 'y');
   await shell.expect(
@@ -141,7 +141,7 @@ test('a shared job is prepared once, and no result counts after a shared file ha
   }
 });
 
-test('the index of a shared file is watched, and one that a command adds to a directory is named', async (context) => {
+test("changes to a --with file's index are detected, and files added to a --with directory are reported", async (context) => {
   const shell = new Shell(context);
   for (const name of ['ref', 'ref.index', 'db/a', 'db/.nfs0001']) shell.write(name);
   const line = 'run --quiet --with ref=ref --with db=db';

@@ -10,7 +10,7 @@ import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { setUp } from '../submit-fixture.ts';
 
-test('a plain run submits the steps behind it, except one that has been run since', (context) => {
+test('a local run submits its waiting downstream steps, except those that have been run in the meantime', (context) => {
   const { run, lines } = setUp(context);
   run(`set -e; trap 'touch go' EXIT
     flockstep run --output a --workers 2 -- sh -c 'touch up; until [ -e {} ]; do sleep 0.2; done' ::: up go &
@@ -25,7 +25,7 @@ test('a plain run submits the steps behind it, except one that has been run sinc
   assert.deepEqual(lines('ran'), ['new', 'new']);
 });
 
-test('a submit with nothing to run tells the next step that an input is no longer refused', (context) => {
+test('a submit with nothing to run still records for downstream steps that a rejected input was removed', (context) => {
   const { run, lines } = setUp(context);
   run(`set -e; mkdir fq; echo ann >fq/ann; ln -s none fq/bob
     flockstep run --input fq --output a -- cat {} || [ $? = 1 ]
@@ -34,7 +34,7 @@ test('a submit with nothing to run tells the next step that an input is no longe
   assert.equal(lines('queue').length, 2, 'one batch job records the inputs of the first step');
 });
 
-test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they never start', async (context) => {
+test('a step uses scheduler dependencies on Slurm, but not on PBS or if the upstream batch jobs are stuck', async (context) => {
   const { root, run } = setUp(context);
   run('flockstep submit --output a -- echo ::: x && flockstep submit --from a --output b -- ls');
   const open = (name: string): Promise<StoredSubmission | null> =>
@@ -54,7 +54,7 @@ test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they 
   }
 });
 
-test('a removed directory of submit is not taken for a missing program', async (context) => {
+test('a deleted submit directory is not misreported as a missing program', async (context) => {
   const directory = join(temporaryDirectory(context), 'removed');
   await assert.rejects(
     runProgram(['true'], { environment: process.env, directory, timeoutMs: 60_000 }),

@@ -54,7 +54,7 @@ const pollStalledRun = async (
   return results;
 };
 
-test('with one slow item in the first step, the others finish the second step before it ends', async (context) => {
+test('one slow item in the first step does not keep the other items from finishing the second step', async (context) => {
   const shell = new Shell(context);
   shell.write('hold');
   const first = shell.start('run --output a --workers 2', HOLDING, ':::', 'slow', 'x', 'y');
@@ -78,7 +78,7 @@ test('with one slow item in the first step, the others finish the second step be
   assert.deepEqual(shell.lines('second'), ['slow', 'x', 'y']);
 });
 
-test('a failure two steps before blocks only its group, until the step between has read the repair', async (context) => {
+test('a failure two steps upstream blocks only its own group until the fix has passed through the middle step', async (context) => {
   const shell = new Shell(context);
   shell.write('rows.csv', 'who,lane\nann,1\nann,2\nbob,1\nbob,2\n');
   shell.write('bob2');
@@ -120,7 +120,7 @@ test('a failure two steps before blocks only its group, until the step between h
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
 });
 
-test('a gather that is refused for a lost record advises no retry, and its export stays @mutants', async (context) => {
+test('a --gather blocked by a lost upstream record does not suggest --retry-failed and keeps its export @mutants', async (context) => {
   const shell = new Shell(context);
   const gather = ['run --from a --gather --output b --export final', 'cat {}/*/stdout'] as const;
   await shell.expect(0, 'run --output a', 'echo {}', ':::', 'ann', 'bob');
@@ -135,7 +135,7 @@ test('a gather that is refused for a lost record advises no retry, and its expor
   assert.match(stderr, /this export removes nothing/);
 });
 
-test('a refused input counts as failed in every later step and for wait, until it is removed @gate', async (context) => {
+test('a rejected input counts as failed in every downstream step and in wait until it is removed @gate', async (context) => {
   const shell = new Shell(context);
   const first = ['run --input in --output a', 'cat {}'] as const;
   const second = ['run --from a --output b --export e', 'cat {}/stdout'] as const;
@@ -167,7 +167,7 @@ test('a refused input counts as failed in every later step and for wait, until i
   assert.match((await shell.expect(0, 'status c')).stdout, /^.*: done/);
 });
 
-test('every name gets one directory of its own in a group, and wrong pipelines are refused', async (context) => {
+test('--gather gives every item its own directory regardless of its name, and invalid pipelines are rejected', async (context) => {
   const shell = new Shell(context);
   const names = [
     '..',
@@ -210,7 +210,7 @@ test('every name gets one directory of its own in a group, and wrong pipelines a
     assert.match((await shell.expect(status, line)).stderr, cause);
 });
 
-test('a command that reads a cut standard output fails, and one that reads only files does not @gate', async (context) => {
+test('a step fails if it reads truncated upstream stdout, but not if it reads only upstream files @gate', async (context) => {
   const shell = new Shell(context);
   const first = ['seq {}; echo {} >{out}/n', ':::', '3', '100000'] as const;
   await shell.expect(0, 'run --output a --max-output 10K', ...first);
@@ -238,7 +238,7 @@ const AS_USER = isRoot ? 'unshare --map-user=1 --map-group=1' : '';
 const fails = (line: string, cwd?: string): boolean =>
   spawnSync('sh', ['-c', line], { cwd }).status !== 0;
 
-test('large files of the earlier job', async (context) => {
+test('a downstream command cannot silently corrupt large upstream files', async (context) => {
   const shell = new Shell(context);
   const making = 'yes {} | head -c 2000000 >{out}/big; echo 1 >{out}/small; echo $PPID >stamp';
   await shell.expect(0, 'run --output a', making, ':::', 'tries', 'writes', 'before');
@@ -248,7 +248,7 @@ test('large files of the earlier job', async (context) => {
   const isShared = clones ? ':' : '[ $(stat -c %h {}/big) = 2 ] || exit';
 
   await context.test(
-    'withstand chmod, because a command gets a clone, or as root a copy',
+    'large upstream files are unaffected by a command that modifies its reflink or copy',
     { skip: !clones && !isRoot && 'needs clones, or root' },
     async () => {
       const script = 'chmod u+w {}/big && echo no | tee {}/big {}/small && touch {}/index';
@@ -263,7 +263,7 @@ test('large files of the earlier job', async (context) => {
   );
 
   await context.test(
-    'fail the item and are set aside if they are changed through a link',
+    'modifying a large upstream file through a hard link fails the item and marks the file as damaged',
     { skip: (clones || fails(`${AS_USER} true`)) && 'needs an ordinary user, and no clones' },
     async () => {
       shell.before = `exec ${AS_USER} "$@"`;
@@ -280,7 +280,7 @@ test('large files of the earlier job', async (context) => {
   );
 });
 
-test('a step notices a result that is replaced, and a job that is renamed, while it reads them', async (context) => {
+test('a running step detects that an upstream result was replaced or the upstream job was renamed', async (context) => {
   const shell = new Shell(context);
   shell.write('hold');
   await shell.expect(0, 'run --output a', 'echo old {}', ':::', 'slow', 'x');

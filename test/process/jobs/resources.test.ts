@@ -26,7 +26,7 @@ test('a master stops because its batch job ends, and the next one completes the 
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);
 });
 
-test('masters of one host set it up once, and their commands share its devices @gate', async (context) => {
+test('masters on one host run --setup once and share its GPUs @gate', async (context) => {
   const fixture = makeFixture(context, 8);
   const place = (name: string): string => join(fixture.path, name);
   const say = `ln -s x "${place('device')}-$CUDA_VISIBLE_DEVICES" || exit 9; cat "$FLOCKSTEP_HOST_SCRATCH/data"; echo "$FLOCKSTEP_WORKER" >{scratch}/x; sleep 0.1; rm "${place('device')}-$CUDA_VISIBLE_DEVICES"`;
@@ -51,7 +51,7 @@ test('masters of one host set it up once, and their commands share its devices @
   assert.equal(readFileSync(place('setups'), 'utf8'), '.\n');
 });
 
-test('without a device there is one clear line', async (context) => {
+test('--gpus-per-item fails with a one-line error if no GPU is available', async (context) => {
   const fixture = makeFixture(context, 1);
   const words = [
     'run',

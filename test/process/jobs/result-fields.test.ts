@@ -19,7 +19,7 @@ const SCRIPTS: Readonly<Record<string, readonly [string, string | undefined]>> =
 };
 
 for (const form of ['files', 'table'])
-  test(`--results ${form}: fields of long lines, of cut output and of failed items`, async (t) => {
+  test(`--results ${form}: JSON fields are read from long lines, truncated output and failed items`, async (t) => {
     const { input, output } = makeFixture(t, 0);
     for (const [name, [script]] of Object.entries(SCRIPTS))
       writeFileSync(join(input, name), script);

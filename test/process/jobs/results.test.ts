@@ -25,7 +25,7 @@ const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
 /** Each takes a moment, so that the log grows long enough for two snapshots. */
 const SILENT = 24;
 
-test('readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
+test("readResults reports each item's outcome during the run and after the ledger is compacted", async (t) => {
   const fixture = makeFixture(t, 0);
   const go = join(fixture.path, 'go');
   const seen = join(fixture.path, 'seen');
@@ -138,7 +138,7 @@ test('readResults tells how each item ended, while the job runs and after its lo
   );
 });
 
-test('--results table: a few files hold the same results, also of items that were run again', async (t) => {
+test('--results table stores results in one file per run, including those of rerun items', async (t) => {
   const fixture = makeFixture(t, 0);
   const inputs = { prints: 'echo $1', fails: 'echo half; exit 3', silent: ': nothing' };
   for (const [name, text] of Object.entries(inputs)) writeFileSync(join(fixture.input, name), text);

@@ -4,4 +4,8 @@ import { describeScenarios } from '../batch/scenarios.ts';
 
 const options = { skip: missingGivenCluster(), concurrency: 1 };
 
-describeScenarios('on a given cluster', options, givenCluster);
+describeScenarios(
+  'the end-to-end scenarios pass on a user-supplied cluster',
+  options,
+  givenCluster,
+);

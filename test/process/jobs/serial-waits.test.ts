@@ -16,7 +16,7 @@ const numbers = (length: number): string[] => Array.from({ length }, (_, index) 
 
 const linesOf = (text: string): string[] => text.split('\n').slice(0, -1).toSorted();
 
-test('no command waits once for each item or file, or needs more than 256 descriptors', async (context) => {
+test('on a file server, flockstep commands overlap their file operations and use at most 256 descriptors', async (context) => {
   const shell = new Shell(context);
   for (const name of numbers(ITEMS)) shell.write(`in/${name}`, `{"n":${name}}\n`);
   await shell.expect(0, 'run --workers 4 --shards 8 --input in --output job', 'tee {out}/f <{}');

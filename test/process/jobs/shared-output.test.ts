@@ -38,7 +38,7 @@ const withBits = (root: string, bits: number): string[] =>
     (name) => (lstatSync(join(root, name)).mode & bits) !== 0,
   );
 
-test('a colleague reads results and state, and cannot work there', { skip }, (context) => {
+test("another user can read a job's results and status but cannot run it", { skip }, (context) => {
   const fixture = jobWithMask(context, 0o022);
   const { output } = fixture;
   assert.equal(lstatSync(output).mode & 0o777, 0o755);
@@ -60,27 +60,31 @@ test('a colleague reads results and state, and cannot work there', { skip }, (co
   assert.match(refused.stderr, /belongs to another user \(uid 0; yours is 54321\)/);
 });
 
-test('a colleague who may write is refused by gc and leases as by cancel', { skip }, (context) => {
-  const fixture = jobWithMask(context, 0o002);
-  const { output } = fixture;
-  execFileSync('chgrp', ['-R', String(COLLEAGUE), output]);
-  const leftover = join(output, '.flockstep', 'tmp', 'f'.repeat(32));
-  writeFileSync(leftover, '');
-  const asColleague = (...words: string[]) => {
-    const { status, stderr } = say(fixture, asUser, String(COLLEAGUE), ...words);
-    return { status, stderr };
-  };
-  const refusal = asColleague('cancel', output, '0.txt');
-  assert.equal(refusal.status, 69);
-  assert.match(refusal.stderr, /belongs to another user/);
-  assert.deepEqual(asColleague('gc', output, '--yes'), refusal);
-  assert.deepEqual(asColleague('gc', output, '--yes', '--retire'), refusal);
-  assert.deepEqual(asColleague('leases', 'release', output, '--all', '--yes'), refusal);
-  assert.equal(asColleague('gc', output).status, 0, 'a dry run only reads');
-  assert.ok(existsSync(leftover));
-});
+test(
+  'gc, leases release and cancel reject another user, even one with write permission',
+  { skip },
+  (context) => {
+    const fixture = jobWithMask(context, 0o002);
+    const { output } = fixture;
+    execFileSync('chgrp', ['-R', String(COLLEAGUE), output]);
+    const leftover = join(output, '.flockstep', 'tmp', 'f'.repeat(32));
+    writeFileSync(leftover, '');
+    const asColleague = (...words: string[]) => {
+      const { status, stderr } = say(fixture, asUser, String(COLLEAGUE), ...words);
+      return { status, stderr };
+    };
+    const refusal = asColleague('cancel', output, '0.txt');
+    assert.equal(refusal.status, 69);
+    assert.match(refusal.stderr, /belongs to another user/);
+    assert.deepEqual(asColleague('gc', output, '--yes'), refusal);
+    assert.deepEqual(asColleague('gc', output, '--yes', '--retire'), refusal);
+    assert.deepEqual(asColleague('leases', 'release', output, '--all', '--yes'), refusal);
+    assert.equal(asColleague('gc', output).status, 0, 'a dry run only reads');
+    assert.ok(existsSync(leftover));
+  },
+);
 
-test('the umask decides, but nothing is ever writable by everybody', { skip }, (context) => {
+test('job files follow the umask but are never world-writable', { skip }, (context) => {
   const open = jobWithMask(context, 0);
   assert.deepEqual(withBits(open.output, 0o002), []);
   assert.ok(withBits(open.output, 0o020).length > 10);

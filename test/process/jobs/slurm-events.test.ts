@@ -29,8 +29,8 @@ const PAGES = ['submit.md', 'slurm-scripts.md']
     return `\`\`\`sh\n${commands.join('')}\`\`\``;
   });
 
-describe('submit, and the scripts and lines of the manual', together, () => {
-  test('allocations without progress are not replaced for ever', async (context) => {
+describe("submit and the manual's examples on a real Slurm", together, () => {
+  test('a batch job is no longer requeued after four allocations without progress', async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 20 });
     await site.run('touch hold');
     const [id = ''] = await site.submit('--workers 1 --time 1m');
@@ -41,7 +41,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.deepEqual([await site.cluster.restarts(id), await site.cluster.queue()], [3, []]);
   });
 
-  test('one-job.sh: after a killed master it is still requeued, and completes', async (context) => {
+  test('one-job.sh is still requeued and completes after a master is killed', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 16 });
     await site.run(`touch hold; echo 5 >seconds; sbatch --nodes=2 --time=1 ${ONE_JOB}`);
     await site.untilWorking(2);
@@ -59,7 +59,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.deepEqual(await site.cluster.verdict('1'), { state: 'COMPLETED', status: '0:0' });
   });
 
-  test('a job that Slurm does not tell its end asks for it, and is requeued in time', async (context) => {
+  test('without SLURM_JOB_END_TIME, a master queries Slurm for the time limit and is requeued in time', async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 14 });
     const line = /^sbatch .*--wrap=.*$/m.exec(PAGES)?.[0] ?? assert.fail();
     const short = line
@@ -71,7 +71,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.deepEqual(await site.cluster.verdict('1'), { state: 'COMPLETED', status: '0:0' });
   });
 
-  test('with --watch one node stays, and another comes back for new files', async (context) => {
+  test('with --watch, one idle node stays allocated and another is requested when new files arrive', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 6 });
     await site.run('mkdir later; mv cases/* later');
     await site.submit('--nodes 2 --workers 1 --watch --watch-idle 60 --leave-idle 3');
@@ -82,7 +82,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     await site.assertDoneOnce();
   });
 
-  test('with one long last item, the idle nodes are given back, root too', async (context) => {
+  test("idle nodes, including root's, are released while the last long item runs", async (context) => {
     const site = await Site.open(context, { nodes: 3, items: 9 });
     await site.run('touch hold');
     await site.submit('--nodes 1 --workers 1');
@@ -98,7 +98,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     await site.assertDoneOnce();
   });
 
-  test('one-job.sh: the others finish when a node dies', async (context) => {
+  test('one-job.sh completes on the remaining nodes when one node dies', async (context) => {
     const site = await Site.open(context, { nodes: 3, items: 9, nodeTimeoutSeconds: 30 });
     await site.run(`touch hold; FLOCKSTEP_MEMBER_TTL=20 sbatch --nodes=3 ${ONE_JOB}`);
     await site.untilWorking(3);
@@ -112,7 +112,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.equal(await site.cluster.restarts('1'), 0);
   });
 
-  test('every line of the Slurm pages, as it is written', async (context) => {
+  test("every command in the manual's Slurm pages works as written", async (context) => {
     const site = await Site.open(context, { nodes: 4, items: 6 });
     await site.run(`cp solve train; printf 'mesh,cpus\\nfine,4\\n' >runs.csv`);
     for (const [, block = ''] of PAGES.matchAll(/```sh\n([\s\S]*?)```/g)) {
@@ -131,7 +131,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.doesNotMatch((await site.run('scontrol show jobs')).stdout, /JobState=(FAILED|TIMEOUT)/);
   });
 
-  test('the only master is killed', async (context) => {
+  test('a batch job is requeued and completes after its only master is killed', async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 4 });
     await site.run('touch hold');
     const [id = ''] = await site.submit('--workers 1');
@@ -148,7 +148,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     ['cancels', '--partition scavenger'],
     ['may not requeue', '--sbatch --no-requeue'],
   ])
-    test(`a preemption by a site that ${how}`, async (context) => {
+    test(`a job completes after being preempted by a site that ${how}`, async (context) => {
       const site = await Site.open(context, { nodes: 1, items: 6 });
       await site.run('touch hold');
       await site.submit(`--workers 2 ${options}`);
@@ -159,7 +159,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
       assert.ok(site.witnessed('begun').length > site.items, 'commands were interrupted');
     });
 
-  test('stop, then the same line again', async (context) => {
+  test('repeating the submit command resumes a stopped job', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 10 });
     await site.run('touch hold');
     await site.submit('--nodes 3 --workers 1');
@@ -173,7 +173,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     await site.assertDoneOnce();
   });
 
-  test('scancel is not undone, and the same line adds that node again', async (context) => {
+  test('a batch job removed with scancel is replaced only when submit is repeated', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 10 });
     await site.run('touch hold');
     const [id = ''] = await site.submit('--nodes 2 --workers 1');
@@ -185,7 +185,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     await site.assertDoneOnce();
   });
 
-  test('a command that always fails, and a setup that does', async (context) => {
+  test('batch jobs are not requeued when the command or --setup always fails', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 6 });
     const failing = await site.submit('--nodes 3', 'false');
     await site.run('flockstep wait', 1);
@@ -196,7 +196,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     for (const id of [...failing, ...unfit]) assert.equal(await site.cluster.restarts(id), 0);
   });
 
-  test('a refusal and a limit of the partition are shown, and the corrected line works', async (context) => {
+  test('an invalid partition or an exceeded partition limit is reported, and a corrected submit succeeds', async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 2 });
     const refused = await site.run(
       'flockstep submit --partition none --input cases -- ./solve {}',
@@ -211,7 +211,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     await site.assertDoneOnce();
   });
 
-  test('odd names of directories stay text, for the log too', async (context) => {
+  test('special characters in an output directory name are not interpreted by Slurm, even in the log path', async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 2 });
     for (const output of [`100%j "o'\n#SBATCH -x`, String.raw`a\%j`]) {
       const typed = `'${output.replaceAll("'", String.raw`'\''`)}'`;
@@ -225,7 +225,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     }
   });
 
-  test('stop reaches the masters of an array, and lets their commands finish', async (context) => {
+  test('stop reaches the masters of a Slurm job array and lets their commands finish', async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 8 });
     await site.run(
       'touch hold; sbatch docs/examples/slurm/array.sh cases flockstep-out ./solve {}',
@@ -236,7 +236,7 @@ describe('submit, and the scripts and lines of the manual', together, () => {
     assert.equal(publishedResults(join(site.cluster.root, 'flockstep-out')).length, 2);
   });
 
-  test('the srun line of the manual gives each master its whole node', async (context) => {
+  test("the manual's srun command gives each master its whole node", async (context) => {
     const site = await Site.open(context, { nodes: 4, items: 4 });
     const srun = /^srun .*(?=\\$)/m.exec(PAGES)?.[0] ?? assert.fail();
     // A master takes no more workers than this machine has processors, unless Node is told of more.

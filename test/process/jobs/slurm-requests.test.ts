@@ -7,7 +7,7 @@ import { missingSlurm } from '../slurm-cluster.ts';
 import { Site } from '../slurm-site.ts';
 
 test(
-  'requests that no node can meet are reported, and the needs of items are granted',
+  'unsatisfiable Slurm requests are reported, and per-item CPU and memory needs are allocated',
   { skip: missingSlurm() },
   async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 2 });
@@ -28,7 +28,7 @@ test(
 );
 
 test(
-  'a whole node gets as much of its memory as the site allows',
+  'a whole-node batch job gets as much memory as the site allows',
   { skip: missingSlurm() },
   async (context) => {
     const site = await Site.open(context, { nodes: 2, items: 2 });

@@ -32,7 +32,7 @@ const runningJob = async (t: TestContext) => {
 };
 
 describe('CONT and TERM to a running job', { skip: missingSlurm(), concurrency: true }, () => {
-  test('let its command finish, also with --shutdown-grace', async (t) => {
+  test("Slurm's warning signals let the running command finish, even with --shutdown-grace", async (t) => {
     const { cluster, began, output, job, warn } = await runningJob(t);
     await warn();
     await untilDraining(output);
@@ -43,7 +43,7 @@ describe('CONT and TERM to a running job', { skip: missingSlurm(), concurrency: 
     assert.equal(publishedResults(output).length, 1);
   });
 
-  test('reach its command in the grace time of a preemption, with --shutdown-grace @gate', async (t) => {
+  test("with --shutdown-grace, the running command is signalled during a Slurm preemption's grace time @gate", async (t) => {
     const { cluster, job, warn } = await runningJob(t);
     cluster.administer('update', 'PartitionName=main', 'GraceTime=3600');
     await cluster.submit(['--partition=urgent', '--exclusive', '--wrap=true']);

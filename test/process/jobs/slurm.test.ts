@@ -87,7 +87,7 @@ const nodesOf = (witnessed: readonly string[]): string[] =>
 
 // Each test has a Slurm of its own, and mostly waits for it.
 describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => {
-  test('one job over two nodes: all results, exit 0, nothing left in the queue', async (context) => {
+  test('one-job.sh completes a job on two nodes and leaves the queue empty', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
     const said = await cluster.command('sbatch', [
@@ -110,7 +110,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
     assert.deepEqual(await cluster.queue(), []);
   });
 
-  test('scancel in the middle is resumable, and the next submission completes', async (context) => {
+  test('a job interrupted by scancel is completed by the next submission', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
     writeFileSync(site.hold, '');
@@ -138,7 +138,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
       assert.equal(after.get(item), bytes, 'what was published is never replaced');
   });
 
-  test('commands that ignore the end of the job are ended in time to be given back', async (context) => {
+  test('after scancel, commands that ignore SIGTERM are killed in time to release their leases', async (context) => {
     const site = await setUp(context);
     const { cluster, output } = site;
     const deaf = join(cluster.root, 'deaf.sh');
@@ -161,7 +161,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
 
   // slurm-events.test.ts also lets this script requeue itself.
   test(
-    'before its time limit the job puts itself back and goes on',
+    'one-job.sh requeues itself before its time limit and resumes the job',
     { skip: skipUnlessLong },
     async (context) => {
       const site = await setUp(context);
@@ -188,7 +188,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
     },
   );
 
-  test('an array of three on one directory: elements join as they come', async (context) => {
+  test('the three elements of a Slurm job array join the same job as they start', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
     writeFileSync(site.hold, '');
@@ -207,7 +207,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
     );
   });
 
-  test('two jobs on one directory: the second joins, one that is cancelled is gone on without', async (context) => {
+  test('a second batch job joins the first and completes the work after the first is cancelled', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
     writeFileSync(site.hold, '');

@@ -19,7 +19,7 @@ kill -CONT $earlier
 wait
 exit`;
 
-test('a step reads the results of a run that starts slowly, and names its job in the environment', async (t) => {
+test('a step waits for a slow-starting upstream run whose output directory is set in the environment', async (t) => {
   const cwd = temporaryDirectory(t);
   await command('run --output a -- echo ::: old'.split(' '), { cwd });
   await flockstep(t, [], { cwd, before: SCRIPT }).ended;
@@ -27,7 +27,7 @@ test('a step reads the results of a run that starts slowly, and names its job in
 });
 
 test(
-  'a running step keeps the files that it reads, and other jobs never touch its directory',
+  "gc does not free files that a running step reads, and unrelated jobs never access that step's directory",
   { skip: missingPrograms({ strace: 'strace' }) },
   async (t) => {
     const shell = new Shell(t);

@@ -19,7 +19,7 @@ const project = (context: TestContext) => {
   return { cwd, expect, sh };
 };
 
-test('the results of a job that was retired before the last one are not current', async (context) => {
+test('only the results of the most recently retired job count as current', async (context) => {
   const { expect, sh } = project(context);
   for (const edit of [
     'mkdir in; echo old >in/a; echo dropped >in/b',
@@ -33,7 +33,7 @@ test('the results of a job that was retired before the last one are not current'
   assert.deepEqual(await expect(0, 'results o --columns last'), ['dropped', 'newer']);
 });
 
-test('a batch that counts as a moved directory neither replaces a result nor hides it', async (context) => {
+test('new inputs that look like a moved directory neither replace nor hide an earlier result', async (context) => {
   const { expect, sh } = project(context);
   const run = (status: number, input: string, program: string) =>
     expect(status, `run --max-attempts 1 --input ${input} --output o -- ${program}`);
@@ -52,7 +52,7 @@ test('a batch that counts as a moved directory neither replaces a result nor hid
   assert.ok(listed.some((line) => line.startsWith('first')));
 });
 
-test('gc frees the earlier attempts of a retired job, but no input that was published', async (context) => {
+test("gc removes a retired job's superseded results but keeps published inputs", async (context) => {
   const { cwd, expect, sh } = project(context);
   sh(`echo 'cp word "$2"' >copy`);
   for (const word of ['earlier', 'latest']) {

@@ -119,11 +119,11 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 2, 1);
 const KILL_STEP = isLong ? 1 : 3;
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_STORE_SEEDS', 2, 300); seed++)
-  test(`no reader gives wrong bytes, and the advised run mends the job (seed ${seed})`, () =>
+  test(`after random damage, no command returns wrong data and the suggested rerun repairs the job (seed ${seed})`, () =>
     history(seed));
 
 for (const option of ['replaced', 'files'] as const)
-  test(`P-280: gc --${option} may be killed at each call, or stall there beside a run${tagIf(option === 'files', '@mutants')}`, async () => {
+  test(`P-280: gc --${option} is safe if it is killed at any file operation or stalls during a run${tagIf(option === 'files', '@mutants')}`, async () => {
     const start = new StoreWorld(root);
     await start.run();
     start.edit('ann', 'b');

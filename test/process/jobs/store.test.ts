@@ -39,7 +39,7 @@ const project = (context: TestContext) => {
 
 const WRITE = 'echo {} >{out}/f';
 
-test('what verify --contents finds is lost for every reader, and remade alone @gate', async (context) => {
+test('a result that verify --contents finds damaged is reported as lost everywhere, and only it is rerun @gate', async (context) => {
   const { expect, sh, states } = project(context);
   const run = (flags: string) => expect(0, `run ${flags} --output o SCRIPT ::: ann bob`, WRITE);
   await run('--quiet');
@@ -55,7 +55,7 @@ test('what verify --contents finds is lost for every reader, and remade alone @g
   await expect(0, 'verify o --contents');
 });
 
-test('a later step outlasts freed files, and names the line for one that it needs', async (context) => {
+test('a downstream step stays valid after gc --files, and prints the command to rebuild a freed file it needs', async (context) => {
   const { expect, sh, states } = project(context);
   await expect(0, 'run --output a SCRIPT ::: ann', `${WRITE}; ln -s f {out}/link`);
   await expect(0, 'run --from a --output b -- cat {}/link');
@@ -74,7 +74,7 @@ test('a later step outlasts freed files, and names the line for one that it need
   assert.match((await expect(1, 'run --from a --output d -- cat {}/f')).stderr, /is damaged/);
 });
 
-test('an edit through an exported link never passes as the result', async (context) => {
+test('a result that was edited through an exported hard link is reported as lost', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o --export mine SCRIPT ::: ann', 'seq 300000 >{out}/f');
   sh('printf X 1<>mine/ann/f');
@@ -82,7 +82,7 @@ test('an edit through an exported link never passes as the result', async (conte
     assert.match((await expect(1, `results o --export ${folder}`)).stderr, /ann is lost/);
 });
 
-test('an export outlasts a purge and a failed rerun, and names a file that was changed @gate', async (context) => {
+test('an export restores deleted files, reports edited ones and survives a failed rerun @gate', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o --export e SCRIPT ::: ann', WRITE);
   sh('find e -type f -delete');
@@ -100,7 +100,7 @@ test('an export outlasts a purge and a failed rerun, and names a file that was c
   assert.equal(sh('cat e/ann/f'), 'ann');
 });
 
-test('gc counts what find counts, and keeps items that were only left out', async (context) => {
+test("gc's inode counts match find, and gc keeps results that are merely outside the latest selection", async (context) => {
   const { cwd, expect, sh, states } = project(context);
   await expect(0, 'run --output o SCRIPT ::: ann bob', WRITE);
   await expect(0, 'run --rerun all --output o SCRIPT ::: ann', 'echo new >{out}/f');
@@ -137,7 +137,7 @@ test('P-280: gc removes nothing that a silent master or another job may need', a
   assert.equal(sh('cat o/files/*/* | sort'), 'ann\nother');
 });
 
-test('without a master, a committed result is exported, and verify and gc name the run that completes it', async (context) => {
+test('a committed but unpublished result can be exported, and verify and gc suggest a run to complete it', async (context) => {
   const { expect, sh } = project(context);
   sh('mkdir o; echo in the way >o/results');
   await expect(69, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
@@ -155,7 +155,7 @@ test('without a master, a committed result is exported, and verify and gc name t
   assert.doesNotMatch((await expect(0, 'gc o --yes')).stdout, /unfinished attempts/);
 });
 
-test('gc keeps the contents of a committing item, which needs no stage, and frees uncommitted ones', async (context) => {
+test('gc keeps the files of a committed but unpublished result and removes uncommitted files', async (context) => {
   const { expect, sh } = project(context);
   const script = `echo {} >>ran; ${WRITE}`;
   sh('mkdir o; echo in the way >o/results');
@@ -174,7 +174,7 @@ test('gc keeps the contents of a committing item, which needs no stage, and free
   assert.equal(sh('cat ran o/files/*/*'), 'ann\nann');
 });
 
-test('gc removes the marked folders in which one release keeps its stages', async (context) => {
+test('gc removes staging directories in the layout of another release', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
   const { epoch, item } = JSON.parse(sh('cat o/results/*/*')) as { epoch: string; item: string };
@@ -185,7 +185,7 @@ test('gc removes the marked folders in which one release keeps its stages', asyn
   assert.equal(sh('find o -path "o/.flockstep-stage/*"'), '');
 });
 
-test('only a success on the same input replaces a result', async (context) => {
+test('gc treats a result as replaced only after a later success on the same input', async (context) => {
   const { expect, sh } = project(context);
   const line = 'run --max-attempts 1 --rerun all --input in --output o SCRIPT';
   sh('mkdir in; echo a >in/a; echo b >in/b');
@@ -202,7 +202,7 @@ test('only a success on the same input replaces a result', async (context) => {
   assert.equal(sh('cat step/files/*/* | sort'), 'one s\ntwo s');
 });
 
-test('the last line of long output is never a damaged one, and outlasts its file', async (context) => {
+test('the last line of long output is never read from a damaged file, and remains available after gc --files', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o SCRIPT ::: 1 2', `seq 20000; printf '{"answer":%s}\\n' {}`);
   const answers = async () => (await expect(0, 'results o --columns answer,state')).stdout;
@@ -213,7 +213,7 @@ test('the last line of long output is never a damaged one, and outlasts its file
   await expect(0, 'verify o --contents');
 });
 
-test('a result is judged by the files of its own project, from any directory', async (context) => {
+test("a result's state is computed from its own project's files, regardless of the current directory", async (context) => {
   const { cwd, sh, states } = project(context);
   sh('mkdir p; echo 1 >p/ref');
   await command(['run', '--output', 'o', '--', 'cat', ':::', 'ref'], { cwd: join(cwd, 'p') });
@@ -229,7 +229,7 @@ test('gc keeps the files that are inputs of --feedback', async (context) => {
   assert.equal(sh('cat o/files/*/*'), 'child');
 });
 
-test('a retired job exports what was current, and notices a later purge', async (context) => {
+test('a retired job exports its last current results and detects records that were deleted later', async (context) => {
   const { expect, sh } = project(context);
   for (const content of ['first', 'other one', 'first']) {
     sh(`mkdir -p in; echo ${content} >in/a`);
@@ -244,7 +244,7 @@ test('a retired job exports what was current, and notices a later purge', async 
   assert.match((await expect(1, 'results o --export f')).stderr, /lost the record of 1 result/);
 });
 
-test('a purged ledger is named, its results stay readable, and the remedy works', async (context) => {
+test('a purged ledger is reported, the results stay readable, and removing .flockstep allows a new run', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output whole -- echo ::: ann');
   for (const pattern of ['*', '*/job.json', '*/ledger/*', '*/views/*']) {
@@ -257,7 +257,7 @@ test('a purged ledger is named, its results stay readable, and the remedy works'
   await expect(0, 'run --output o -- echo ::: ann');
 });
 
-test('losses are found from listings, and only their records are read', async (context) => {
+test('lost results are found from directory listings, without reading intact records', async (context) => {
   const { cwd, expect, sh } = project(context);
   const output = await makeLargeJob(cwd, { items: 257, hasFiles: true });
   const search = async (): Promise<[lost: number, reads: number]> => {
@@ -276,7 +276,7 @@ test('losses are found from listings, and only their records are read', async (c
   assert.equal((await search())[0], 3);
 });
 
-test('a result that comes out equal gives its stored file a new time @gate', async (context) => {
+test("a rerun that produces an identical file refreshes the stored file's modification time @gate", async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
   sh('find o/files -type f -exec touch -d "13 days ago" {} +');
@@ -285,7 +285,7 @@ test('a result that comes out equal gives its stored file a new time @gate', asy
   assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
 });
 
-test('the freed results that a later step needs are lost, and only they are remade @gate', async (context) => {
+test('only the freed results that a downstream step needs are marked as lost and rerun @gate', async (context) => {
   const { expect, sh, states } = project(context);
   const first = 'run --rerun changed --output a SCRIPT ::: x y ::: 1 2';
   const script = 'echo {1}{2} | tee -a ran >{out}/f';
@@ -306,7 +306,7 @@ test('the freed results that a later step needs are lost, and only they are rema
   assert.equal(sh('xargs <got'), 'x1 x2');
 });
 
-test('a higher --max-output makes only a cut result lost, also in a job with an index @gate', async (context) => {
+test('raising --max-output marks only truncated results as lost, even in an indexed job @gate', async (context) => {
   const { expect, sh } = project(context);
   const values = Array.from({ length: 260 }, (_, at) => at + 1).join(' ');
   const run = (options: string) =>
@@ -331,7 +331,7 @@ test('a higher --max-output makes only a cut result lost, also in a job with an 
   assert.equal(sh('cat ran'), '7');
 });
 
-test('an item runs again after a shared file was changed under it and restored', async (context) => {
+test('an item is rerun after a --with file that changed during its attempt is restored', async (context) => {
   const { expect, sh } = project(context);
   const line = 'run --rerun changed --with ref=genome --output o SCRIPT ::: ann';
   const script = ': {ref} {}; [ -e once ] || { : >once; sh edit; }';

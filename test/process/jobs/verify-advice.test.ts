@@ -10,7 +10,7 @@ const storedIn = (shell: Shell, folder: string): string[] =>
     .filter((name) => /[0-9a-f]{64}/.test(name))
     .map((name) => join(folder, name));
 
-test('a replaced result is no loss, and that of another batch needs its own line', async (t) => {
+test('verify ignores a deleted superseded result and explains how to rerun a lost result of earlier inputs', async (t) => {
   const shell = new Shell(t);
   const run = (input: string): Promise<unknown> =>
     shell.expect(0, `run --rerun changed --output out --input ${input}`, 'cp {} {out}/copy');

@@ -248,7 +248,7 @@ describe('verify', () => {
     await run();
   });
 
-  it('finds no problem in an intact job', async (test) => {
+  it('verify finds no problems in an intact job', async (test) => {
     const job = copyFor(test);
     const prior = readdirSync(job.output, { recursive: true }).length;
     const ended = await flockstep(test, ['verify', job.dir, '--output', job.output, '--json'])
@@ -276,7 +276,7 @@ describe('verify', () => {
   });
 
   for (const [name, tamper, expected] of TAMPERINGS)
-    it(`names ${name}`, (test) => {
+    it(`verify reports ${name}`, (test) => {
       const job = copyFor(test);
       tamper(job);
       const found = texts(job);
@@ -286,7 +286,7 @@ describe('verify', () => {
       );
     });
 
-  it('exits 1 and prints one line per problem', async (test) => {
+  it('verify exits with 1 and prints one line per problem', async (test) => {
     const job = copyFor(test);
     rmSync(firstResult(job));
     const ended = await command(['verify', job.dir, '--output', job.output]);
@@ -300,7 +300,7 @@ describe('verify', () => {
     assert.equal((await command(['verify', job.dir])).status, 0);
   });
 
-  it('refuses what is no coordination directory with 69', async (test) => {
+  it('verify exits with 69 for a path that is not a coordination directory', async (test) => {
     const job = copyFor(test);
     const link = join(job.output, 'link');
     symlinkSync(join(job.output, 'absent'), link);

@@ -50,7 +50,7 @@ const programsIn = (context: TestContext) => {
 };
 
 test(
-  'long output, long reasons and exchanged values arrive whole, or are refused',
+  'the Python client passes long output, failure reasons and values intact, and rejects unsupported values',
   { skip },
   async (context) => {
     const { python, ended } = programsIn(context);
@@ -77,7 +77,7 @@ with member(serve={"unfit": lambda *_: {"seed": {1}}}) as m:
   },
 );
 
-test('members meet under the torchrun of their command, and not under that of its master @gate', (context) => {
+test('members take their ranks from a torchrun inside the command, not from one that launched the master @gate', (context) => {
   const { root, run } = setUp(context);
   const options = `{ dir: 'job', output: 'sums', create: true, joinTimeoutMs: 30_000 }`;
   writeFileSync(
@@ -101,7 +101,7 @@ test('members meet under the torchrun of their command, and not under that of it
 });
 
 test(
-  'the last content of a name is current, and one that comes back does not run again',
+  'the latest content published under a name is current, and republishing earlier content does not rerun it',
   { skip },
   async (context) => {
     const { python, run, output } = programsIn(context);
@@ -143,7 +143,7 @@ for (const [how, fork, options] of [
   ['behind a wrapper', 'os.fork()', `command=["sh", "-c", 'flockstep "$@"; :', "sh"]`],
 ])
   test(
-    `a killed program fails an attempt, although a child forked ${how} lives`,
+    `a killed program fails its attempt even if a child forked ${how} is still alive`,
     { skip },
     async (context) => {
       const { python, ended } = programsIn(context);
@@ -163,7 +163,7 @@ os.kill(os.getpid(), 9)`;
   );
 
 test(
-  'an uncaught exception in Python is stored with its traceback, and sys.exit is no failure',
+  'an uncaught Python exception is stored with its traceback, and sys.exit does not fail the item',
   { skip },
   async (context) => {
     const { python, ended, run } = programsIn(context);

@@ -14,7 +14,7 @@ import { publishedResults } from '../targets/support.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-test('two agents share the items of a directory and of each other, each done once', async (context) => {
+test('two agents share directory inputs and published items, and each item is done once', async (context) => {
   const fixture = makeFixture(context, 12);
   const [first, second] = await startAgents(context, fixture, 2, ['--input', fixture.input]);
   assert.ok(first !== undefined && second !== undefined);
@@ -86,7 +86,7 @@ test('each invalid request gets an error, and sixteen of them terminate the agen
   assert.equal(await agent.ended, 2);
 });
 
-test('a program that dies gives its items back: the agent ends by itself', async (context) => {
+test('an agent releases its items and exits when its program dies', async (context) => {
   const fixture = makeFixture(context, 1);
   const options = ['--size', '1', '--rank', '0', '--input', fixture.input];
   const agent = new AgentProcess(context, agentOptions(fixture, options));
@@ -110,7 +110,7 @@ test('a program that dies gives its items back: the agent ends by itself', async
   assert.equal((await next.next('ended')).exitCode, 0);
 });
 
-test('a program that reads no more ends its agent, and a job without it goes on', async (context) => {
+test('an agent exits when its program stops reading, and the other agent finishes the job', async (context) => {
   const fixture = makeFixture(context, 2);
   const [first, second] = await startAgents(context, fixture, 2, ['--input', fixture.input]);
   assert.ok(first !== undefined && second !== undefined);
@@ -125,7 +125,7 @@ test('a program that reads no more ends its agent, and a job without it goes on'
   assert.equal(await first.ended, 0, first.words);
 });
 
-test('an item that is not completed in time is taken back, and its late completion refused', async (context) => {
+test('an agent revokes a timed-out item and rejects its late completion', async (context) => {
   const fixture = makeFixture(context, 1);
   const options = ['--input', fixture.input, '--timeout', '0.2', '--max-attempts', '2'];
   const [agent] = await startAgents(context, fixture, 1, options);
@@ -225,7 +225,7 @@ test('agents call each other, exchange payloads and send messages', async (conte
   assert.deepEqual(await Promise.all(agents.map(({ ended }) => ended)), [0, 0]);
 });
 
-test('a receive with a count ends with that count, a packed value or a cancel @gate', async (context) => {
+test('a multi-message receive ends at its count, at a packed value or when cancelled @gate', async (context) => {
   const agent = new AgentProcess(context, agentOptions(makeFixture(context, 0), ['--size', '1']));
   agent.say({ type: 'hello', v: 1, readsPacked: true });
   agent.say({ type: 'join' });
@@ -252,7 +252,7 @@ test('a receive with a count ends with that count, a packed value or a cancel @g
   assert.equal(await agent.ended, 0);
 });
 
-test('an agent that is killed: the other one goes on and does its items again', async (context) => {
+test('when an agent is killed, the other agent takes over its items', async (context) => {
   const fixture = makeFixture(context, 4);
   const extra = ['--input', fixture.input, '--member-ttl', '8', '--json'];
   const [first, second] = await startAgents(context, fixture, 2, extra);
@@ -277,7 +277,7 @@ test('an agent that is killed: the other one goes on and does its items again', 
   assert.deepEqual([exitCode, report.items, report.published], [0, 4, 4]);
 });
 
-test('agents join and leave while the job goes on; what waits for their meeting ends with its program', async (context) => {
+test('agents can join and leave a running job, and an agent still waiting for peers exits with its program', async (context) => {
   const fixture = makeFixture(context, 0);
   const joined = async (): Promise<AgentProcess> => {
     const agent = new AgentProcess(context, agentOptions(fixture, ['--join']));
@@ -320,7 +320,7 @@ test('agents join and leave while the job goes on; what waits for their meeting 
   assert.equal(await lonely.ended, 75, lonely.words);
 });
 
-test('a client of lines alone gets large values, and a line that is refused counts as its round @gate', async (context) => {
+test('a plain JSON-lines client receives large values, and a rejected exchange request breaks the collective @gate', async (context) => {
   const fixture = makeFixture(context, 0);
   const both = [0, 1].map(
     (rank) =>

@@ -50,7 +50,7 @@ const LINES: readonly (readonly [string, string, number, number])[] = [
 /** The first two depend on contents, which the dry run of a new job does not read. */
 const NOT_COMPARED = ['feedback', 'once-per-content', 'placeholder', 'workdir', 'dry-run'];
 
-test('each input option is in a line', () => {
+test('the dry-run count tests cover every input option', () => {
   const words = new Set(LINES.flatMap(([, line]) => line.split(' ')));
   const absent = groupFlags(JOB_FLAGS)
     .filter(({ subject }) => ['inputs', 'parameters', 'pipelines'].includes(subject))
@@ -58,7 +58,7 @@ test('each input option is in a line', () => {
   assert.deepEqual(absent, NOT_COMPARED);
 });
 
-test('a run and the dry runs before and after it have the same counts', async (t) => {
+test('--dry-run reports the same item counts as the real run, both before and after it', async (t) => {
   const cwd = temporaryDirectory(t);
   put(cwd, FILES);
   writeFileSync(join(cwd, 'book.xlsx'), zipOf(partsOf(SHEETS)));

@@ -24,7 +24,7 @@ const end = async (context: TestContext, name: string): Promise<void> => {
   assert.equal(await ended, 'ended\n');
 };
 
-describe('the process exits after', { concurrency: 3 }, () => {
+describe('the host program exits on its own after', { concurrency: 3 }, () => {
   for (const name of endingNames)
     it(name, async (context) => {
       for (let count = 0; count < REPETITIONS; count += 1) await end(context, name);

@@ -31,7 +31,7 @@ const project = (context: TestContext) => {
   };
 };
 
-test('the programs of the how-to print what it shows @gate', (context) => {
+test('the submit and openJob examples in typescript.md print the documented output @gate', (context) => {
   const run = project(context);
   const page = readFileSync(join(repository, 'docs/how-to/typescript.md'), 'utf8');
   const examples = [...page.matchAll(/```ts\n([^]*?)```\s*```text\n([^]*?)```/g)].filter(
@@ -42,7 +42,7 @@ test('the programs of the how-to print what it shows @gate', (context) => {
     assert.deepEqual(run(program, WITH_NODES).split('\n').sort(), shown.split('\n').sort());
 });
 
-test('steering a queued job prints nothing, handles no signal and keeps the working directory', (context) => {
+test('controlling a queued job through the API prints nothing, installs no signal handlers and keeps the cwd', (context) => {
   const program = `
     import assert from 'node:assert/strict';
     import { subscribe } from 'node:diagnostics_channel';

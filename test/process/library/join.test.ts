@@ -73,7 +73,7 @@ test('two members share inputs, exchange values, and end together @gate', async 
   );
 });
 
-test('a member keeps the metrics of its calls in a file', async (context) => {
+test('a member writes its RPC metrics to the metrics file', async (context) => {
   const fixture = makeFixture(context, 0);
   const metrics = joinPath(fixture.path, 'member.prom');
   const [member] = await members(context, fixture, 1, { metrics });
@@ -131,7 +131,7 @@ test('a failed join rejects with the error code of the agent', async (context) =
   await assert.rejects(join({ ...options, size: 2, joinTimeoutMs: 500 }), code('E_RENDEZVOUS'));
 });
 
-test('the cluster for tests runs on a real directory as well', async (context) => {
+test('startCluster also works on a real directory', async (context) => {
   const fixture = makeFixture(context, 0);
   const cluster = await startCluster({
     masters: 2,
@@ -161,7 +161,7 @@ test('the cluster for tests runs on a real directory as well', async (context) =
   );
 });
 
-test('two members add arrays of 20 MB, and gc removes the value that nobody has read', async (context) => {
+test('two members allreduce 20 MB arrays, and gc removes an unread value file', async (context) => {
   const fixture = makeFixture(context, 0);
   const clusters = await members(context, fixture, 2);
   const length = 2_500_000;
@@ -192,7 +192,7 @@ test('two members add arrays of 20 MB, and gc removes the value that nobody has 
   assert.deepEqual([await collect(), mailboxes()], [0, []]);
 });
 
-test('calls have the types of their procedures, and `await using` ends a member', async (context) => {
+test('calls are typed by their procedures, and an await using declaration closes the member', async (context) => {
   const fixture = makeFixture(context, 0);
   const run = async () => {
     await using cluster = await join({
@@ -220,7 +220,7 @@ test('calls have the types of their procedures, and `await using` ends a member'
   assert.equal((await run()).ticket, '2');
 });
 
-test('members take their place from a launcher, unless their options give it', async (context) => {
+test('members take rank and size from a launcher unless their options override them', async (context) => {
   const under = (variables: Record<string, string>, options: JoinOptions): Promise<Cluster> => {
     // `join` starts its agent before it returns.
     Object.assign(process.env, variables);
@@ -254,7 +254,7 @@ test('members take their place from a launcher, unless their options give it', a
   await Promise.all(clusters.map((each) => each.leave()));
 });
 
-test('more operations at once than the agent takes in do not block each other', async (context) => {
+test("concurrent operations beyond the agent's limit do not deadlock", async (context) => {
   const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
   const clusters = await members(context, makeFixture(context, 0), 2, { procedures });
   const many = <T>(operation: (index: number) => Promise<T>): Promise<T[]> =>

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type * as Library from '../../../src/index.ts';
 import { makeFixture } from '../cli-helpers.ts';
 
-test('a master runs in the user’s process, takes no signal handler and tells its outcome', async (t) => {
+test("runMaster runs in the caller's process, installs no signal handlers and returns its outcome", async (t) => {
   // By the package's own name, so that what `exports` says is what is tested.
   const name: string = 'flockstep';
   const { openHost, runMaster, reportOf, isReport, silentLog } = (await import(

@@ -35,7 +35,7 @@ const run = async <T>(directory: string, program: (member: Cluster) => Promise<T
 
 const LIBRARY = JSON.stringify(join(repository, 'dist/library/index.js'));
 
-test('the program of the how-to prints what the page shows', (t) => {
+test('the map example in typescript.md prints the documented output', (t) => {
   const page = readFileSync(join(repository, 'docs/how-to/typescript.md'), 'utf8');
   const [, program = '', shown] = /```ts\n([^]*?)```[^]*?```text\n([^]*?)```/.exec(page) ?? [];
   const cwd = temporaryDirectory(t);
@@ -105,7 +105,7 @@ test('a map of 200 values that is killed halfway and run again repeats no finish
   );
 });
 
-test('a call runs again after a change of its value, its function, its version or an earlier result @gate', async (t) => {
+test("a map call is rerun when its value, its function, its version or an earlier map's result changes @gate", async (t) => {
   const directory = temporaryDirectory(t);
   const calls: string[] = [];
   const centred = (values: number[], version = 1) =>
@@ -131,7 +131,7 @@ test('a call runs again after a change of its value, its function, its version o
   assert.deepEqual(edited.result, [3]);
 });
 
-test('the next run tries a failed call again, and drops one that it no longer has', async (t) => {
+test('the next run retries a failed map call, or drops it if its value is no longer in the list', async (t) => {
   const directory = temporaryDirectory(t);
   const calls: number[] = [];
   const program = (values: number[], bad: number) =>
@@ -157,7 +157,7 @@ test('the next run tries a failed call again, and drops one that it no longer ha
   assert.equal((await program([1], 0)).exitCode, 0);
 });
 
-test('the open calls of an abandoned map do not count in the next run', async (t) => {
+test('unfinished calls of an aborted map do not count as pending in the next run', async (t) => {
   const directory = temporaryDirectory(t);
   const openAfter = async (program: (member: Cluster) => Promise<unknown>): Promise<number> => {
     await run(directory, program);
@@ -176,7 +176,7 @@ test('the open calls of an abandoned map do not count in the next run', async (t
   assert.equal(await openAfter((member) => member.map([1], String)), 0);
 });
 
-test('large results are files, and one that is purged or damaged runs again', async (t) => {
+test('large map results are stored as files and recomputed if deleted or damaged', async (t) => {
   const directory = temporaryDirectory(t);
   const calls: number[] = [];
   const resultOf = (value: number) => ({ data: new Float64Array(1_000_000).fill(value) });

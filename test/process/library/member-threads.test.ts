@@ -18,7 +18,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 import { projectRoot } from '../../tidy/files.ts';
 
-test('an agent sizes its own pool @gate', async (context) => {
+test('an agent enlarges its own thread pool when the job is not on a local disk @gate', async (context) => {
   const cwd = temporaryDirectory(context);
   // /proc is no local disk. The agent opens nothing before its client joins.
   const words = ['--join', '--output', '/proc/out'];
@@ -57,7 +57,7 @@ const printedUnder = (context: TestContext, limit: number, ...program: string[])
   return stdout + stderr;
 };
 
-test('a lock process that gets no threads is no fault of the file system', async (context) => {
+test('a lock process that hits the thread limit is reported as E_LIMIT, not as a file system fault', async (context) => {
   const root = temporaryDirectory(context);
   const locks = new LockProcess({ root, callTimeoutMs: 30_000 });
   context.after(() => locks.close());
@@ -75,7 +75,7 @@ test('a lock process that gets no threads is no fault of the file system', async
 
 const skip = process.getuid?.() !== 0 && 'needs another user';
 
-test('join names a limit that is too low @gate', { skip }, (context) => {
+test('join reports E_LIMIT if ulimit -u is too low @gate', { skip }, (context) => {
   assert.match(
     printedUnder(context, 20, process.execPath, '--input-type=module', '-e', IN_TYPESCRIPT),
     /^E_LIMIT only \d+ of 20 processes and threads are left here \(ulimit -u\)/,
@@ -83,7 +83,7 @@ test('join names a limit that is too low @gate', { skip }, (context) => {
 });
 
 test(
-  'Master names a limit that is too low, also if its agent ends without a word',
+  "Python's Master reports a low ulimit -u, even if its agent exits without a message",
   { skip },
   (context) => {
     const printed = (limit: number, command: string): string =>

@@ -40,17 +40,17 @@ const JOIN = [
     .then(() => console.log('left'), (error) => console.log(error.code));`,
 ];
 
-test('a preloaded module stays out of the agent', (context) => {
+test('a module preloaded with NODE_OPTIONS is not loaded in the agent', (context) => {
   assert.deepEqual(runWithPreload(context, ...JOIN), ['loaded\nleft\n', 1]);
 });
 
-test('stray output of the agent makes join reject', (context) => {
+test('join rejects with E_CONTROL if the agent prints unexpected output', (context) => {
   const inherited = `NODE_OPTIONS=${NODE_OPTIONS} ${INHERIT_PRELOADS}`;
   const [output] = runWithPreload(context, inherited, ...JOIN);
   assert.equal(output, 'loaded\nE_CONTROL\n');
 });
 
-test('commands inherit the preloads that masters and their helpers skip', (context) => {
+test('commands inherit NODE_OPTIONS preloads, although masters and their helpers skip them', (context) => {
   const run = [process.execPath, CLI, 'run', '--masters', '2', '--print', '--'];
   const command = ['sh', '-c', 'env | grep NODE_OPTIONS=', ':::', 'a'];
   assert.deepEqual(runWithPreload(context, ...run, ...command), [
@@ -60,7 +60,7 @@ test('commands inherit the preloads that masters and their helpers skip', (conte
 });
 
 test(
-  'a preloaded module stays out of the agent of a Python member',
+  "a module preloaded with NODE_OPTIONS is not loaded in a Python member's agent",
   { skip: missingPrograms({ python3: 'python3' }) },
   (context) => {
     const program = `from flockstep import Master
@@ -69,7 +69,7 @@ with Master("job", "out", create=True) as master: print(master.size)`;
   },
 );
 
-test('a simulation uses none of the timers that a test can fake', async (context) => {
+test('a simulated cluster does not use the global timers that test frameworks fake', async (context) => {
   for (const name of ['setImmediate', 'setTimeout', 'queueMicrotask'] as const)
     context.mock.method(globalThis, name, () => assert.fail(`${name} was called`));
   const cluster = await startCluster({ masters: 2 });
@@ -80,7 +80,7 @@ test('a simulation uses none of the timers that a test can fake', async (context
   assert.deepEqual(ranks, [1, 1]);
 });
 
-test('a copy beyond the size of a group joins it with a warning', async (context) => {
+test('a process that joins an already full group is admitted with a warning', async (context) => {
   const root = temporaryDirectory(context);
   const options = { dir: `${root}/job`, output: `${root}/out`, create: true, size: 1 };
   const warnings = context.mock.method(process, 'emitWarning', () => {}).mock;
@@ -92,7 +92,7 @@ test('a copy beyond the size of a group joins it with a warning', async (context
 });
 
 test(
-  'a Python copy beyond the size of a group gets the warning on standard error',
+  'a Python process that joins an already full group gets a warning on standard error',
   { skip: missingPrograms({ python3: 'python3' }) },
   (context) => {
     const program = `from flockstep import Master
@@ -106,7 +106,7 @@ with join(), join() as extra: print(extra.rank)`;
 );
 
 test(
-  'stray output of the agent makes a Python Master raise',
+  "Python's Master raises E_CONTROL if the agent prints unexpected output",
   { skip: missingPrograms({ python3: 'python3' }) },
   (context) => {
     const program = `from flockstep import FlockstepError, Master

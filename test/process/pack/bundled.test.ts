@@ -54,7 +54,7 @@ const makeProject = (root: string): string => {
   return project;
 };
 
-test('a bundled program works beside the installed package, and is told what to do elsewhere', async (context) => {
+test('an esbuild bundle works next to the installed package, and fails with instructions elsewhere', async (context) => {
   const root = temporaryDirectory(context);
   const project = makeProject(root);
   mkdirSync(join(root, 'in'));

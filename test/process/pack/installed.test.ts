@@ -45,7 +45,7 @@ const NPM_VERSIONS = ['11', '12'];
 
 for (const version of NPM_VERSIONS)
   test(
-    `from a git URL, npm ${version} builds a package with the same files, which runs the main job`,
+    `npm ${version} builds a working package from a git URL, with the same files as the tarball`,
     { skip: skipUnlessLong || skip || missingPrograms({ git: 'git' }) },
     (context) => {
       const root = temporaryDirectory(context);
@@ -67,7 +67,7 @@ for (const version of NPM_VERSIONS)
   );
 
 test(
-  'from a tarball, global: the main job and an mpi4py program run, and the manual is whole @gate',
+  'a global install from the tarball runs a job and an mpi4py program, and includes the complete manual @gate',
   { skip },
   (context) => {
     const root = temporaryDirectory(context);
@@ -89,7 +89,7 @@ test(
 const otherNode = process.env['FLOCKSTEP_TEST_NODE_PREFIX'];
 
 test(
-  'on another release of Node: the package installs, compiles its addon, runs the main job and exports',
+  'the package installs, compiles its addon and runs a job on a different Node release',
   { skip: otherNode === undefined ? 'FLOCKSTEP_TEST_NODE_PREFIX names no other Node' : skip },
   (context) => {
     const root = temporaryDirectory(context);
@@ -162,7 +162,7 @@ const compile = (project: string): void => {
 };
 
 test(
-  'from a tarball, in a project: the command, and the examples of the library compile and run',
+  'a project install from the tarball provides the CLI, and the library examples compile and run',
   { skip },
   (context) => {
     const root = temporaryDirectory(context);

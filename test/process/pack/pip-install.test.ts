@@ -17,17 +17,21 @@ with flockstep.Executor(workers=1) as pool:
 
 const skip = whyNoWheel();
 
-test('without Node, pip says what the build needs', { skip }, (context) => {
-  const cwd = temporaryDirectory(context);
-  const words = ['-m', 'pip', 'wheel', '--no-index', '--no-cache-dir', repository];
-  const env = { PATH: cwd, PYTHONDONTWRITEBYTECODE: '1' };
-  const { status, stderr } = spawnSync(PYTHON, words, { cwd, env, encoding: 'utf8' });
-  assert.equal(status, 1);
-  assert.match(stderr, /flockstep: PATH lacks node, npm.* Node >=\d+/);
-});
+test(
+  'a pip build without Node fails with a message that lists the requirements',
+  { skip },
+  (context) => {
+    const cwd = temporaryDirectory(context);
+    const words = ['-m', 'pip', 'wheel', '--no-index', '--no-cache-dir', repository];
+    const env = { PATH: cwd, PYTHONDONTWRITEBYTECODE: '1' };
+    const { status, stderr } = spawnSync(PYTHON, words, { cwd, env, encoding: 'utf8' });
+    assert.equal(status, 1);
+    assert.match(stderr, /flockstep: PATH lacks node, npm.* Node >=\d+/);
+  },
+);
 
 test(
-  'installed from a git URL, the package maps a function',
+  'the Python package installed from a git URL can run a parallel map',
   { skip: skipUnlessLong || skip },
   (context) => {
     const root = temporaryDirectory(context);

@@ -78,9 +78,12 @@ test('a suite that uses the installed package passes under each test runner', as
   const project = installProject(root);
   for (const [name, runner] of Object.entries(RUNNERS))
     for (const timers of ['real', 'fake'] as const)
-      await context.test(`${name}, ${timers} timers`, () => {
-        const file = `sample.test.${runner.extension}`;
-        writeFileSync(join(project, file), sourceOf(runner, timers));
-        assert.match(run(project, process.execPath, ...runner.nodeArguments, file), ALL_PASSED);
-      });
+      await context.test(
+        `a test suite that uses the package passes under ${name} with ${timers} timers`,
+        () => {
+          const file = `sample.test.${runner.extension}`;
+          writeFileSync(join(project, file), sourceOf(runner, timers));
+          assert.match(run(project, process.execPath, ...runner.nodeArguments, file), ALL_PASSED);
+        },
+      );
 });

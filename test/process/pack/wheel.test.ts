@@ -60,7 +60,7 @@ if ranks:
     print(*ranks)
 `;
 
-test('the platform tag promises no host that lacks what the programs need', () => {
+test("the wheel's platform tag reflects the library versions that its binaries require", () => {
   const needs = { glibc: '2.28', glibcxx: '3.4.21', libraries: ['libstdc++.so.6'] };
   const tag = (more: object): string => platformTag({ ...needs, ...more }, 'aarch64');
   assert.equal(tag({}), 'manylinux_2_28_aarch64');
@@ -70,57 +70,73 @@ test('the platform tag promises no host that lacks what the programs need', () =
     assert.equal(tag(more), 'linux_aarch64');
 });
 
-test('the wheel @gate', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => {
-  const root = temporaryDirectory(context);
-  chmodSync(root, 0o777);
-  const wheel = builtWheel();
-  const venv = join(root, 'my venv');
-  const path = `PATH=${venv}/bin:/usr/bin:/bin`;
-  const succeeds = (...command: string[]): string => {
-    const ended = onBareHost(root, path, ...command);
-    assert.equal(ended.status, 0, `${command.join(' ')}\n${ended.stdout}${ended.stderr}`);
-    return ended.stdout;
-  };
-  for (const tool of ['node', 'cc', 'make', 'flockstep'])
-    assert.notEqual(onBareHost(root, path, tool, '--version').status, 0, tool);
-  succeeds(...installCommand(wheel, venv));
+test(
+  'the wheel works on a host without Node or a compiler @gate',
+  { skip: whyNoBareHost() || whyNoWheel() },
+  async (context) => {
+    const root = temporaryDirectory(context);
+    chmodSync(root, 0o777);
+    const wheel = builtWheel();
+    const venv = join(root, 'my venv');
+    const path = `PATH=${venv}/bin:/usr/bin:/bin`;
+    const succeeds = (...command: string[]): string => {
+      const ended = onBareHost(root, path, ...command);
+      assert.equal(ended.status, 0, `${command.join(' ')}\n${ended.stdout}${ended.stderr}`);
+      return ended.stdout;
+    };
+    for (const tool of ['node', 'cc', 'make', 'flockstep'])
+      assert.notEqual(onBareHost(root, path, tool, '--version').status, 0, tool);
+    succeeds(...installCommand(wheel, venv));
 
-  await context.test('lists every file with its digest, and has its licences and its tag', () => {
-    const tag = succeeds('python', '-c', CHECK, wheel);
-    assert.match(tag, /^py3-none-(manylinux_2_\d+|linux)_\w+$/);
-    assert.ok(basename(wheel).endsWith(`-${tag}.whl`));
-    assert.ok(existsSync(join(venv, 'share/man/man1/flockstep.1')));
-  });
+    await context.test(
+      'the wheel lists every file with its digest, and has its licences and a valid platform tag',
+      () => {
+        const tag = succeeds('python', '-c', CHECK, wheel);
+        assert.match(tag, /^py3-none-(manylinux_2_\d+|linux)_\w+$/);
+        assert.ok(basename(wheel).endsWith(`-${tag}.whl`));
+        assert.ok(existsSync(join(venv, 'share/man/man1/flockstep.1')));
+      },
+    );
 
-  await context.test('maps a function with two masters', () => {
-    writeFileSync(join(root, 'main.py'), SWEEP);
-    assert.equal(succeeds('python', 'main.py'), '0 1 4 9 16 25 36 49 first second 0\n');
-    succeeds('flockstep', 'verify', 'sweep');
-  });
+    await context.test('the installed wheel runs a parallel map with two masters', () => {
+      writeFileSync(join(root, 'main.py'), SWEEP);
+      assert.equal(succeeds('python', 'main.py'), '0 1 4 9 16 25 36 49 first second 0\n');
+      succeeds('flockstep', 'verify', 'sweep');
+    });
 
-  await context.test('runs an mpi4py program, and installs no mpi4py', () => {
-    assert.equal(succeeds('python', '-m', 'flockstep.mpi', '-n', '3', '-c', RANKS), '0 1 2\n');
-    assert.match(onBareHost(root, path, 'python', '-c', RANKS).stderr, /No module named 'mpi4py'/);
-  });
+    await context.test(
+      'the installed wheel runs an mpi4py program without installing mpi4py',
+      () => {
+        assert.equal(succeeds('python', '-m', 'flockstep.mpi', '-n', '3', '-c', RANKS), '0 1 2\n');
+        assert.match(
+          onBareHost(root, path, 'python', '-c', RANKS).stderr,
+          /No module named 'mpi4py'/,
+        );
+      },
+    );
 
-  await context.test('gives the command, with its exit status and an unchanged environment', () => {
-    const command = ['flockstep', 'run', '--print', '--', 'env', '-u', '{}', ':::', 'X'];
-    // Where the path has a space, pip's own script starts through sh, which drops such a name.
-    const environment = succeeds('not.an-identifier=1', 'python', '-m', ...command);
-    assert.match(environment, /^not\.an-identifier=1$/m);
-    assert.doesNotMatch(environment, /LC_CTYPE/);
-    assert.equal(onBareHost(root, path, 'flockstep', 'dance').status, 2);
-  });
-});
+    await context.test(
+      "the wheel's flockstep command preserves the exit status and the environment",
+      () => {
+        const command = ['flockstep', 'run', '--print', '--', 'env', '-u', '{}', ':::', 'X'];
+        // Where the path has a space, pip's own script starts through sh, which drops such a name.
+        const environment = succeeds('not.an-identifier=1', 'python', '-m', ...command);
+        assert.match(environment, /^not\.an-identifier=1$/m);
+        assert.doesNotMatch(environment, /LC_CTYPE/);
+        assert.equal(onBareHost(root, path, 'flockstep', 'dance').status, 2);
+      },
+    );
+  },
+);
 
 test(
-  'on Slurm, calls go on without their script, and later scripts add to them and collect them',
+  'on Slurm, Python calls keep running after their script exits, and later scripts can add and collect calls',
   { skip: missingSlurm() || whyNoWheel() },
   sweepOnSlurm,
 );
 
 test(
-  'the tasks of srun are the masters of an mpi4py program',
+  'under srun, each task becomes a master of an mpi4py program',
   { skip: missingSlurm() || whyNoWheel() },
   async (context) => {
     const cluster = await SlurmCluster.start(context, 2);

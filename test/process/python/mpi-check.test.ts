@@ -54,19 +54,19 @@ const inCheckedShell = (context: TestContext, command: string) => {
 
 describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () => {
   for (const masters of [1, 2])
-    test(`accepts what the standard allows, with ${masters} masters @gate`, async (context) => {
+    test(`--check accepts a standard-conforming MPI program with ${masters} masters @gate`, async (context) => {
       const { statuses, stderr } = await check(context, masters, PROGRAMS, 'correct');
       assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
     });
 
   for (const name of ['search_between_polls', 'poll_until_deadline', 'poll_beside_child'])
-    test(`lets ${name} finish`, async (context) => {
+    test(`--check accepts the MPI program ${name}`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual({ statuses, stderr }, { statuses: [0], stderr: '' });
     });
 
   for (const [name, lines] of markedLines())
-    test(`reports ${name}${tagIf(name === 'buffering_ring', '@gate')}`, async (context) => {
+    test(`--check reports the error in the MPI program ${name}${tagIf(name === 'buffering_ring', '@gate')}`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual(statuses, [1], stderr);
       assert.match(stderr, REPORTS.get(name.split('_')[0] ?? '') ?? assert.fail(name));
@@ -75,19 +75,19 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
       for (const line of lines) assert.match(stderr, new RegExp(`checked\\.py:${line}\\b`));
     });
 
-  test('names both sides across masters @gate', async (context) => {
+  test('--check names both ranks in a datatype mismatch across masters @gate', async (context) => {
     const { statuses, stderr } = await check(context, 2, PROGRAMS, 'types_in_broadcast');
     assert.deepEqual(statuses, [1, 1]);
     assert.match(stderr, /rank 0: Bcast at \S+ sends MPI.DOUBLE\n {2}rank 2: .* expects MPI.FLOAT/);
   });
 
-  test('reports a dropped send with three masters', async (context) => {
+  test('--check reports a dropped send request with three masters', async (context) => {
     const { statuses, stderr } = await check(context, 3, PROGRAMS, 'dropped_pickle');
     assert.deepEqual(statuses, [1, 1, 1]);
     assert.match(stderr, /a send request is dropped/);
   });
 
-  test('warns once per source line across ranks and masters @gate', async (context) => {
+  test('--check warns only once per source line across all ranks and masters @gate', async (context) => {
     const { statuses, stderr } = await check(context, 2, PROGRAMS, 'unportable');
     assert.deepEqual(statuses, [0, 0], stderr);
     const expected = readFileSync(PROGRAMS, 'utf8')
@@ -100,31 +100,31 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     assert.equal(stderr.trimEnd().split('\n').length, expected.length, stderr);
   });
 
-  test('only warns of incomplete requests that a real MPI tolerates', async (context) => {
+  test('--check only warns about incomplete requests that a real MPI tolerates', async (context) => {
     const { statuses, stderr } = await check(context, 1, PROGRAMS, 'tolerated_requests');
     assert.deepEqual(statuses, [0], stderr);
     assert.match(stderr, /warning: rank \d: isend at checked\.py:\d+ is never completed/);
     assert.equal(stderr.match(/warning: rank \d: Irecv/g)?.length, 2);
   });
 
-  test('names the communicator and an unmatched tag in a deadlock', async (context) => {
+  test('a --check deadlock report names the communicator and an unmatched tag', async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'near_misses');
     assert.match(stderr, /rank 0: waiting in Barrier \(communicator from Dup at checked\.py/);
     assert.match(stderr, /rank 1: .* with tag 2 \(one with tag 1 has arrived\)/);
   });
 
-  test('shows the failed test of another rank before its report', async (context) => {
+  test("--check prints another rank's test failure before its own report", async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'after_failed_test');
     assert.match(stderr, /rank 0 .* after this failure:.*the cause.*disagree on the element/s);
   });
 
-  test('names its variable when mpiexec is given the option', async (context) => {
+  test('mpiexec --check is rejected with a hint to set FLOCKSTEP_MPI_CHECK=1', async (context) => {
     const { status, stderr } = await inCheckedShell(context, 'mpiexec --check true');
     assert.equal(status, 2);
     assert.match(stderr, /set FLOCKSTEP_MPI_CHECK=1/);
   });
 
-  test('is not blamed for a deadlock that it did not cause', async (context) => {
+  test('a deadlock report does not mention --check if the program would deadlock without it', async (context) => {
     const code = 'from mpi4py.MPI import COMM_WORLD as c; c.bcast(c.rank or c.ssend(0, 1))';
     const { statuses, stderr } = await check(context, 1, '-c', code);
     assert.deepEqual(statuses, [1]);
@@ -132,26 +132,26 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     assert.doesNotMatch(stderr, /--check/);
   });
 
-  test('is off by default', async (context) => {
+  test('MPI --check is off by default', async (context) => {
     const { ended } = launch(context, 1, ['-n', '3', PROGRAMS, 'changed_column']);
     assert.deepEqual(await ended, { statuses: [0], stdout: '', stderr: '' });
   });
 
-  test('applies to mpiexec after --env --check @gate', async (context) => {
+  test('--env --check enables checking for later mpiexec commands @gate', async (context) => {
     const command = `mpiexec -n 3 ${PYTHON} ${PROGRAMS} large_object`;
     const { status, stderr } = await inCheckedShell(context, command);
     assert.equal(status, 1);
     assert.match(stderr, /failed --check: an object is too large/);
   });
 
-  test('ends the deadlock of a program without a master', async (context) => {
+  test('--check detects a deadlock in a program started without mpiexec', async (context) => {
     const command = `${PYTHON} ${PROGRAMS} buffering_ring`;
     const { status, stderr } = await inCheckedShell(context, command);
     assert.equal(status, 1);
     assert.match(stderr, /failed --check: deadlock, waiting in Send /);
   });
 
-  test('refuses masters that disagree on it', async (context) => {
+  test('masters exit with a usage error if only some of them use --check', async (context) => {
     const line = [...inDirectory(temporaryDirectory(context)), ...MPI, '--masters=2', '--dir=d'];
     const masters = [['--check'], []].map((flag) => start(context, [...line, ...flag, '-c', '0']));
     for (const { status, stderr } of await Promise.all(masters.map(({ ended }) => ended))) {

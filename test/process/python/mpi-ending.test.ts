@@ -20,12 +20,12 @@ const wrapped = (context: TestContext, ranks: number, script: string) => {
   return launch(context, 1, ['-n', `${ranks}`, ...shell]).ended;
 };
 
-describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
+describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
   for (const [receivers, signals, status] of [
     ['all', ['SIGUSR1', 'SIGUSR2', 'SIGTERM'], 143],
     ['one', ['SIGHUP'], 129],
   ] as const)
-    test(`ranks of two masters communicate after ${signals.join()} to ${receivers}${tagIf(receivers === 'all', '@gate')}`, async (context) => {
+    test(`ranks on two masters can still communicate after ${signals.join()} is sent to ${receivers}${tagIf(receivers === 'all', '@gate')}`, async (context) => {
       const { statuses, stdout, stderr } = await run(
         context,
         2,
@@ -42,7 +42,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     ['SIGUSR2', 0, ''],
     ['SIGTERM', 143, 'timeout -s KILL 200'],
   ] as const)
-    test(`a program under a wrapper handles ${signal} @gate`, async (context) => {
+    test(`an MPI program started by a wrapper script can handle ${signal} @gate`, async (context) => {
       const { statuses, stdout, stderr } = await wrapped(
         context,
         2,
@@ -52,7 +52,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     });
 
   for (const how of ['forked', 'under a wrapper'])
-    test(`after \`sys.exit\`, ranks that compute finish, ${how}${tagIf(how !== 'forked', '@gate')}`, async (context) => {
+    test(`when one rank calls sys.exit, ranks that are still computing can finish (${how})${tagIf(how !== 'forked', '@gate')}`, async (context) => {
       const ended =
         how === 'forked'
           ? run(context, 1, 3, 'finishes')
@@ -67,14 +67,14 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
     ['polls', 1, 3],
     ['polls for any rank', 2, 2],
   ] as const)
-    test(`after \`sys.exit\`, a rank that ${how} in vain ends the run @gate`, async (context) => {
+    test(`after one rank calls sys.exit, the run ends if another rank ${how} and can never proceed @gate`, async (context) => {
       const { statuses, stderr } = await run(context, masters, ranks, 'in_vain', how);
       assert.deepEqual(statuses, Array(masters).fill(3), stderr);
     });
 
   for (const runner of ['unittest', 'pytest'])
     test(
-      `the log shows the assertions that put the ranks of ${runner} out of step`,
+      `the log shows the failed ${runner} assertions that caused the ranks to diverge`,
       { skip: spawnSync(PYTHON, ['-c', `import ${runner}`]).status !== 0 && `needs ${runner}` },
       async (context) => {
         const words = ['-n', '4', 'env', '-C', programNamed(''), PYTHON, '-m', runner];
@@ -97,19 +97,19 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       },
     );
 
-  test('no message stays in the directory after its receiver was killed @gate', async (context) => {
+  test('no message files remain after the receiving rank is killed @gate', async (context) => {
     const { directory, ended } = launch(context, 2, [ENDINGS, 'loses_receiver']);
     assert.match((await ended).stderr, /is gone/);
     assert.doesNotMatch(readdirSync(`${directory}/masters/.flockstep/payloads`).join(), /value/);
   });
 
-  test('a wrapper does not hide that its program was killed @gate', async (context) => {
+  test('a killed MPI program is reported even if its wrapper script exits with 0 @gate', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
     assert.deepEqual(statuses, [1]);
     assert.match(stderr, /the program of rank 0 on \S+ crashed or was killed/);
   });
 
-  test('a wrapper runs programs in turn, whose messages stay apart @gate', async (context) => {
+  test("MPI programs run in sequence by one wrapper script do not receive each other's messages @gate", async (context) => {
     const ended = await wrapped(context, 2, '"$@" step a && "$@" step b && "$@" step c');
     assert.deepEqual(ended, { statuses: [0], stdout: 'a\nb\nc\n', stderr: '' });
   });
@@ -119,7 +119,7 @@ const outputOf = (code: string): string =>
   spawnSync(PYTHON, ['-B', '-c', code], { env: { PYTHONPATH: PACKAGE_PATH }, encoding: 'utf8' })
     .stdout;
 
-test('a progress bar shows its latest state, and an ordinary line waits for its end', () => {
+test("a rank's progress bar updates are forwarded immediately, while ordinary output is line-buffered", () => {
   const code = String.raw`from flockstep.mpi._master.output import Output
 output = Output(1)
 for rank, data in [(1, b"\rdone\nheld"), (0, b"\r1%"), (0, b"\r"), (0, b"2%")]:
@@ -127,7 +127,7 @@ for rank, data in [(1, b"\rdone\nheld"), (0, b"\r1%"), (0, b"\r"), (0, b"2%")]:
   assert.equal(outputOf(code), '\rdone\n\r1%\r2%');
 });
 
-test('a master passes on only the signals that have not reached its children', () => {
+test('an MPI master forwards only the signals that its children have not already received', () => {
   const code = `import os, signal
 from flockstep.mpi._master.signals import PendingSignals
 signals = PendingSignals()
@@ -143,7 +143,7 @@ signals.close()`;
   assert.equal(outputOf(withoutCat), '[1, None, 15]\n');
 });
 
-test('on a network file system, waiting messages leave no name, and a late error ends the run', (context) => {
+test('on a network file system, buffered messages leave no visible files, and a delayed write error ends the run', (context) => {
   const code = `import errno, os
 from flockstep.mpi._store import Store
 def fail(_): raise OSError(errno.EDQUOT, "over quota")

@@ -24,7 +24,7 @@ const awaitEnd = async ({ signal }: TestContext, pids: string): Promise<void> =>
 
 describe('MPIPoolExecutor', { skip: missingCloudpickle, concurrency: 2 }, () => {
   test(
-    'shares the other ranks, with its options and bounded memory @gate',
+    'MPIPoolExecutor uses the other ranks as workers, honours its options and bounds its memory use @gate',
     options,
     async (context) => {
       const checks = ['options', 'memory', 'sharing'];
@@ -32,21 +32,33 @@ describe('MPIPoolExecutor', { skip: missingCloudpickle, concurrency: 2 }, () => 
     },
   );
 
-  test('starts its own workers, and finishes its calls at exit @gate', options, async (context) => {
-    const output = await outputOf(context, PROGRAM, 'options', 'several');
-    assert.equal(output, "after the program's end\n");
-  });
+  test(
+    'MPIPoolExecutor starts its own workers and finishes pending calls at exit @gate',
+    options,
+    async (context) => {
+      const output = await outputOf(context, PROGRAM, 'options', 'several');
+      assert.equal(output, "after the program's end\n");
+    },
+  );
 
-  test('fails all calls when a worker dies or cannot start', options, async (context) => {
-    await awaitEnd(context, await outputOf(context, PROGRAM, 'failures'));
-  });
+  test(
+    'MPIPoolExecutor fails all calls when a worker dies or cannot start',
+    options,
+    async (context) => {
+      await awaitEnd(context, await outputOf(context, PROGRAM, 'failures'));
+    },
+  );
 
-  test('reports Ctrl-C once', options, async (context) => {
+  test('MPIPoolExecutor reports Ctrl-C only once', options, async (context) => {
     const { statuses, stderr } = await launch(context, 1, [PROGRAM, 'interrupted']).ended;
     assert.deepEqual([statuses, stderr.match(/stopped by SIGINT/g)?.length], [[130], 1], stderr);
   });
 
-  test('leaves no worker when its process is killed', options, async (context) => {
-    await awaitEnd(context, await outputOf(context, PROGRAM, 'killed'));
-  });
+  test(
+    'MPIPoolExecutor leaves no workers running when its process is killed',
+    options,
+    async (context) => {
+      await awaitEnd(context, await outputOf(context, PROGRAM, 'killed'));
+    },
+  );
 });

@@ -6,7 +6,7 @@ import { launch, programNamed } from '../mpi-helpers.ts';
 
 const skip = missingNumpy();
 
-test('datatypes, requests and attributes work as programs use them', { skip }, async (context) => {
+test('MPI datatypes, requests and attributes work in typical usage', { skip }, async (context) => {
   const { ended } = launch(context, 1, ['-n', '2', programNamed('interface.py')]);
   const { statuses, stderr } = await ended;
   assert.deepEqual(statuses, [0], stderr);

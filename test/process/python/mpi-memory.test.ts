@@ -7,7 +7,7 @@ import { tagIf } from '../../support/tags.ts';
 const LARGE = programNamed('large.py');
 
 for (const masters of [1, 3])
-  test(`messages wait in private files and arrive whole, with ${masters} masters${tagIf(masters === 1, '@mutants')}`, async (context) => {
+  test(`pending MPI messages are buffered in private files and arrive intact with ${masters} masters${tagIf(masters === 1, '@mutants')}`, async (context) => {
     const { ended } = launch(context, masters, ['-n', '4', LARGE, 'everything']);
     assert.deepEqual(await ended, {
       statuses: Array(masters).fill(0),
@@ -17,7 +17,7 @@ for (const masters of [1, 3])
   });
 
 for (const who of ['master', 'rank'])
-  test(`a ${who} that cannot write its file names the directory`, async (context) => {
+  test(`a ${who} that cannot write its message buffer file reports the directory`, async (context) => {
     const { statuses, stderr } = await launch(context, 1, ['-n', '2', LARGE, 'full', who]).ended;
     assert.deepEqual(statuses, [75]);
     assert.match(

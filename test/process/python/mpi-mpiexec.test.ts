@@ -170,9 +170,9 @@ const skip =
     'needs the package python3-mpi4py, and a network namespace');
 const options = { timeout: 120_000 };
 
-describe("our mpiexec beside Open MPI's", { skip, concurrency: 2 }, () => {
+describe("flockstep's mpiexec compared with Open MPI's", { skip, concurrency: 2 }, () => {
   for (const [name, [line, status, files]] of Object.entries(ALIKE))
-    test(`alike: ${name}`, options, async (context) => {
+    test(`mpiexec behaves like Open MPI's: ${name}`, options, async (context) => {
       const { outcome, stderr } = await underOpenMpi(context, line);
       assert.deepEqual(
         [outcome.status, Object.keys(outcome.files).length],
@@ -183,13 +183,13 @@ describe("our mpiexec beside Open MPI's", { skip, concurrency: 2 }, () => {
     });
 
   for (const [name, { line, openMpi, ours }] of Object.entries(DIFFERENT))
-    test(`different: ${name}`, options, async (context) => {
+    test(`mpiexec differs from Open MPI's as documented: ${name}`, options, async (context) => {
       assertOutcome(await underOpenMpi(context, line, openMpi.variables), openMpi);
       assertOutcome(await underOurs(context, line, ours.variables), ours);
     });
 });
 
-test('the manual lists exactly these differences, with their statuses', () => {
+test("the manual lists exactly the tested differences from Open MPI's mpiexec, with their exit statuses", () => {
   const manual = readFileSync(join(repository, 'docs/reference/mpi.md'), 'utf8');
   const section = manual.split('\n## ').find((text) => text.startsWith('Differences from mpiexec'));
   const lines = section?.match(/^\|.*/gm)?.slice(2) ?? [];

@@ -39,7 +39,7 @@ for (const [masters, ranks, seeds] of [
   [3, 5, amount('FLOCKSTEP_SEEDS', 2, 30)],
 ] as const)
   test(
-    `random programs of ${ranks} ranks in ${masters} masters${tagIf(masters === 1, '@mutants')}`,
+    `random MPI programs with ${ranks} ranks on ${masters} masters give the same output as Open MPI${tagIf(masters === 1, '@mutants')}`,
     { skip },
     async (context) => {
       const program = [programNamed('random_program.py'), `${FIRST_SEED}`, `${seeds}`];

@@ -53,8 +53,8 @@ const printed = async (context: TestContext, script: string, files?: Texts): Pro
   return stdout.trimEnd().split('\n');
 };
 
-describe('the start of flockstep.mpi', { concurrency: 2 }, () => {
-  test('a rank has its own numbers, and flockstep within it sees those of the master', async (context) => {
+describe('flockstep.mpi startup', { concurrency: 2 }, () => {
+  test("each rank gets its own launcher variables, but a nested flockstep sees the master's", async (context) => {
     const show = `-c 'import json, os; print(json.dumps(dict(os.environ)))'`;
     const script = `${STEP} SLURM_CPUS_PER_TASK=2 GOMAXPROCS=5 mpi --masters 1 -n 3 ${show}`;
     const ranks = (await printed(context, script)).map((line) => JSON.parse(line) as Texts);
@@ -72,7 +72,7 @@ describe('the start of flockstep.mpi', { concurrency: 2 }, () => {
     assert.equal(underMpirun['PMI_RANK'], undefined);
   });
 
-  test('ranks follow the slots of the nodes, and masters divide what they share', async (context) => {
+  test('ranks are distributed by node slot count, and masters on one host split its CPUs', async (context) => {
     const program = `from flockstep.mpi._blocks import Blocks
 from flockstep.mpi._master import options, processors, slurm_step
 print([slurm_step.shares_of(options.Options([], ranks), [6, 2]) for ranks in (None, 4, 1)])
@@ -102,7 +102,7 @@ slots("-H", "localhost", "-host", "localhost:2,localhost:*")`;
     assert.deepEqual(lines, ['8 2 3 4 5 1 11']);
   });
 
-  test("the agent's advice names what flockstep.mpi accepts", async (context) => {
+  test('advice from the agent is reworded to use flockstep.mpi options', async (context) => {
     const script = `mpi -c 'from flockstep.mpi._master.options import in_own_terms
 print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --lock fcntl\`"))'`;
     assert.deepEqual(await printed(context, script), [
@@ -116,7 +116,7 @@ print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --l
     assert.deepEqual(await printed(context, script), ['all', 'own', 'True']);
   });
 
-  test('the step asks for the GPUs of its nodes, and keeps variables of the job for the ranks', async (context) => {
+  test("the srun step requests its nodes' GPUs and saves the batch job's variables for the ranks", async (context) => {
     const srun = `#!/bin/sh
       for word; do case $word in --gpus*) printf '%s ' "$word";; esac; done
       echo "$SLURM_GPUS$SLURM_GPU_BIND$SLURM_GPUS_ON_NODE $FLOCKSTEP_MPI_STEP"`;
@@ -133,7 +133,7 @@ print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --l
     ]);
   });
 
-  test('srun sees no colon between the programs of a run', async (context) => {
+  test('the colon that separates mpiexec programs is not passed to srun', async (context) => {
     const srun = `#!/bin/sh
       while [ "\${1#--}" != "$1" ]; do shift; done
       for word; do [ "$word" != : ] || exit 1; done
@@ -143,7 +143,7 @@ print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --l
     assert.deepEqual(await printed(context, script, { 'bin/srun': srun }), ['a', 'b']);
   });
 
-  test('any command that runs Python is a rank, and plain Python is a world of one', async (context) => {
+  test('any command that runs Python can be a rank, and Python without a launcher has world size 1', async (context) => {
     const script = `"$PY" sum.py
       mpirun --oversubscribe --bind-to none -np 3 "$PY" sum.py
       mpi -n 2 twice
@@ -165,7 +165,7 @@ print("a child of a rank cannot communicate" in child.stderr)`,
     assert.deepEqual(lines, ['1', '3', '2', '2', '2', '4', 'True', 'in bin']);
   });
 
-  test('an executed rank reports its exception, and keeps what C has printed', async (context) => {
+  test('a rank started through a wrapper command reports its exception and flushes C output on Abort', async (context) => {
     const program = `${IMPORT}import ctypes
 comm.barrier()
 if comm.rank == 0: time.sleep(600)
@@ -190,7 +190,7 @@ exec(sys.argv[1])`;
     assert.deepEqual(await printed(context, script, files), ['2', '1']);
   });
 
-  test('what cannot work is refused in one line', async (context) => {
+  test('unsupported launch commands are rejected with a one-line error', async (context) => {
     const refusals = [
       ['mpiexec -n 1 sum.py : sum.py', 2, /by ":" needs its own -n/],
       ['mpirun -c 0 "$PY" sum.py', 2, /-c needs an integer/],
@@ -226,7 +226,7 @@ for _ in range(600):
     assert.match(lines.join('\n'), /^flockstep: warning: rank 0 .* the real mpi4py.*$/);
   });
 
-  test('masters with other arguments refuse each other, in a private directory', async (context) => {
+  test('masters with different program arguments reject each other, and their directory has mode 0700', async (context) => {
     const script = `umask 0
       for gain in 1 2; do (mpi --masters 2 --dir meet sum.py $gain; echo $?) & done; wait`;
     const { directory, stdout, stderr } = await shell(context, script);
@@ -235,7 +235,7 @@ for _ in range(600):
     assert.equal(statSync(join(directory, 'meet')).mode & 0o777, 0o700);
   });
 
-  test('the id of a batch job does not name a launch', () => {
+  test('a batch job ID alone does not identify a launch', () => {
     const pmi = { PMI_RANK: '0', PMI_SIZE: '2' };
     const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '2' };
     for (const [environment, isNamed] of [
@@ -250,7 +250,7 @@ for _ in range(600):
     }
   });
 
-  test('--env works from a copy without execute bits, with any name', async (context) => {
+  test('--env works from a package copy with no execute bits and a quote in its path', async (context) => {
     const copy = join(temporaryDirectory(context), "it's a copy");
     cpSync(PACKAGE_PATH, copy, { recursive: true });
     const commands = join(copy, 'flockstep/mpi/_commands');
@@ -260,7 +260,7 @@ for _ in range(600):
     assert.deepEqual(await printed(context, script), [join(copy, 'flockstep/__init__.py')]);
   });
 
-  test('--env puts no directory into PATH that others can change', async (context) => {
+  test('--env never adds a directory to PATH that other users can modify', async (context) => {
     const script = `mkdir cache temporary; export XDG_CACHE_HOME=$PWD/cache TMPDIR=$PWD/temporary
       mpi -c 'import glob, os
 from flockstep.mpi import _shell

@@ -30,7 +30,7 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     ['fatal_at_wait', 15, 'ERRORS_ARE_FATAL: MPI_ERR_TRUNCATE'],
     ['fatal_in_window', 6, 'ERRORS_ABORT: MPI_ERR_RANK'],
   ] as const)
-    test(`exits with the error class in ${name}${tagIf(name === 'fatal_at_wait', '@gate')}`, async (context) => {
+    test(`uses the MPI error class as the exit status in ${name}${tagIf(name === 'fatal_at_wait', '@gate')}`, async (context) => {
       const { statuses, stderr } = await run(context, name);
       assert.deepEqual(statuses, [status], stderr);
       assert.match(stderr, new RegExp(`in ${name}\n.*failed under MPI.${summary}`, 's'));

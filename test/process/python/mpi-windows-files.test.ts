@@ -10,7 +10,7 @@ const run = (context: TestContext, masters: number, program: string, checks: str
   launch(context, masters, ['-n', '4', programNamed(program), ...checks]).ended;
 
 describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('a window is served while its rank computes, waits or has ended', async (context) => {
+  test('a window stays accessible while its rank is computing, waiting or finished', async (context) => {
     const ended = await run(context, 2, 'windows.py', [
       'target_computes',
       'one_swap_wins',
@@ -26,7 +26,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
   });
 
   for (const globals of ['released', 'held'])
-    test(`exit handlers and finalizers communicate, with the globals ${globals}`, async (context) => {
+    test(`exit handlers and finalizers can use MPI (globals: ${globals})`, async (context) => {
       const program = ['-n', '3', programNamed('cleanup.py'), globals];
       const { directory, ended } = launch(context, 1, program);
       assert.deepEqual(await ended, { statuses: [0], stdout: '41\n', stderr: '' });

@@ -30,7 +30,7 @@ const isRunning = (pid: string): boolean =>
   /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
 
 describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
-  test('keeps the semantics of MPI, and gives only rank 0 the input @gate', (context) => {
+  test('follows MPI semantics and passes stdin only to rank 0 @gate', (context) => {
     const [env = '', ...words] = [...inDirectory(temporaryDirectory(context)), ...MPI];
     const options = { input: 'typed', encoding: 'utf8', timeout: TIMEOUT_MS } as const;
     const ended = spawnSync(env, [...words, '-n', '3', PROGRAMS, 'semantics'], options);
@@ -40,7 +40,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     );
   });
 
-  test('tasks of a launcher meet in a new directory, and remove it @gate', async (context) => {
+  test('launcher tasks create a coordination directory and remove it on exit @gate', async (context) => {
     const directory = temporaryDirectory(context);
     const line = [...inDirectory(directory), ...MPI, '-n', '4', PROGRAMS, 'children'];
     const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_NTASKS: '3' };
@@ -50,7 +50,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     assert.deepEqual(readdirSync(directory), ['command']);
   });
 
-  test('asks the runtime for its place under every launcher', () => {
+  test('recognizes the environment variables of every supported launcher', () => {
     const source = readFileSync(join(PACKAGE_PATH, 'flockstep/mpi/_master/placement.py'), 'utf8');
     for (const { name, rank, when = [] } of LAUNCHERS)
       assert.ok(
@@ -59,7 +59,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
       );
   });
 
-  test('refuses what is outside the subset by its name', async (context) => {
+  test('rejects unsupported MPI features with an error that names the feature', async (context) => {
     const { statuses, stdout } = await launch(context, 1, [PROGRAMS, 'refusals']).ended;
     const names = /Spawn.*Psend_init.*py2f.*GPU.*Open_port.*h5py/s;
     assert.deepEqual(statuses, [0]);
@@ -67,7 +67,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){7}$/);
   });
 
-  test('refuses a wrong command line in one line', async (context) => {
+  test('rejects an invalid command line with a one-line error', async (context) => {
     for (const line of ['', '-n 0 x', '-n', '--np 2 x', 'absent.py', '--masters 2 -c 1', '-m']) {
       const { statuses, stderr } = await launch(context, 1, line.split(' ').filter(Boolean)).ended;
       assert.deepEqual(statuses, [2], line);
@@ -82,7 +82,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     assert.deepEqual(readdirSync(PACKAGE_PATH).toSorted(), ['README.md', 'flockstep']);
   });
 
-  test('lines of different ranks do not mix', async (context) => {
+  test('output lines from different ranks are not interleaved mid-line', async (context) => {
     const { stdout } = await run(context, 1, 'pieces');
     assert.deepEqual(stdout.split('\n').toSorted(), ['', '000', '111', '222', '333']);
   });
@@ -107,7 +107,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     ['SIGTERM', 2, 143, /was stopped by SIGTERM/],
     ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ is gone/],
   ] as const)
-    test(`${how} ends all ranks of ${masters} masters, and their children`, async (context) => {
+    test(`${how} terminates all ranks and their child processes with ${masters} masters`, async (context) => {
       const { statuses, stdout, stderr } = await run(context, masters, 'fails', how);
       const expected = Array(how === 'kill-master' ? 1 : masters).fill(status);
       assert.deepEqual(statuses.filter(Boolean), expected, stderr);
@@ -117,7 +117,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
       await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of all processes');
     });
 
-  test('collectives that differ without a deadlock give a warning', async (context) => {
+  test('mismatched collectives that do not deadlock produce a warning', async (context) => {
     const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
     const { stderr } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
     assert.match(stderr, /^flockstep: warning: the collectives of rank 1 on COMM_WORLD/);
@@ -129,7 +129,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     /rank 3: waiting in waitall for a message from rank 0 with tag 6, at/,
   ];
 
-  test('`why` shows who waits, a further master is refused, and a deadlock ends the run', async (context) => {
+  test('flockstep why lists the waiting ranks, and a deadlock fails the run', async (context) => {
     const { directory, ended } = launch(context, 2, ['-n', '4', PROGRAMS, 'stuck', 'go']);
     const why = () =>
       spawnSync(process.execPath, [CLI, 'why', 'masters'], { cwd: directory, encoding: 'utf8' });

@@ -43,7 +43,7 @@ with flockstep.Executor("job", 1) as pool:
 });
 
 test(
-  'a later run notices that same-named functions have changed places @gate',
+  'a resumed run detects that two functions with the same name were swapped @gate',
   { skip },
   (context) => {
     const script = `

@@ -36,7 +36,7 @@ const SUITE = { skip: missingCloudpickle, concurrency: 2, timeout: 600_000 };
 
 describe('members in Python', SUITE, () => {
   test(
-    'arrays of 20 MB, shares, messages and calls cross the languages',
+    'Python and TypeScript members exchange 20 MB arrays, messages and calls',
     { skip: missingNumpy() },
     async (context) => {
       const { root, run } = membersOf(context, 'beside_typescript');
@@ -80,36 +80,36 @@ describe('members in Python', SUITE, () => {
     },
   );
 
-  test('a death between two collectives fails the next, and the others recover @gate', async (context) => {
+  test('if a member dies between collectives, the next collective fails and the survivors recover @gate', async (context) => {
     const { run } = membersOf(context, 'survive');
     await Promise.all(
       [0, null, 0].map((status, rank) => run({ options: { size: 3, rank }, status })),
     );
   });
 
-  test('rank 0 reduces large values for all, unless a member would get another result', async (context) => {
+  test('rank 0 reduces large values on behalf of all members, unless their results would differ', async (context) => {
     const { run } = membersOf(context, 'reduce_large');
     await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
   });
 
-  test('a member reads only the large values of others @gate', async (context) => {
+  test('a member does not read its own large values back from disk @gate', async (context) => {
     const { run } = membersOf(context, 'own_values');
     await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
   });
 
-  test('a refused value or Ctrl-C fails the round for all, until they recover', async (context) => {
+  test('a rejected value or Ctrl-C fails the round on all members until they recover', async (context) => {
     const { run } = membersOf(context, 'fail_rounds');
     await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
   });
 
-  test('a receive from anybody outlasts a member that has finished, but not one that has failed', async (context) => {
+  test('a receive from any rank keeps waiting when a member finishes, but not when a member fails', async (context) => {
     const { run } = membersOf(context, 'finish');
     await Promise.all(
       [0, 0, 3, 0].map((status, rank) => run({ options: { size: 4, rank }, status })),
     );
   });
 
-  test('the released single file works in one group with the package @gate', async (context) => {
+  test('the released single-file client and the Python package can join the same group @gate', async (context) => {
     const { root, run } = membersOf(context, 'beside_release');
     copyFileSync(RELEASED_FILE, join(root, 'flockstep.py'));
     await Promise.all(
@@ -119,7 +119,7 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('a computation fails, resumes and is replaced, as status, why and gc see it @gate', async (context) => {
+  test('status, why and gc track an iterate computation through failure, resume and replacement @gate', async (context) => {
     const { root, run } = membersOf(context, 'count_in_rounds');
     const both = (...rounds: (number | null)[]): Promise<string[]> => {
       const environment = { ROUNDS: JSON.stringify(rounds) };
@@ -152,13 +152,13 @@ describe('members in Python', SUITE, () => {
     assert.doesNotMatch(why, /0 done/);
   });
 
-  test('a step is known by its code and its default values', async (context) => {
+  test('an iterate step function is identified by its code and default arguments', async (context) => {
     const { run } = membersOf(context, 'tell_steps_apart');
     for (const step of [0, 1, 2, 3])
       assert.equal(await run({ environment: { STEP: `${step}` } }), `${step + 1}\n`);
   });
 
-  test('without a launcher a member is alone, and its journal outlives it', async (context) => {
+  test('without a launcher, a member runs alone and its journal persists across runs', async (context) => {
     const { root, run } = membersOf(context, 'keep_effects');
     assert.deepEqual([await run(), await run()], ['[1, 2]\n', '[3, 4]\n']);
     const marks = readdirSync(root).filter((name) => name.startsWith('mark-'));
@@ -168,7 +168,7 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('an item gets another attempt when an exception has left its loop', async (context) => {
+  test('an item is retried when an exception exits the loop that was processing it', async (context) => {
     await membersOf(context, 'leave_loop').run();
   });
 

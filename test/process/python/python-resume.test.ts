@@ -134,7 +134,7 @@ test(
 );
 
 test(
-  'with nodes, a script writes only for its new calls, and the nodes select the others @gate',
+  'with the nodes option, a resumed script writes only its new calls, and the nodes select the rest @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call } = scriptIn(t);

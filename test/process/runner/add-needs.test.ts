@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { steeredJob } from '../steering-helpers.ts';
 
-test('a live job takes no row of a list in which one has an unreadable need', async (t) => {
+test('add rejects a whole table if one row has an invalid resource value', async (t) => {
   const job = steeredJob(t, 0);
   const tables = {
     first: 'name,limit\na,1h\n',

@@ -33,9 +33,9 @@ const assertDone = async (running: readonly Running[], fixture: Fixture): Promis
   assert.equal(publishedResults(fixture.output).length, ITEMS);
 };
 
-describe('bad days', { concurrency: true }, () => {
+describe('suspended and restarted masters', { concurrency: true }, () => {
   for (const size of [2, ...inLongForm(1)])
-    test(`${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
+    test(`${size === 1 ? 'a master alone' : 'all masters'} can continue after being suspended for longer than the member TTL`, async (context) => {
       const fixture = makeFixture(context, ITEMS);
       const masters = startMasters(context, fixture, size);
       await waitUntil(() => begun(fixture) === size, 'the masters to work');
@@ -47,7 +47,7 @@ describe('bad days', { concurrency: true }, () => {
       assert.equal(begun(fixture), ITEMS, 'what ran before was not run again');
     });
 
-  test('masters that are started again join the survivor of their run', async (context) => {
+  test('restarted masters join the surviving master of their run', async (context) => {
     const fixture = makeFixture(context, ITEMS);
     const first = startMasters(context, fixture, 2);
     await waitUntil(() => begun(fixture) === 2, 'the masters to work');

@@ -264,7 +264,7 @@ const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; seale
   return { fixture, sealed };
 };
 
-test('an item that is committing: its cut sealed result is named, and a cut published one is replaced', async (t) => {
+test('resuming a commit reports a truncated sealed result, but repairs a truncated published copy', async (t) => {
   const { fixture, sealed } = await makeCommitting(t);
   const item = /([0-9a-f]{64})-1/.exec(sealed)?.[1] ?? '';
   const published = join(fixture.output, 'results', item.slice(0, 2), `${item}.json`);

@@ -55,7 +55,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   assert.deepEqual(lines, Array(5).fill('first'));
 });
 
-test('a file that a column names counts as it was when its command ended', async (t) => {
+test('a file named in a table column is compared against its state when the command exited', async (t) => {
   const { cwd, write, call } = jobOn(t);
   for (const name of ['a', 'b', 'c', 'd']) write(`${name}.dat`, name === 'd' ? '' : 'old');
   write('sheet.csv', 'from,to\na.dat,a.out\nb.dat,b.out\nc.dat,c.out\nd.dat,d.out\n');
@@ -92,7 +92,7 @@ test('an input that is edited while its command runs is reported, also if it is 
   assert.equal((await run('--rerun', 'changed')).ran, 'edited');
 });
 
-test('the last content of a watched file counts, and a failure of its first part is withdrawn', async (t) => {
+test('--watch follows the latest content of a file and discards the failure of a partial upload', async (t) => {
   const { cwd, write } = jobOn(t);
   const output = join(cwd, 'flockstep-out');
   const words = ['run', '--watch', '--input', 'in', '--max-attempts', '1', '--', 'grep', 'whole'];
@@ -120,7 +120,7 @@ test('the last content of a watched file counts, and a failure of its first part
   await running.ended;
 });
 
-test('an edit in a case directory runs exactly that case, again and again', async (t) => {
+test('each edit in a case directory reruns only that case', async (t) => {
   const { cwd, write, call } = jobOn(t);
   write('prog', `#!/bin/sh\ncat INPUT >>'${cwd}/ran'; date +%N >OUTPUT\n`);
   const form = ['--workdir', '{}', '--', './prog', ':::', 'cases/a/', 'cases/b/'];
@@ -141,7 +141,7 @@ test('an edit in a case directory runs exactly that case, again and again', asyn
   assert.equal(await run(), '');
 });
 
-test('a path in doubt is named by runs, results and later steps, until either remedy is followed', async (t) => {
+test('run, results and downstream steps warn about a path in doubt until --makes or --rerun all resolves it', async (t) => {
   const { write, call } = jobOn(t);
   write('data', 'old');
   write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
@@ -162,7 +162,7 @@ test('a path in doubt is named by runs, results and later steps, until either re
   assert.deepEqual([repeated.ran, repeated.stderr], ['data', '']);
 });
 
-test('a newer file beside the script is named until --with has it; a missing program counts once it is there', async (t) => {
+test('a run warns about an edited helper file until --with lists it, and detects a newly installed program', async (t) => {
   const { cwd, write, call } = jobOn(t);
   fs.mkdirSync(join(cwd, 'code'));
   write('code/helper.sh', 'word=old');
@@ -187,7 +187,7 @@ test('a newer file beside the script is named until --with has it; a missing pro
   assert.match(stderr, /compared: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/);
 });
 
-test('another setup counts as a change, and so does a program that it provides or rebuilds', async (t) => {
+test('changing --setup, or a program that it provides or rebuilds, makes results outdated', async (t) => {
   const { write, call } = jobOn(t);
   const setup = 'mkdir -p bin; cp tool.in bin/tool; cp built.in built; PATH=$PWD/bin:$PATH';
   const run = (text: string, ...more: string[]) =>
@@ -208,7 +208,7 @@ test('another setup counts as a change, and so does a program that it provides o
   assert.match((await run(`${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
 });
 
-test('without running the setup, its programs are named as not compared, and mixed versions are found @gate', async (t) => {
+test('programs from --setup are reported as not compared if it did not run, but mixed versions are detected @gate', async (t) => {
   const { write, call } = jobOn(t);
   const run = (values: string, ...more: string[]) =>
     call(
@@ -241,7 +241,7 @@ test('without running the setup, its programs are named as not compared, and mix
   assert.equal((await run('a b', '--rerun', 'changed')).ran, 'b-old');
 });
 
-test('builds of the setup that ran side by side do not make each other outdated @gate', async (t) => {
+test('results from concurrent --setup builds do not make each other outdated @gate', async (t) => {
   const { cwd, write, call } = jobOn(t);
   for (const name of ['a', 'b']) write(`in/${name}`, name);
   const script = `cd '${cwd}'; touch began-$(cat {}); until [ $(ls | grep -c began) = 2 ]; do sleep 0.05; done; sleep 0.1`;
@@ -264,7 +264,7 @@ for (const [first, second] of [
   ['after', 'before'],
   ['before', 'after'],
 ] as const)
-  test(`an edited program of the setup is found if the rounds are recorded ${first} and then ${second} the setup @gate`, async (t) => {
+  test(`an edited --setup program is detected when revisions are recorded ${first} and then ${second} setup @gate`, async (t) => {
     const { cwd, write } = jobOn(t);
     const host = {
       input: join(cwd, 'in'),
@@ -288,7 +288,7 @@ for (const [first, second] of [
     assert.equal(fs.readFileSync(join(cwd, 'ran'), 'utf8'), `${first}\n${second}\n`);
   });
 
-test('--watch tells of the names that it skips, and of placeholders that lack the directory', async (t) => {
+test('--watch warns about skipped file names and about placeholders that omit the input directory', async (t) => {
   const { write, call } = jobOn(t);
   write('in/wing.part', '');
   const { stderr } = await call(

@@ -28,57 +28,61 @@ const isCompacted = (names: readonly string[]): boolean => {
   return (snapshots === 2 || snapshots === 3) && !names.some((name) => name.startsWith('1-'));
 };
 
-test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }, async (t) => {
-  const fixture = makeFixture(t, ITEMS);
-  const dir = join(fixture.path, 'dir');
-  const random = seeded(7);
-  const words = [
-    ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', dir],
-    ...['--masters', '2', '--workers', '2', '--shards', '1', '--snapshot-every', '20'],
-    ...['--member-ttl', '12', '--json', '--progress', 'none', '--max-attempts', '50'],
-    ...['--', 'cat', '{}'],
-  ];
-  const settledNow = (): number => {
-    try {
-      return readdirSync(join(fixture.output, 'results'), { recursive: true }).length;
-    } catch {
-      return 0;
-    }
-  };
-  let kills = 0;
-  for (let life = 0; life < 3; life++) {
-    const before = settledNow();
-    const run = flockstep(t, words);
-    const goal = before + 20 + Math.floor(random() * 60);
-    await waitUntil(() => settledNow() >= goal || run.child.exitCode !== null, 'some results');
-    const masters = childrenOf(run.child.pid ?? 0);
-    for (const pid of [run.child.pid ?? 0, ...masters])
+test(
+  'a job resumes and verifies after masters are repeatedly killed during ledger compaction',
+  { timeout: 280_000 },
+  async (t) => {
+    const fixture = makeFixture(t, ITEMS);
+    const dir = join(fixture.path, 'dir');
+    const random = seeded(7);
+    const words = [
+      ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', dir],
+      ...['--masters', '2', '--workers', '2', '--shards', '1', '--snapshot-every', '20'],
+      ...['--member-ttl', '12', '--json', '--progress', 'none', '--max-attempts', '50'],
+      ...['--', 'cat', '{}'],
+    ];
+    const settledNow = (): number => {
       try {
-        process.kill(pid, 'SIGKILL');
-        kills++;
+        return readdirSync(join(fixture.output, 'results'), { recursive: true }).length;
       } catch {
-        // It has ended.
+        return 0;
       }
-    await run.ended;
-  }
-  assert.ok(kills >= 6, `${kills} processes were killed`);
-  let items = ITEMS;
-  for (;;) {
-    const last = await command(words);
-    assert.equal(last.status, 0, last.stderr);
-    const report = reportIn(last);
-    assert.deepEqual([report.items, report.failed], [items, 0]);
-    if (isCompacted(shardNames(dir))) break;
-    // A kill may have prevented a snapshot, and the items of a transaction vary with the load.
-    // The next snapshot makes up for that, so the job gets more work.
-    assert.ok(items < 5 * ITEMS, shardNames(dir).join());
-    for (const end = items + ITEMS; items < end; items++)
-      writeFileSync(join(fixture.input, `${items}.txt`), `input ${items}\n`);
-  }
-  const verified = await command(['verify', dir, '--output', fixture.output]);
-  assert.equal(verified.status, 0, verified.stderr + verified.stdout);
-  const header = shardNames(dir).find((name) => name.startsWith('snapshot-')) ?? '';
-  assert.match(header, /^snapshot-[0-9]+\.jsonl$/);
-  assert.equal(settledNow() > 0, true);
-  assert.ok(readFileSync(join(dir, 'flockstep.json')).length > 0);
-});
+    };
+    let kills = 0;
+    for (let life = 0; life < 3; life++) {
+      const before = settledNow();
+      const run = flockstep(t, words);
+      const goal = before + 20 + Math.floor(random() * 60);
+      await waitUntil(() => settledNow() >= goal || run.child.exitCode !== null, 'some results');
+      const masters = childrenOf(run.child.pid ?? 0);
+      for (const pid of [run.child.pid ?? 0, ...masters])
+        try {
+          process.kill(pid, 'SIGKILL');
+          kills++;
+        } catch {
+          // It has ended.
+        }
+      await run.ended;
+    }
+    assert.ok(kills >= 6, `${kills} processes were killed`);
+    let items = ITEMS;
+    for (;;) {
+      const last = await command(words);
+      assert.equal(last.status, 0, last.stderr);
+      const report = reportIn(last);
+      assert.deepEqual([report.items, report.failed], [items, 0]);
+      if (isCompacted(shardNames(dir))) break;
+      // A kill may have prevented a snapshot, and the items of a transaction vary with the load.
+      // The next snapshot makes up for that, so the job gets more work.
+      assert.ok(items < 5 * ITEMS, shardNames(dir).join());
+      for (const end = items + ITEMS; items < end; items++)
+        writeFileSync(join(fixture.input, `${items}.txt`), `input ${items}\n`);
+    }
+    const verified = await command(['verify', dir, '--output', fixture.output]);
+    assert.equal(verified.status, 0, verified.stderr + verified.stdout);
+    const header = shardNames(dir).find((name) => name.startsWith('snapshot-')) ?? '';
+    assert.match(header, /^snapshot-[0-9]+\.jsonl$/);
+    assert.equal(settledNow() > 0, true);
+    assert.ok(readFileSync(join(dir, 'flockstep.json')).length > 0);
+  },
+);

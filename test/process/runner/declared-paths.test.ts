@@ -25,7 +25,7 @@ const treeOf = (shell: Shell, name: string): Record<string, string> => {
 const CONVERT = 'echo {rel} >>ran; tr a-z A-Z <{} >thumbs/{rel.}.jpg';
 const MIRROR = 'run --input photos --rerun changed --makes ran --makes thumbs/{rel.}.jpg';
 
-test('a mirror tree stays right after a source is added, edited or restored, and an output is deleted or edited @gate', async (context) => {
+test('a mirrored output tree stays correct as sources change and outputs are deleted or edited @gate', async (context) => {
   const shell = new Shell(context);
   const expect = async (ran: string[], tree: Record<string, string>): Promise<void> => {
     assert.deepEqual(await ranBy(shell, MIRROR, CONVERT), ran);
@@ -57,7 +57,7 @@ test('a mirror tree stays right after a source is added, edited or restored, and
   assert.deepEqual(treeOf(shell, 'thumbs'), withCopy);
 });
 
-test('an attempt fails unless it has made each declared path itself', async (context) => {
+test('an attempt fails unless it writes every --makes path', async (context) => {
   const shell = new Shell(context);
   shell.write('made/stale', 'half');
   const script = `[ {} = unstaged ] || touch {out}/sub/f; [ {} = absent -o -e made/{} ] || echo whole >made/{}`;
@@ -75,7 +75,7 @@ test('an attempt fails unless it has made each declared path itself', async (con
   ]);
 });
 
-test('an item whose master died after the command makes its path again', async (context) => {
+test('an item is rerun if its master dies after the command writes the --makes path', async (context) => {
   const shell = new Shell(context);
   shell.before = 'export MASTER=$$; exec "$@"';
   const script =
@@ -85,7 +85,7 @@ test('an item whose master died after the command makes its path again', async (
   assert.deepEqual(await ranBy(shell, ...words), ['a']);
 });
 
-test('a declared directory is lost with a file below it, and a later step runs again once it is remade', async (context) => {
+test('deleting a file in a --makes directory reruns its item and then the downstream step', async (context) => {
   const shell = new Shell(context);
   shell.write('sheet.csv', 'sample,rel\na,x\nb,y\n');
   const first = [
@@ -110,7 +110,7 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
-test('an item of a later step fails if a declared path of its earlier item is missing @gate', async (context) => {
+test('a downstream item fails if a --makes path of its upstream item is missing @gate', async (context) => {
   const shell = new Shell(context);
   const script = 'echo {} >made/{}; [ {} = silent ] || echo done';
   const names = [':::', 'kept', 'loud', 'silent'] as const;
@@ -129,7 +129,7 @@ test('an item of a later step fails if a declared path of its earlier item is mi
   assert.deepEqual(await ranBy(shell, ...second), []);
 });
 
-test('a run names the files that its commands write among the inputs, and a declaration that leaves them out', async (context) => {
+test('a run warns about outputs written to the input directory and suggests a --makes pattern to exclude them', async (context) => {
   const shell = new Shell(context);
   for (const name of ['a', 'deep/b']) shell.write(`ligands/${name}.pdbqt`, name);
   shell.write('dock.sh', 'echo "$1" >>ran; cp "$1" "${1%.pdbqt}_out.pdbqt"');
@@ -143,7 +143,7 @@ test('a run names the files that its commands write among the inputs, and a decl
   assert.equal(shell.lines('ran').length, 1);
 });
 
-test('a path stays with its item in later runs, and only a corrected row takes it over', async (context) => {
+test('an item owns its --makes path across runs, unless an edited table row takes the path over', async (context) => {
   const shell = new Shell(context);
   for (const day of ['monday', 'tuesday']) shell.write(`${day}/s1`, day);
   const batch = (day: string): string => `run --input ${day} --makes out/{/}`;
@@ -189,7 +189,7 @@ test('--clean removes neither the input nor the output of another item', async (
     assert.match(await run(2, ...values), /path of c is or contains an input of out\/c\/x/);
 });
 
-test('a repeated item may take the number of another repeated one, but not that of a kept one', async (context) => {
+test("a rerun item may take over another item's {#} output path only if that item is also rerun", async (context) => {
   const shell = new Shell(context);
   const run = (status: number, ...values: string[]) =>
     shell.expect(status, 'run --rerun all --makes out/{#}', 'echo {1} >out/{#}', ':::', ...values);
@@ -199,7 +199,7 @@ test('a repeated item may take the number of another repeated one, but not that 
   assert.deepEqual(treeOf(shell, 'out'), { 1: 'b\n', 2: 'a\n' });
 });
 
-test('a retry that appends to its half file is named, and --clean removes that file first', async (context) => {
+test('a retry that appends to partial output gets a warning, and --clean removes that output first', async (context) => {
   const shell = new Shell(context);
   const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
   const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
@@ -224,7 +224,7 @@ test('--clean is suggested only where it is allowed', async (context) => {
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });
 
-test('an item that last wrote elsewhere warns before it overwrites the output of another row', async (context) => {
+test("a run warns when a changed --makes path overwrites another row's output", async (context) => {
   const shell = new Shell(context);
   const fit = (rate: number, path: string) => {
     shell.write('sheet.csv', `sample,rate\nann,${rate}\n`);
@@ -239,7 +239,7 @@ test('an item that last wrote elsewhere warns before it overwrites the output of
   assert.match((await fit(2, 'x/{sample}')).stderr, /x\/ann \(--makes\) is overwritten/);
 });
 
-test('an output that is declared afterwards is lost once it is edited', async (context) => {
+test('edits are detected in an output that was declared with --makes after it was written', async (context) => {
   const shell = new Shell(context);
   const work = ['echo {} >>ran; seq 9 >{}.txt', ':::', 'a', 'b'] as const;
   const declared = 'run --rerun changed --makes {}.txt';
@@ -249,7 +249,7 @@ test('an output that is declared afterwards is lost once it is edited', async (c
   assert.deepEqual(await ranBy(shell, declared, ...work), ['b']);
 });
 
-test('two items cannot declare one path, whichever masters would read them', async (context) => {
+test('two items with the same --makes path are rejected, even with multiple masters', async (context) => {
   const shell = new Shell(context);
   for (const name of ['a.gif', 'a.png', 'a.tif']) shell.write(`photos/${name}`, name);
   const { stderr } = await shell.expect(2, `${MIRROR} --masters 2`, CONVERT);
@@ -257,7 +257,7 @@ test('two items cannot declare one path, whichever masters would read them', asy
   assert.deepEqual(shell.lines('ran'), []);
 });
 
-test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those @mutants', async (context) => {
+test('a run warns about missing or stale undeclared outputs, and adding --makes reruns only their items @mutants', async (context) => {
   const shell = new Shell(context);
   const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
   for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
@@ -275,7 +275,7 @@ test('without --makes, a run names the outputs that are gone or of another conte
   assert.equal(treeOf(shell, 'made')['restored'], 'first');
 });
 
-test('each value of a file has its own path, which is made again if lost', async (context) => {
+test('each combination of file and value has its own --makes path, which is recreated if lost', async (context) => {
   const shell = new Shell(context);
   shell.write('in/a.txt', 'one');
   const line = 'run --input in --rerun changed --makes ran --makes made/{rel.}-{1}';
@@ -290,7 +290,7 @@ test('each value of a file has its own path, which is made again if lost', async
   }
 });
 
-test('a directory that is declared later is compared, and a missing input is named @gate', async (context) => {
+test('a run detects changes in a directory added to --makes later, and reports a missing input @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --rerun changed --table cases.csv --makes ran';
   const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';
@@ -309,7 +309,7 @@ test('a directory that is declared later is compared, and a missing input is nam
   assert.doesNotMatch(stderr, /in doubt/);
 });
 
-test('--clean keeps what the job has not made, says so in advance, and spares an earlier step @mutants', async (context) => {
+test("--clean preserves the user's own files and the results of upstream steps @mutants", async (context) => {
   const shell = new Shell(context);
   shell.write('runs/l/INPUT', 'by hand');
   shell.write('items', 'abcdefghijkl'.replaceAll(/./g, '$&\n'));
@@ -357,7 +357,7 @@ test('an edited input in a declared directory is noticed after the declaration i
   assert.match(await run(narrowed), /would run: a: cases\/a has changed/);
 });
 
-test('a step that modifies an earlier result in place is named, and its copies do not pile up', async (context) => {
+test('a step that modifies an upstream result in place gets a warning, and backups do not accumulate', async (context) => {
   const shell = new Shell(context);
   for (let day = 1; day <= 3; day += 1) {
     await shell.expect(
@@ -377,7 +377,7 @@ test('a step that modifies an earlier result in place is named, and its copies d
   assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
 });
 
-test('the end of a job keeps the files that a killed master had saved for an item that is gone @gate', async (context) => {
+test('user files backed up by a killed master survive even if their item is no longer selected @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --output out --member-ttl 2 --clean --makes res/{}';
   const script = 'if [ {} = a ]; then echo >>begun; sleep 60; fi; echo new >res/{}';

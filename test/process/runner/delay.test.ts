@@ -9,7 +9,7 @@ import { flockstep, reportIn, waitUntil } from '../cli-helpers.ts';
 
 const HOUR_MS = 3_600_000;
 
-test('a job has one turn on a host, and its delay begins when the command has started', async (t) => {
+test("--delay serializes a job's command starts on a host and is measured from the previous start", async (t) => {
   const parents = [temporaryDirectory(t)];
   const [first, second] = [new HostTurns('job', 1, parents), new HostTurns('job', 1, parents)];
   const lease = { item: 'a', token: 1 };
@@ -23,7 +23,7 @@ test('a job has one turn on a host, and its delay begins when the command has st
   await waitUntil(() => second.take(lease), 'the next turn');
 });
 
-test('the starts of two masters are apart, also those of retries @gate', async (t) => {
+test('--delay spaces out command starts across two masters, including retries @gate', async (t) => {
   const cwd = temporaryDirectory(t);
   // The kernel notes the start of a process in hundredths of a second.
   const script = 'cut -d" " -f22 /proc/$$/stat >>starts; [ {} != 2 ]';
@@ -42,7 +42,7 @@ test('the starts of two masters are apart, also those of retries @gate', async (
     assert.ok(start - (starts[at] ?? 0) >= 30, starts.join());
 });
 
-test('a stop does not wait for the next start, whose item has had no attempt', async (t) => {
+test('SIGTERM interrupts the --delay wait without counting an attempt for the next item', async (t) => {
   const cwd = temporaryDirectory(t);
   const words = 'run --json -j 3 --delay 1h -- touch {} ::: a b c'.split(' ');
   const run = flockstep(t, words, { cwd });

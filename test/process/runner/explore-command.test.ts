@@ -65,7 +65,7 @@ n=0; for child in x Lxxxx Lxxxxx Lxxxxxxxx A Ax S H E ''; do
 done`;
 
 test(
-  'a SymCC target: afl-showmap judges the children, and findings are kept apart',
+  'with a SymCC target, afl-showmap evaluates the children and findings are stored separately',
   { skip },
   async (t) => {
     const job = prepare(t, SYMCC);
@@ -155,7 +155,7 @@ test(
 );
 
 test(
-  '--stdin and --stop-on-finding: 77 at a finding, and the same command goes on',
+  '--stop-on-finding with --stdin exits with status 77 on a finding, and rerunning resumes the job',
   { skip },
   async (t) => {
     const job = prepare(t, SYMCC.replace(' H ', ' '));
@@ -169,20 +169,24 @@ test(
   },
 );
 
-test('what a child leaves running in the coverage build ends with the job', { skip }, async (t) => {
-  const job = prepare(
-    t,
-    'printf F >"$2/c"; [ "$(cat "$1")" = seed ] || cat /proc/*/comm >marks || :',
-  );
-  t.after(() => signalEach(processesWith(job.path('faulty')), 'SIGKILL'));
-  job.build('-O0', '-DODD');
-  await job.call(
-    0,
-    `${EXPLORE} --coverage ${job.path('faulty')} --hang-timeout 60 -- ./executor {} {out}`,
-  );
-  assert.ok(job.executions().includes('faulty'), 'the child has left a process');
-  await waitUntil(() => processesWith(job.path('faulty')).length === 0, 'the process ends');
-});
+test(
+  'processes left running by the coverage build are killed when the job ends',
+  { skip },
+  async (t) => {
+    const job = prepare(
+      t,
+      'printf F >"$2/c"; [ "$(cat "$1")" = seed ] || cat /proc/*/comm >marks || :',
+    );
+    t.after(() => signalEach(processesWith(job.path('faulty')), 'SIGKILL'));
+    job.build('-O0', '-DODD');
+    await job.call(
+      0,
+      `${EXPLORE} --coverage ${job.path('faulty')} --hang-timeout 60 -- ./executor {} {out}`,
+    );
+    assert.ok(job.executions().includes('faulty'), 'the child has left a process');
+    await waitUntil(() => processesWith(job.path('faulty')).length === 0, 'the process ends');
+  },
+);
 
 const SLOW = `
 echo "$(cat "$1")" >>marks
@@ -191,7 +195,7 @@ seed) printf child >"$2/c"; exec sleep 60;;
 child) kill -SEGV $$;;
 esac`;
 
-test('the files of an execution that runs out of time count', async (t) => {
+test('children from an execution that times out are still explored', async (t) => {
   const job = prepare(t, SLOW);
   await job.call(0, `${EXPLORE} --timeout 2 -- ./executor {} {out}`);
   assert.deepEqual(job.executions(), ['seed', 'child']);
@@ -199,33 +203,41 @@ test('the files of an execution that runs out of time count', async (t) => {
   assert.deepEqual(job.contents('out/crashes'), ['child']);
 });
 
-test('the children of an execution count after a second signal @gate', { skip }, async (t) => {
-  const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
-  job.build('-O0');
-  const options = '--coverage ./faulty --hang-timeout 60 --shutdown-grace 3600 --json';
-  const run = job.start(`${EXPLORE} ${options} -- ./executor {} {out}`);
-  await waitUntil(() => job.executions().length > 0, 'the execution');
-  run.child.kill('SIGINT');
-  run.child.kill('SIGHUP');
-  assert.equal(reportIn(await run.ended).remaining, 2);
-  assert.deepEqual(job.contents('out/corpus'), ['E', 'seed']);
-});
+test(
+  'children from an execution killed by a second signal are still kept @gate',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
+    job.build('-O0');
+    const options = '--coverage ./faulty --hang-timeout 60 --shutdown-grace 3600 --json';
+    const run = job.start(`${EXPLORE} ${options} -- ./executor {} {out}`);
+    await waitUntil(() => job.executions().length > 0, 'the execution');
+    run.child.kill('SIGINT');
+    run.child.kill('SIGHUP');
+    assert.equal(reportIn(await run.ended).remaining, 2);
+    assert.deepEqual(job.contents('out/corpus'), ['E', 'seed']);
+  },
+);
 
-test('a crash of the executor alone is named, and is no finding', { skip }, async (t) => {
-  const job = prepare(
-    t,
-    'ulimit -c 0; printf E >"$2/c"; grep -q E "$1" || kill -SEGV $$; exit 134',
-  );
-  job.build('-O0');
-  // The coverage build crashes on this seed too.
-  writeFileSync(job.path('in/crashing'), 'A');
-  const line = `${EXPLORE} --coverage ./faulty --hang-timeout 60 --accept-exit any`;
-  const { stderr } = await job.call(0, `${line} -- ./executor {} {out}`);
-  assert.match(stderr, /executor crashed on \S*seed \(SIGSEGV\)[^]*crashed on 2 inputs/);
-  assert.deepEqual(job.contents('out/crashes'), ['A']);
-});
+test(
+  'an input that crashes only the executor is reported but is not a finding',
+  { skip },
+  async (t) => {
+    const job = prepare(
+      t,
+      'ulimit -c 0; printf E >"$2/c"; grep -q E "$1" || kill -SEGV $$; exit 134',
+    );
+    job.build('-O0');
+    // The coverage build crashes on this seed too.
+    writeFileSync(job.path('in/crashing'), 'A');
+    const line = `${EXPLORE} --coverage ./faulty --hang-timeout 60 --accept-exit any`;
+    const { stderr } = await job.call(0, `${line} -- ./executor {} {out}`);
+    assert.match(stderr, /executor crashed on \S*seed \(SIGSEGV\)[^]*crashed on 2 inputs/);
+    assert.deepEqual(job.contents('out/crashes'), ['A']);
+  },
+);
 
-test('an exported SYMCC_NO_SYMBOLIC_INPUT is named, and does not reach SymCC', async (t) => {
+test("SYMCC_NO_SYMBOLIC_INPUT is removed from SymCC's environment with a warning", async (t) => {
   const job = prepare(t, '[ -n "$SYMCC_NO_SYMBOLIC_INPUT" ] || printf c >"$SYMCC_OUTPUT_DIR/0"');
   const where = { cwd: job.path('.'), environment: { SYMCC_NO_SYMBOLIC_INPUT: 'yes' } };
   const { stderr } = await inProcess(`${EXPLORE} -- ./executor {}`.split(' '), where);
@@ -238,7 +250,7 @@ const NEW_SIGNATURES = `seq 40 >"$2/.features"
 for name in a b; do echo $$ $name >"$2/$name"; shuf -n 20 -i 1-40 >"$2/$name.features"; done
 cp "$2/a.features" "$2/c.features"; echo $$ >"$2/c"`;
 
-test('children that only have a new signature fill the reserve and no more', async (t) => {
+test('children with only a new signature are queued up to the --reserve limit', async (t) => {
   const job = prepare(t, `echo >>marks; ${NEW_SIGNATURES}`);
   const line = `${EXPLORE} --reserve 4 --json -- ./executor {} {out}`;
   const run = job.start(line);
@@ -249,7 +261,7 @@ test('children that only have a new signature fill the reserve and no more', asy
   assert.ok(remaining > 0 && remaining <= 5, `${remaining} wait`);
 });
 
-test('status shows the campaign of all masters, and --plateau ends it resumably', async (t) => {
+test('status combines the exploration statistics of all masters, and --plateau leaves the job resumable', async (t) => {
   // The default reserve outlasts the delay with which a master learns the other's count of items.
   const job = prepare(t, `sleep 0.3; ${NEW_SIGNATURES}`);
   const master = 'master --create --size 2 --engine command --input in --output out --workers 1';
@@ -283,7 +295,7 @@ crash() { echo "$1 $$" >"$out/$1"; printf '%s\\n!crash %s\\n' $$ "$1" >"$out/$1.
 out=$2; crash SIGSEGV
 case $(cat "$1") in seed) crash SIGABRT;; second) crash SIGBUS;; third) crash SIGFPE;; esac`;
 
-test('each bug is announced once for the job: not by each master, nor by a later run', async (t) => {
+test('each bug is announced only once across all masters and runs', async (t) => {
   const job = prepare(t, CRASHING);
   writeFileSync(job.path('in/second'), 'second');
   const hook =
@@ -321,7 +333,7 @@ test('each bug is announced once for the job: not by each master, nor by a later
   assert.ok(page.includes('<h3>SIGBUS</h3>'));
 });
 
-test('an executor leaves its children on its own host, where they cost no requests', async (t) => {
+test('an executor writes its children to a host-local temporary directory', async (t) => {
   const job = prepare(t, 'realpath "$2" >>marks');
   await job.call(0, `${EXPLORE} -- ./executor {} {out}`);
   const [out = ''] = job.executions();
@@ -335,7 +347,7 @@ test('without --notify-bugs, the command of --notify runs only at the end', asyn
   assert.deepEqual(job.executions(), ['done 2']);
 });
 
-test('after Ctrl-C, an exploration says how to end its commands at once', async (t) => {
+test('after Ctrl-C, explore prints how to kill the running commands immediately', async (t) => {
   const job = prepare(t, 'echo began >>marks; exec sleep 600');
   const run = job.start(`${EXPLORE} -- ./executor {} {out}`);
   await waitUntil(() => job.executions().length > 0, 'the execution');
@@ -364,7 +376,7 @@ test('verify checks the coverage log, and the files that it names', async (t) =>
   assert.match((await job.call(1, 'verify out')).stdout, /coverage\/0\/2\.json: .*digest/);
 });
 
-test('the advice on an executor without children works, and --coverage is missed at once', async (t) => {
+test('explore warns about a missing --coverage, and suggests --stdin if the executor generates no children', async (t) => {
   const job = prepare(
     t,
     '[ -z "$SYMCC_INPUT_FILE" ] || exit 1; printf "$(head -c 5)x" | head -c 6 >"$SYMCC_OUTPUT_DIR/0"',
@@ -388,7 +400,7 @@ const TREE = `text=$(cat "$1"); [ \${#text} -gt 3 ] && exit 1
 for last in a b; do printf "$text$last" >"$SYMCC_OUTPUT_DIR/$last"; done; exit 1`;
 
 test(
-  'a master that lacks a library of the executor leaves the inputs to the other',
+  "a master that cannot load the executor's shared library leaves the inputs to another master",
   { skip },
   async (t) => {
     const job = prepare(t, TREE);
@@ -419,7 +431,7 @@ test(
   },
 );
 
-test('inputs on which no host could start the executor have failed, and can be retried', async (t) => {
+test('inputs fail if no host can start the executor, and --retry-failed reruns them', async (t) => {
   const job = prepare(t, `[ "$(cat "$1")" = s ] || [ -e mended ] || exec ./absent\n${TREE}`);
   writeFileSync(job.path('in/seed'), 's');
   const { stderr } = await job.call(1, `${EXPLORE} -- ./executor {}`);
@@ -536,7 +548,7 @@ test('the tasks of a launcher explore as the masters of one run', async (t) => {
   assert.deepEqual(job.executions().toSorted(), ['a', 'b', 'seed']);
 });
 
-test('wrong options of an exploration end in one line, before anything is made', async (t) => {
+test('invalid explore options produce a one-line error before any output is created', async (t) => {
   const job = prepare(t, '');
   for (const line of [
     `${EXPLORE} --coverage ./absent -- ./executor {}`,

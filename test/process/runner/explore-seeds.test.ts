@@ -83,7 +83,7 @@ const prepare = (t: TestContext, executor: string, seeds: Record<string, string>
 };
 
 test(
-  'among many near-equal seeds, the new and the crashing ones come first',
+  'seeds that add coverage or crash take priority over many near-duplicate seeds',
   { skip },
   async (t) => {
     const dull = Array.from({ length: SEEDS }, (_, n) => [
@@ -117,22 +117,26 @@ test(
   },
 );
 
-test('seeds that come later are measured while the workers are busy', { skip }, async (t) => {
-  const job = prepare(t, 'echo >>marks; exec sleep 600', { empty: '', first: 'x' });
-  const master = job.explore('--afl-sync out/afl --watch --hang-timeout 600 --timeout 600');
-  await until('the execution', () => job.executions().length > 0);
-  await until('a seed beside the empty one', () => job.exported().includes('x'));
-  fs.writeFileSync(job.path('in/redundant'), 'y');
-  fs.writeFileSync(job.path('in/watched'), NEW[0]);
-  await until('the watched seed', () => job.exported().includes(NEW[0]));
-  fs.mkdirSync(job.path('more'));
-  fs.writeFileSync(job.path('more/added'), CRASH);
-  const added = await job.start('add out --input more').ended;
-  assert.equal(added.status, 0, added.stderr);
-  await until('the added seed', () => job.contents('out/crashes').includes(CRASH));
-  assert.deepEqual([job.exported(), job.executions().length], [['x', NEW[0]], 1]);
-  master.child.kill('SIGKILL');
-});
+test(
+  'the coverage of seeds added mid-run is measured even while all workers are busy',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'echo >>marks; exec sleep 600', { empty: '', first: 'x' });
+    const master = job.explore('--afl-sync out/afl --watch --hang-timeout 600 --timeout 600');
+    await until('the execution', () => job.executions().length > 0);
+    await until('a seed beside the empty one', () => job.exported().includes('x'));
+    fs.writeFileSync(job.path('in/redundant'), 'y');
+    fs.writeFileSync(job.path('in/watched'), NEW[0]);
+    await until('the watched seed', () => job.exported().includes(NEW[0]));
+    fs.mkdirSync(job.path('more'));
+    fs.writeFileSync(job.path('more/added'), CRASH);
+    const added = await job.start('add out --input more').ended;
+    assert.equal(added.status, 0, added.stderr);
+    await until('the added seed', () => job.contents('out/crashes').includes(CRASH));
+    assert.deepEqual([job.exported(), job.executions().length], [['x', NEW[0]], 1]);
+    master.child.kill('SIGKILL');
+  },
+);
 
 test('Ctrl-C does not wait for a seed that hangs', { skip }, async (t) => {
   const job = prepare(t, 'echo >>marks', { hang: HANG });

@@ -44,7 +44,7 @@ test('the planted bug is found after kill -9 of a master', { skip }, async (t) =
 });
 
 test(
-  'with --keep all, the explored set is the closure that one process finds',
+  'with --keep all, two masters explore the same inputs as an exhaustive single-process search',
   { skip },
   async (t) => {
     const { run, input, output } = begin(t, ['--masters', '2', '--keep', 'all']);

@@ -53,7 +53,7 @@ const STOPS: Readonly<Record<string, (running: Running, job: Job) => Promise<voi
 };
 
 for (const [name, stop] of Object.entries(STOPS))
-  test(`a command that exits 0 after ${name} runs again, and has not failed`, async (t) => {
+  test(`a command that exits 0 after ${name} is rerun without counting as a failure`, async (t) => {
     const job = makeJob(t);
     const flags = ['--accept-exit', 'any', '--feedback'];
     const running = job.start(flags, EXITS_0_ON_TERM);
@@ -67,7 +67,7 @@ for (const [name, stop] of Object.entries(STOPS))
     assert.deepEqual([result?.status, result?.lastLine, result?.attempts], ['done', 'whole', 1]);
   });
 
-test('Ctrl-C lets a running command finish, and it is done', async (t) => {
+test('Ctrl-C lets a running command finish and records its item as done', async (t) => {
   const job = makeJob(t);
   const running = job.start([], ': >begun; until [ -e go ]; do sleep 0.05; done; echo whole');
   await waitUntil(() => existsSync(join(job.path, 'begun')), 'the command');
@@ -79,7 +79,7 @@ test('Ctrl-C lets a running command finish, and it is done', async (t) => {
   assert.deepEqual([result?.status, result?.lastLine], ['done', 'whole']);
 });
 
-test('a real-time signal fails the item, and stands in its reason and in the job log', async (t) => {
+test('a real-time signal fails the item and appears in the failure reason and the job log', async (t) => {
   const job = makeJob(t);
   const flags = ['--accept-exit', 'any', '--joblog', 'joblog'];
   assert.equal((await job.run(flags, 'kill -35 $$')).status, 1);
@@ -89,7 +89,7 @@ test('a real-time signal fails the item, and stands in its reason and in the job
   assert.equal(line.split('\t')[7], '35');
 });
 
-test('a command that leaves a daemon is done, and the run, its result and logs say so', async (t) => {
+test('a command that leaves a daemon running succeeds, and the daemon is killed and reported', async (t) => {
   const daemon = 'sleep 600 >/dev/null 2>&1 &';
   const killed = /left processes running, which were killed/;
   // Without output there is no result file, and only the ledger holds the attempt.
@@ -106,7 +106,7 @@ test('a command that leaves a daemon is done, and the run, its result and logs s
   }
 });
 
-test('output through a process substitution is whole, without a warning', async (t) => {
+test('output through a process substitution is captured in full, without a warning', async (t) => {
   const job = makeJob(t);
   const ended = await job.run(['--print'], 'exec > >(sleep 0.4; cat); echo answer');
   assert.deepEqual([ended.status, ended.stdout], [0, 'answer\n']);
@@ -117,7 +117,7 @@ const LONG_OUTPUT = 'seq 100000; echo VERDICT; seq 100000 >&2; echo CAUSE >&2';
 const CUT = /\n\[flockstep: \d+ bytes cut \(--max-output\); the last \d+ bytes follow\]\n/;
 
 for (const limit of ['1', '40k', '100k'])
-  test(`with --max-output ${limit} every reader shows the cut and the true end`, async (t) => {
+  test(`with --max-output ${limit}, --print, --export and logs mark the truncation and keep the last lines`, async (t) => {
     const job = makeJob(t);
     const printed = await job.run(['--max-output', limit, '--print'], LONG_OUTPUT);
     assert.equal(printed.status, 0, printed.stderr);

@@ -4,7 +4,7 @@ import { cpSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { test } from 'node:test';
 import { outcomeOf, Project } from '../second-run-helpers.ts';
 
-test('a file is one item through a directory, a list, an absolute path and a link', async (t) => {
+test('a file is the same item whether given by directory, list, absolute path or symlink', async (t) => {
   const project = new Project(t, { 'in/a': 'same', 'in/sub/b': 'same', 'more/c': '3' });
   project.write({ 'lists/near': '../in/a\n', absolute: `${project.at('in/sub/b')}\n` });
   symlinkSync('in', project.at('link'));
@@ -29,7 +29,7 @@ test('files of two input directories are different items, and all stay listed', 
   assert.deepEqual(await project.results('input,last'), rows, 'also without the ledger');
 });
 
-test('a directory counts as an earlier one moved only when that one is gone', async (t) => {
+test('an input directory is treated as moved only if the original no longer exists', async (t) => {
   const project = new Project(t, { 'job1/in/a': '1', 'job1/in/b': '2' });
   await project.run('--input job1/in');
   cpSync(project.at('job1'), project.at('job2'), { recursive: true });

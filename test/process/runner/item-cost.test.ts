@@ -27,7 +27,7 @@ const assertAtMost = (t: TestContext, what: string, count: number, bound: number
   assert.ok(count > 0 && count <= bound, `${count} ${what} for an item, and the bound is ${bound}`);
 };
 
-test('file calls and trips through the thread pool, on a file server', async (t) => {
+test('file system calls and thread pool tasks per item stay within budget on a file server', async (t) => {
   const shell = new Shell(t);
   const imports = ['distant-files', 'item-calls'].map(
     (name) => `--import='${new URL(`../../support/${name}.js`, import.meta.url).href}'`,
@@ -59,7 +59,7 @@ const promisesOf = async (work: () => Promise<unknown>): Promise<number> => {
   return count;
 };
 
-test('promises of the scheduler, the ledger and the commit path, in virtual time', async (t) => {
+test('promises created per item by the scheduler, ledger and commit path stay within budget', async (t) => {
   const run = (items: number): Promise<void> =>
     simulate({ seed: 1, clients: 1 }, async (world) => {
       putInputs(world, items);
@@ -75,7 +75,7 @@ test('promises of the scheduler, the ledger and the commit path, in virtual time
   assertAtMost(t, 'promises', (many - few) / 100, 360);
 });
 
-test('promises for the input and the output of an item, on real files', async (t) => {
+test("promises created to read an item's input and store its output stay within budget", async (t) => {
   const [directory, output, path] = [
     temporaryDirectory(t),
     temporaryDirectory(t),

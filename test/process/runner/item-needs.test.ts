@@ -70,7 +70,7 @@ const master = (rank: number): string[] => [
   ...BY_MEMORY,
 ];
 
-test('P-168: of two hosts only the larger takes the large items, and what fits neither fails', async (t) => {
+test('P-168: large items run only on the larger of two hosts, and an item that fits neither fails', async (t) => {
   const large = Array.from({ length: 8 }, (_, at) => `large${at},40M`);
   const { start, log } = job(t, ['huge,90M', ...large, ...small(8)]);
   const [root] = await Promise.all([
@@ -87,7 +87,7 @@ test('P-168: of two hosts only the larger takes the large items, and what fits n
   );
 });
 
-test('P-168: when the only large host leaves, its items stay open and the job stops', async (t) => {
+test('P-168: when the only large host leaves, large items stay unfinished and the job stops', async (t) => {
   const { start, log, allow } = job(t, ['held1,80M', 'held2,80M']);
   const staying = start(master(0), hostWith(20));
   const leaving = start(master(1), hostWith(80));
@@ -101,7 +101,7 @@ test('P-168: when the only large host leaves, its items stay open and the job st
   assert.match(ended.stderr, /hosts with enough resources for the last 2 items have left/);
 });
 
-test('each command has as many devices to itself as its row says', async (t) => {
+test('each command gets exclusive use of the number of GPUs that its row requests', async (t) => {
   const { call, log } = job(t, ['a,2', 'b,1', 'c,0', 'd,3', 'e,', 'f,1', 'g,2']);
   const devices = [1, 2, 3].map(() => `GPU-${randomUUID()}`).join(',');
   const words = ['run', '--workers', '4', '--gpus-per-item', '{size}'];
@@ -121,7 +121,7 @@ test('each command has as many devices to itself as its row says', async (t) => 
 
 const twoDevices = (): string[] => [1, 2].map(() => `GPU-${randomUUID()}`);
 
-test('with half a device each, four commands run at once on two devices, two on each', async (t) => {
+test('--gpus-per-item 0.5 runs four commands at once on two GPUs, two on each', async (t) => {
   const { start, log, allow } = job(
     t,
     [1, 2, 3, 4, 5].map((number) => `held${number},`),
@@ -139,7 +139,7 @@ test('with half a device each, four commands run at once on two devices, two on 
   assert.equal(log()[4]?.[0], '-', 'the fifth has waited');
 });
 
-test('rows with fractions share a device, and never overbook one', async (t) => {
+test('rows that request fractional GPUs never oversubscribe a GPU', async (t) => {
   const needs: Record<string, number> = { a: 0.5, b: 0.5, c: 1, d: 0.25, e: 0.75, f: 0.5, g: 2 };
   const { call, log } = job(t, Object.entries(needs).map(String));
   const words = ['run', '--workers', '4', '--gpus-per-item', '{size}'];
@@ -157,7 +157,7 @@ test('rows with fractions share a device, and never overbook one', async (t) => 
   assert.equal(held.size, 7);
 });
 
-test('a bad cell or column is refused before any command, with file, line and cause', async (t) => {
+test('an invalid resource cell or column is rejected before any command runs, with file, line and cause', async (t) => {
   const { call, log, cwd } = job(t, ['a,1', 'b,2.5']);
   const ends = await Promise.all([
     call(['run', '--cpus-per-item', '{size}']),
@@ -171,7 +171,7 @@ test('a bad cell or column is refused before any command, with file, line and ca
   assert.deepEqual(log(), []);
 });
 
-test('a memory without a unit gets one notice, from a column and from the flag', async (t) => {
+test('a memory size without a unit produces one notice, whether it comes from a column or the option', async (t) => {
   const { call } = job(t, ['a,1M', 'b,4000', 'c,8000']);
   const noticesOf = async (memory: string): Promise<string[]> => {
     const { status, stderr } = await call(['run', '--memory-per-item', memory]);

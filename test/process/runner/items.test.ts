@@ -28,7 +28,7 @@ const jobOf = ({ output }: Fixture): unknown => {
   return JSON.parse(readFileSync(join(epochs, epoch, 'job.json'), 'utf8'));
 };
 
-test('equal inputs with names of their own are run each, also those added later', async (t) => {
+test('identical files with different names are separate items, even if added later', async (t) => {
   const fixture = equalInputs(t);
   const first = await runToEnd(fixture, TELL);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 5, 5]);
@@ -49,7 +49,7 @@ test('equal inputs with names of their own are run each, also those added later'
   assert.equal((jobOf(fixture) as { items: string }).items, 'named', 'a job stays as it began');
 });
 
-test('--once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
+test('--once-per-content runs identical inputs once and stays in effect for later runs', async (t) => {
   const fixture = equalInputs(t);
   const first = await runToEnd(fixture, ['--once-per-content', ...TELL]);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 2, 2]);
@@ -75,7 +75,7 @@ esac`;
 const ENDINGS = ['abort', 'segv', 'kill', 'late'];
 const endings = ['--timeout', '2', '--max-attempts', '2', '--', 'sh', '-c', ENDS, 'sh'];
 
-test('with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
+test('with --feedback, a crash is a finding and its output files become deduplicated items', async (t) => {
   const fixture = makeFixture(t, 0);
   for (const name of ENDINGS) writeFileSync(join(fixture.input, name), name);
   const found = await runToEnd(fixture, ['--feedback', ...endings, '{}', '{out}']);

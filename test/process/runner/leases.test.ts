@@ -49,7 +49,7 @@ const killAll = async (running: Running, masters: number): Promise<void> => {
   await running.ended;
 };
 
-test('a lease of a running job: taken back, run again, the old completion refused @gate', async (t) => {
+test("releasing a lease in a running job reruns the item and rejects the previous holder's result @gate", async (t) => {
   const fixture = makeFixture(t, 2);
   const dir = directoryOf(fixture);
   const running = run(t, fixture, fixture.patient, 2);
@@ -110,7 +110,7 @@ const lastTransactions = (dir: string): { path: string; record: Record<string, u
   });
 };
 
-test('leases of a dead job: listed, decided ones kept, the others given back uncounted', async (t) => {
+test('leases release frees the leases of a dead job, except those already committing', async (t) => {
   const fixture = makeFixture(t, 2);
   const dir = directoryOf(fixture);
   const running = run(t, fixture, fixture.patient, 2);

@@ -120,7 +120,7 @@ const assertUnique = (lines: readonly string[], what: string): void => {
 };
 
 for (const lie of [false, true])
-  test(`${MASTERS} processes, ${ITEMS} items, ${lie ? 'locks that everybody gets' : 'flock'}: each granted once`, async (context) => {
+  test(`${MASTERS} processes claim each of ${ITEMS} items exactly once using ${lie ? 'locks that everybody gets' : 'flock'}`, async (context) => {
     const stage = scene(context);
     const members = Array.from({ length: MASTERS + 1 }, (_, index) => incarnationOf(index));
     await importItems(stage.directory, 1, members, ITEMS);
@@ -136,7 +136,7 @@ for (const lie of [false, true])
     assertContiguous(stage.directory);
   });
 
-test('processes killed at random, view after view: what was told stands, the rest is done by others', async (context) => {
+test('when processes are killed at random, acknowledged completions survive and all items finish', async (context) => {
   const stage = scene(context);
   const random = seeded(7);
   const count = 500 * KILLED_VIEWS;
@@ -193,7 +193,7 @@ test('processes killed at random, view after view: what was told stands, the res
   );
 });
 
-test('a stopped process that holds a shard’s lock does not stop the others, in this view or the next', async (context) => {
+test('a shard lock held by a suspended process does not block masters in the next view', async (context) => {
   const stage = scene(context);
   const members = [incarnationOf(0), incarnationOf(1)];
   await importItems(stage.directory, 1, members, 40);

@@ -17,7 +17,7 @@ const job = (t: TestContext) => {
   return { run, log, allow };
 };
 
-test('a stopped command has --shutdown-grace to save, and a stop by the user never fails it', async (t) => {
+test('a command stopped by the user gets --shutdown-grace to save its state and does not count as failed', async (t) => {
   const { run, log, allow } = job(t);
   const options = ['--shutdown-grace', '60', '--max-interruptions', '1', '--max-time', '1h'];
   const first = run(...options);
@@ -31,7 +31,7 @@ test('a stopped command has --shutdown-grace to save, and a stop by the user nev
 });
 
 // model/time-limits.test.ts checks the moment of the TERM, and items that outlast every allocation.
-test('--max-time ends a run resumably, and shortens a grace that does not fit', async (t) => {
+test('--max-time leaves the job resumable and shortens a --shutdown-grace that exceeds the limit', async (t) => {
   const ended = await job(t).run('--max-time', '6', '--shutdown-grace', '1h').ended;
   const { exitCode, failed, error } = reportIn(ended);
   assert.deepEqual([exitCode, failed], [75, 0], ended.stderr);

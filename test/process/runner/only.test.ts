@@ -21,7 +21,7 @@ const FIT = 'echo {sample} >>ran; echo {dose} | tee mid/{sample}';
 const SHEET = 'sample,dose\nann,1\nbob,2\ncy,3\n';
 const WIDER_SHEET = 'sample,dose,batch\nann,1,may\nbob,2,may\ncy,3,june\n';
 
-test('P-324: one item of a pipeline is rerun, and a new column is accepted', async (context) => {
+test('P-324: --only reruns a single pipeline item, and accepts a new column with --touch', async (context) => {
   const shell = new Shell(context);
   const laterSteps = async (): Promise<string[]> => [
     ...(await ranBy(
@@ -60,7 +60,7 @@ test('P-324: one item of a pipeline is rerun, and a new column is accepted', asy
   assert.match((await shell.expect(0, `${ONE} --touch`, FIT)).stderr, /1 with edited output/);
 });
 
-test('P-324: other items neither run nor count for the exit status', async (context) => {
+test('P-324: items outside --only do not run or affect the exit status', async (context) => {
   const shell = new Shell(context);
   const run = (status: number, options: string): Promise<string[]> =>
     ranBy(
@@ -80,7 +80,7 @@ test('P-324: other items neither run nor count for the exit status', async (cont
   assert.deepEqual(await run(1, '--quiet'), ['new']);
 });
 
-test('a wrong use of --only changes nothing', async (context) => {
+test('invalid uses of --only are rejected without modifying the job', async (context) => {
   const shell = new Shell(context);
   const files = () => readdirSync(join(shell.path, 'one'), { recursive: true });
   shell.write('sheet.csv', SHEET);
@@ -97,7 +97,7 @@ test('a wrong use of --only changes nothing', async (context) => {
   assert.deepEqual(files(), before);
 });
 
-test('a new column is accepted after an interruption, except for half-written output', async (context) => {
+test('after an interrupted run, --touch accepts a new column except for items with partial output', async (context) => {
   const shell = new Shell(context);
   const script = `: >mid/{sample}; echo {sample} >>ran; while [ -e hold ]; do sleep 0.1; done; echo {dose} >mid/{sample}`;
   shell.write('sheet.csv', SHEET);
@@ -115,7 +115,7 @@ test('a new column is accepted after an interruption, except for half-written ou
   assert.deepEqual(await ranBy(shell, 0, ONE, script), ['ann']);
 });
 
-test('a failed item is adopted by name, but its next version does not inherit an older result', async (context) => {
+test('--touch adopts a failed item only if --only names it, and never reuses its older result', async (context) => {
   const shell = new Shell(context);
   const [line, script] = [`${ONE} --max-attempts 1`, `[ {dose} -lt 9 ] && { ${FIT}; }`];
   shell.write('sheet.csv', 'sample,dose\nann,1\n');
@@ -130,7 +130,7 @@ test('a failed item is adopted by name, but its next version does not inherit an
   await shell.expect(0, 'verify one');
 });
 
-test('a changed command does not hide replaced data from the preview of --touch', async (context) => {
+test('--touch --dry-run reports changed data files even if the command has also changed', async (context) => {
   const shell = new Shell(context);
   shell.write('ann.dat', '1');
   await shell.expect(0, 'run --makes mid/{}', 'cat {}.dat >mid/{}', ':::', 'ann');
@@ -145,7 +145,7 @@ test('a changed command does not hide replaced data from the preview of --touch'
   assert.match(stderr, /the command has changed; ann.dat has changed; mid\/ann has changed/);
 });
 
-test('a changed --with path does not hide a replaced input, nor --only an outdated result', async (context) => {
+test('changed inputs and outdated results are still reported after a --with change or under --only', async (context) => {
   const shell = new Shell(context);
   const line = 'run --input in --with ref';
   for (const name of ['in/a', 'in/b', 'ref']) shell.write(name, name);
@@ -157,7 +157,7 @@ test('a changed --with path does not hide a replaced input, nor --only an outdat
   assert.match(stderr, /accept: a: a --with path has changed\n.*accept: b: its input has changed/);
 });
 
-test('a column may be called id, and a result that a failure has overwritten is not listed', async (context) => {
+test('results omits a result overwritten by a failed attempt, in a table with a column named id', async (context) => {
   const shell = new Shell(context);
   const line = 'run --table sheet.csv --name {id} --makes mid/{id} --max-attempts 1';
   for (const [status, options, sheet] of [
@@ -171,7 +171,7 @@ test('a column may be called id, and a result that a failure has overwritten is 
   assert.equal((await shell.expect(0, 'results --columns input,state')).stdout, 'a\tup-to-date\n');
 });
 
-test('an edited row does not hide a changed --with path', async (context) => {
+test('both reasons are reported when a row and a --with path have changed', async (context) => {
   const shell = new Shell(context);
   const line = `${ONE} --with ref`;
   const preview = async () =>

@@ -45,7 +45,7 @@ const startUntilHeld = async (
 };
 
 for (const masters of isLong ? ['1', '2'] : ['2'])
-  test(`a run of ${masters} master(s) that was killed with output held back: the next says so`, async (t) => {
+  test(`if a run of ${masters} master(s) is killed with buffered output, the next run reports the missing output`, async (t) => {
     const fixture = makeFixture(t, 0);
     const first = await startUntilHeld(t, fixture, ['--masters', masters]);
     const children = [0, 1].flatMap((rank) => masterOf(first.child, rank) ?? []);
@@ -63,7 +63,7 @@ for (const masters of isLong ? ['1', '2'] : ['2'])
     assert.match(third.stderr, /^flockstep: warning: --print omitted 4 of 4 items.*\n$/);
   });
 
-test('a run that goes on without a killed master reports the gap itself', async (t) => {
+test('a run that continues after a master is killed warns about gaps in --print output', async (t) => {
   const fixture = makeFixture(t, 0);
   const running = await startUntilHeld(t, fixture, ['--masters', '2']);
   process.kill(masterOf(running.child, 0) ?? assert.fail('no root'), 'SIGKILL');
@@ -73,7 +73,7 @@ test('a run that goes on without a killed master reports the gap itself', async 
   assert.match(stderr, PRINT_GAP);
 });
 
-test('a run that is stopped prints what it held back, and leaves no gap', async (t) => {
+test('a stopped run flushes its buffered --print output and leaves no gap in the job log', async (t) => {
   const fixture = makeFixture(t, 0);
   const first = await startUntilHeld(t, fixture, ['--masters', '2', '--member-ttl', '60']);
   // To the process group, as a terminal sends it. The second signal ends the waiting command.
@@ -95,7 +95,7 @@ test('a run that is stopped prints what it held back, and leaves no gap', async 
 });
 
 test(
-  'masters take turns at one job log, also as they come and go',
+  'appends to a shared job log never overlap, even as masters join and leave',
   { skip: shimMissing() },
   async (t) => {
     const fixture = makeFixture(t, 0);

@@ -7,7 +7,7 @@ import { openHost, runMaster } from '../../../src/index.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('a job that has passed ::: on to its command goes on doing so', async (t) => {
+test('a job that originally passed ::: to its command as an argument still does so on resume', async (t) => {
   const cwd = temporaryDirectory(t);
   mkdirSync(join(cwd, 'in'));
   writeFileSync(join(cwd, 'in/p'), 'p');

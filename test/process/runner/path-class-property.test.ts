@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
-test('a run names the paths that it does not compare, and notices an edit of the others', async (context) => {
+test('a run lists the paths that it does not check for changes, and detects edits to all other paths', async (context) => {
   const shell = new Shell(context);
   for (const name of ['mixed/table', 'idx/genome.1.bt2']) shell.write(name, 'x');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) shell.write(`over/${at}.dat`);
@@ -30,7 +30,7 @@ test('a run names the paths that it does not compare, and notices an edit of the
   assert.equal(await toRun(), 2);
 });
 
-test('readers do not take a file for the program in PATH that has its name', async (context) => {
+test('results does not confuse a data file with a program of the same name in PATH', async (context) => {
   const shell = new Shell(context);
   shell.write('sort', 'data');
   await shell.expect(0, 'run', 'cat sort; : {}', ':::', 'a');

@@ -161,7 +161,7 @@ const checkStep = async (project: Project, step: Step): Promise<number> => {
 
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
-test('every suggested command settles the items of its notice, and no others', async (context) => {
+test('every suggested command resolves exactly the items listed in its notice', async (context) => {
   let executed = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 1, 60); seed++)
     await context.test(`seed ${seed}`, async (own) => {

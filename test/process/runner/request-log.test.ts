@@ -17,7 +17,7 @@ const finishedJob = async (t: TestContext) => {
   return { ...job, run, entry, ran: () => job.began().map(({ name }) => name) };
 };
 
-test('a request takes effect after a damaged one that the ledger has applied was moved away', async (t) => {
+test('new requests work again once a damaged, already applied request file is moved away', async (t) => {
   const job = await finishedJob(t);
   await job.ask('add ::: x y');
   await job.ask('cancel x');
@@ -30,7 +30,7 @@ test('a request takes effect after a damaged one that the ledger has applied was
   assert.deepEqual(job.ran(), ['a']);
 });
 
-test('a job runs after an earlier entry was moved away, and keeps its other requests', async (t) => {
+test('a job still applies its remaining requests after an older request file is moved away', async (t) => {
   const job = await finishedJob(t);
   await job.ask('add ::: x');
   await job.ask('add ::: y');
@@ -41,7 +41,7 @@ test('a job runs after an earlier entry was moved away, and keeps its other requ
   assert.deepEqual(job.ran(), ['a', 'x']);
 });
 
-test('an incomplete last entry does not end a running job', async (t) => {
+test('a truncated last request file does not stop a running job', async (t) => {
   const job = steeredJob(t, 2);
   const run = job.work('run --input in');
   await job.untilBegun(1);
@@ -51,7 +51,7 @@ test('an incomplete last entry does not end a running job', async (t) => {
   assert.equal((await run.ended).status, 0);
 });
 
-test('a request that readers may have seen stays if its sync fails, and ends with 76', async (t) => {
+test('add exits with status 76 if its sync fails, but the already visible request still takes effect', async (t) => {
   const job = await finishedJob(t);
   const environment = requestFault('no-links-sync-fails');
   assert.equal((await job.start(['add', ':::', 'x'], { environment }).ended).status, 76);
@@ -59,7 +59,7 @@ test('a request that readers may have seen stays if its sync fails, and ends wit
   assert.deepEqual(job.ran(), ['a', 'x']);
 });
 
-test('a live master is awaited although the time of its register is old', async (t) => {
+test('pause waits for a live master even if its heartbeat file has an old timestamp', async (t) => {
   const job = steeredJob(t, 1);
   const run = job.work('run --input in');
   await job.untilBegun(1);
@@ -70,7 +70,7 @@ test('a live master is awaited although the time of its register is old', async 
   assert.equal((await run.ended).status, 0);
 });
 
-test('root writes its requests as the owner of the job', async (t) => {
+test("requests made by the root user are written as the job's owner", async (t) => {
   if (process.geteuid?.() !== 0) return t.skip('only root can act as another user');
   const job = await finishedJob(t);
   const files = (): string[] =>
@@ -89,7 +89,7 @@ test('root writes its requests as the owner of the job', async (t) => {
   );
 });
 
-test('a job takes no request once gc has retired it', async (t) => {
+test('a job rejects requests once gc has retired it', async (t) => {
   const job = await finishedJob(t);
   const add = job.start(['add', '--each-line', '-'], { stdin: null });
   // More than a pipe holds, so the command has opened the job when this write ends.
@@ -103,14 +103,14 @@ test('a job takes no request once gc has retired it', async (t) => {
   assert.match(stderr, /gc is retiring the job/);
 });
 
-test('a run that was refused before it opened its job does not count as done', async (t) => {
+test('wait does not report success for a run that was rejected before it opened the job', async (t) => {
   const job = await finishedJob(t);
   await job.ask('gc --retire --yes');
   await job.ask('run -- sh work.sh {}', 2);
   await job.ask('wait', 2);
 });
 
-test('verify accepts the results of a retired job beside those of the next', async (t) => {
+test('verify accepts results from a retired job alongside those of its successor', async (t) => {
   const job = await finishedJob(t);
   await job.ask('gc --retire --yes');
   await job.ask('run -- sh work.sh {} ::: b');

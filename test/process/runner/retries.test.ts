@@ -29,7 +29,7 @@ const jobOf = (t: TestContext) => {
   return { cwd, allow, start, call, printed, rows };
 };
 
-test('items that need 50 MB, 300 MB and too much are done, done at the second attempt, and failed @gate', async (t) => {
+test('with --memory-per-item 100M,500M, an item is retried at the higher limit and fails if it exceeds both @gate', async (t) => {
   const { call, printed, rows } = jobOf(t);
   const flags = 'run --memory-per-item 100M,500M --enforce-memory -- python3 -c';
   const { status, stderr } = await call(flags, TAKE, ':::', '50', '300', '520');
@@ -65,7 +65,7 @@ if children < 3:
 held = held or b'x' * (30 << 20)
 time.sleep(1.5 if shares else 600)`;
 
-test('the memory of all descendants counts, shared pages once, and all of them are ended', async (t) => {
+test('--enforce-memory counts and kills all descendant processes, counting shared pages once', async (t) => {
   const { call, rows } = jobOf(t);
   const flags = 'run --workers 1 --max-attempts 1 --memory-per-item 100M --enforce-memory -- sh -c';
   // The lock is free only if no process of the item before lives.
@@ -74,7 +74,7 @@ test('the memory of all descendants counts, shared pages once, and all of them a
   assert.deepEqual(await rows('input,status,cause'), ['own failed memory', 'shared done -']);
 });
 
-test('without --enforce-memory a command above its memory is named once, while it runs or after', async (t) => {
+test('without --enforce-memory, a command that exceeds its memory limit gets exactly one warning', async (t) => {
   const { start, allow } = jobOf(t);
   const program = `import os, sys, time
 held = b'x' * ((1 if sys.argv[1] == 'small' else 80) << 20)
@@ -97,7 +97,7 @@ while sys.argv[1] == 'long' and not os.path.exists('go'): time.sleep(0.05)`;
   assert.deepEqual(named?.toSorted(), ['long', 'quick']);
 });
 
-test('a cell gives its item a list, and results name the cause and the last time limit', async (t) => {
+test('a table cell can list per-attempt timeouts, and results shows the failure cause and last timeout', async (t) => {
   const { cwd, call, rows } = jobOf(t);
   const table = 'script,limit\nsleep 600,"0.1s,0.2s"\nexit 3,1h\nexit 75,1h\nkill -SEGV $$,\n';
   writeFileSync(join(cwd, 'runs.csv'), table);
@@ -110,7 +110,7 @@ test('a cell gives its item a list, and results name the cause and the last time
   ]);
 });
 
-test('status and why explain a wait, which a stop does not sit out', async (t) => {
+test('status and why explain a pending --retry-delay, and SIGTERM interrupts the delay', async (t) => {
   const { cwd, start, call, printed } = jobOf(t);
   const run = start('run --retry-delay 1h -- sh -c', 'echo $0 >>starts; exit 3', ':::', 'a');
   const waits = /1 waits for another attempt \(--retry-delay\)/;
@@ -130,14 +130,14 @@ test('status and why explain a wait, which a stop does not sit out', async (t) =
   assert.equal(readFileSync(join(cwd, 'starts'), 'utf8'), 'a\n');
 });
 
-test('an item whose next value fits no host has the cause memory too', async (t) => {
+test('an item whose next memory limit fits no host fails with the cause "memory"', async (t) => {
   const { call, rows } = jobOf(t);
   await call('run --memory-per-item 20M,1G --enforce-memory -- python3 -c', TAKE, ':::', '101');
   const [row = ''] = await rows('status,cause,reason');
   assert.match(row, /^failed memory ran out of memory, and now fits no host: it needs 1.0 GiB/);
 });
 
-test('the memory of a process counts after its main thread has ended', async (t) => {
+test('--enforce-memory still measures a process after its main thread exits', async (t) => {
   const script = `import ctypes, threading, time
 def take():
   while 'RssAnon' in open('/proc/self/status').read(): time.sleep(0.01)
@@ -162,7 +162,7 @@ test('a watched file that is corrected does not wait for a retry of its earlier 
   assert.match(await printed('results --columns status'), /^done\n$/);
 });
 
-test('a master that joins says that it neither retries nor reruns', async (t) => {
+test('a joining master warns that --retry-failed and --rerun have no effect', async (t) => {
   const { cwd, start } = jobOf(t);
   const script = 'touch up; until [ -e go ]; do sleep 0.1; done';
   const master = (flags: string) =>

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { flockstep, makeFixture, reportIn, waitUntil, begun } from '../cli-helpers.ts';
 import { printedIn, recordsIn, runToEnd, runWords } from '../job-files.ts';
 
-test('another command is told, and runs what is left, what has changed, or all', async (t) => {
+test('a changed command is reported, and finished items are rerun only with --rerun', async (t) => {
   const fixture = makeFixture(t, 3);
   const echo = (word: string): string[] => ['--', 'sh', '-c', `echo ${word}; : "$1"`, 'sh', '{}'];
   await runToEnd(fixture, echo('OLD'));
@@ -27,7 +27,7 @@ test('another command is told, and runs what is left, what has changed, or all',
   assert.deepEqual(before, ['OLD\n', 'OLD\n', 'OLD\n'], 'the older ones');
 });
 
-test('--rerun all runs each item once, also when it is interrupted in between', async (t) => {
+test('--rerun all reruns each item exactly once, even if interrupted and resumed', async (t) => {
   const fixture = makeFixture(t, 4);
   await runToEnd(fixture, ['--', fixture.quick, '{}']);
   const more = ['--rerun', 'all', '--workers', '1', '--', fixture.patient, '{}'];
@@ -47,7 +47,7 @@ test('--rerun all runs each item once, also when it is interrupted in between', 
   assert.equal(recordsIn(fixture.output, 'history').length, 4);
 });
 
-test('results of a job whose state was removed are never taken for those of the next', async (t) => {
+test('results of a job whose state was deleted are never mistaken for those of a new job', async (t) => {
   const fixture = makeFixture(t, 0);
   const program = join(fixture.path, 'program.sh');
   const runAs = (release: string): ReturnType<typeof runToEnd> => {
@@ -82,7 +82,7 @@ test('results of a job whose state was removed are never taken for those of the 
   );
 });
 
-test('failed items are run again when asked, or when their input was mended', async (t) => {
+test('failed items are rerun with --retry-failed or when their input is fixed', async (t) => {
   const fixture = makeFixture(t, 3);
   const cure = join(fixture.path, 'cure');
   const script = `grep -q 0 "$1" && exit 0; echo no; [ -e ${cure} ] || exit 3`;

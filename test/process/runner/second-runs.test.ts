@@ -8,7 +8,7 @@ const FIRST = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const SEEDS = amount('FLOCKSTEP_SEEDS', 1, 50);
 
 for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)
-  test(`the command lines of seed ${seed} do what the manual says`, async (context) => {
+  test(`a random sequence of edits and runs behaves as documented (seed ${seed})`, async (context) => {
     const tally = emptyTally();
     await playSequence(seed, commandLine(context), tally);
     context.diagnostic(JSON.stringify(tally));

@@ -33,7 +33,7 @@ for (const isVisible of [true, false])
     assert.equal(/set aside: [12] /.test(stderr), !isVisible, stderr);
   });
 
-test('a watched run selects the files and contents that it finds, not those of earlier runs', async (t) => {
+test('--watch selects the current files and contents, not those from earlier runs', async (t) => {
   const project = new Project(t, { 'in/a': 'one', 'in/x.raw': 'bad' });
   const watch = '--input in --watch --watch-idle 2.5';
   assert.equal((await project.run(watch)).status, 1);
@@ -48,7 +48,7 @@ const GROW = `text=$(cat "$1"); [ -n "$STOP" -a \${#text} = 4 ] && exit 1
 echo "$text" >>ran; [ \${#text} = 4 ] || printf %sx "$text" >"$2/next"`;
 
 for (const results of ['table', ...inLongForm('files')])
-  test(`descendants are selected with their ancestor, through finished ones (${results})`, async (t) => {
+  test(`--feedback items are selected with their ancestor, even if intermediate items are finished (${results})`, async (t) => {
     const project = new Project(t, { 'in/a': 'a', 'in/b': 'b', 'grow.sh': GROW });
     const options = `--input in --feedback --results ${results}`;
     const grow = ['--', 'sh', 'grow.sh', '{}', '{out}'];
@@ -66,7 +66,7 @@ for (const results of ['table', ...inLongForm('files')])
     assert.match(blind.stderr, /a result is missing/);
   });
 
-test('an agent gets what programs have published and what its own inputs name', async (t) => {
+test('an agent receives only items published by programs or named by its own input options', async (t) => {
   const project = new Project(t, { 'in/kept': '1', 'in/removed': '2' });
   const output = project.at('flockstep-out');
   const member = async (): Promise<Cluster> => {

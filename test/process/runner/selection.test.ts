@@ -8,7 +8,7 @@ import { COMMAND, outcomeOf, Project } from '../second-run-helpers.ts';
 
 const values = (...words: string[]): string[] => [...COMMAND, ':::', ...words];
 
-test('files that are excluded after a stop do not run, and come back when they are named', async (t) => {
+test('files excluded after a stop are set aside, and run once they are included again', async (t) => {
   const project = new Project(t, { 'in/a': '1', 'in/b': '2', 'in/x.raw': '3', 'in/y.raw': '4' });
   assert.equal(await project.stop('--input in --shards 1'), 'in/a');
   const preview = await project.run('--input in --exclude *.raw --dry-run');
@@ -39,7 +39,7 @@ test('two jobs in one output directory each run their own items and keep their r
   assert.deepEqual(await project.results('input,current'), rows);
 });
 
-test('a failure counts only while its input is named @gate', async (t) => {
+test('a failed item affects the exit status only while it is selected @gate', async (t) => {
   const project = new Project(t, { 'in/a': 'good', 'in/b': 'bad', list: 'in/a\n', empty: '' });
   assert.deepEqual(outcomeOf(await project.run('--input in')), [1, 'in/a', 'in/b']);
   assert.deepEqual(outcomeOf(await project.run('--input list --retry-failed')), [0]);
@@ -55,7 +55,7 @@ test('a failure counts only while its input is named @gate', async (t) => {
   assert.deepEqual(await project.results('input', '--current'), []);
 });
 
-test('the result of a file is that of its present content, also of an older one again', async (t) => {
+test("a file's result follows its current content, even after the file is reverted", async (t) => {
   const project = new Project(t, { 'more/b': 'other' });
   const ran: number[] = [];
   for (const content of ['one', 'two', 'one']) {
@@ -127,7 +127,7 @@ test('a command line without inputs continues the last selection', async (t) => 
   assert.deepEqual(outcomeOf(await project.run('--retry-failed')), [1, 'in/b']);
 });
 
-test('a run that ends while it lists its inputs says "at least", and cannot be continued', async (t) => {
+test('a run stopped while listing inputs reports "at least" counts and needs input options to resume', async (t) => {
   const lines = Array.from({ length: 100_000 }, (_, index) => `${index}\n`).join('');
   const project = new Project(t, { lines });
   const stopped = await project.run('--each-line lines --max-failures 1', ['--', 'false']);

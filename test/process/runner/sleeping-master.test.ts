@@ -63,9 +63,9 @@ async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolea
   assert.equal(publishedResults(job.output).length, job.items);
 }
 
-describe('a sleeping master', { concurrency: 2 }, () => {
+describe('a suspended master', { concurrency: 2 }, () => {
   for (const failFast of isLong ? [false, true] : [false])
-    test(`row 29: a master that was stopped does not use its leases when they were granted anew ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
+    test(`row 29: a suspended master does not use leases that were reassigned ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
       sleepThrough(
         context,
         {
@@ -78,11 +78,11 @@ describe('a sleeping master', { concurrency: 2 }, () => {
         failFast,
       ));
 
-  describe('inside a file call', { skip: shimMissing, concurrency: 1 }, () => {
+  describe('blocked in a file system call', { skip: shimMissing, concurrency: 1 }, () => {
     const shim = shimForSuite();
 
     for (const failFast of isLong ? [false, true] : [true])
-      test(`a master that hung before a start does not start it when it wakes${failFast ? ', with --fail-fast' : ''}`, (context) =>
+      test(`a master that hung just before starting a command does not start it on waking${failFast ? ', with --fail-fast' : ''}`, (context) =>
         sleepThrough(
           context,
           {

@@ -6,8 +6,8 @@ import { describe, test } from 'node:test';
 import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-describe('small failures', { concurrency: 2 }, () => {
-  test('an input that kills its only master fails, and the others are done', async (context) => {
+describe('failures limited to one input or host', { concurrency: 2 }, () => {
+  test('an input that repeatedly kills the only master fails, and the other inputs succeed', async (context) => {
     const fixture = makeFixture(context, 4);
     const marks = join(fixture.path, 'deaths');
     writeFileSync(join(fixture.input, '1.txt'), 'deadly\n');
@@ -39,7 +39,7 @@ describe('small failures', { concurrency: 2 }, () => {
     );
   });
 
-  test('of three masters one lacks the program: no item fails, and it says so', async (context) => {
+  test('if one of three masters lacks the program, that master warns and no item fails', async (context) => {
     const fixture = makeFixture(context, 40);
     const programs = join(fixture.path, 'programs');
     mkdirSync(programs);

@@ -7,7 +7,7 @@ import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => `${at}`);
 
-test('one worker starts lines in list order, also after a stop and with a reordered list', async (t) => {
+test('a single worker starts items in list order, even when resumed with a reordered list', async (t) => {
   const { path: cwd, allow } = makeFixture(t, 0);
   // Quick commands make the master work ahead, and the slow ones among them interrupt that.
   const script =
@@ -37,7 +37,7 @@ test('one worker starts lines in list order, also after a stop and with a reorde
   assert.deepEqual(began(), [...left.slice(0, 5), 'new', ...left.slice(5)]);
 });
 
-test('one worker starts listed files in list order, also those with equal content', async (t) => {
+test('a single worker starts files in list order, including files with identical content', async (t) => {
   const { path: cwd } = makeFixture(t, 0);
   const names = numbers(40).toReversed();
   for (const name of names) writeFileSync(join(cwd, name), `${Number(name) % 30}`);

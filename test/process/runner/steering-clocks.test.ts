@@ -36,7 +36,7 @@ const twoMounts = (t: TestContext): [string, string] => {
 
 for (const isShared of [false, true])
   test(
-    `a clock that is ahead or behind steers and follows a job ${isShared ? 'of another host' : 'on a local disk'}`,
+    `stop, pause, status and wait tolerate clock skew for a job ${isShared ? 'of another host' : 'on a local disk'}`,
     { skip: faketimeMissing || (isShared && (bindfsMissing || otherHostsMissing)) },
     async (t) => {
       const job = steeredJob(t, 3);
@@ -62,7 +62,7 @@ for (const isShared of [false, true])
     },
   );
 
-test('a stopped process within its long TTL is not called dead, and obeys when it goes on', async (t) => {
+test('a master suspended within its TTL is not presumed dead, and obeys a stop request on waking', async (t) => {
   const job = steeredJob(t, 3);
   const master = job.work('master --join --create --input in --member-ttl 1h');
   await job.untilBegun(1);
@@ -82,7 +82,7 @@ test('a stopped process within its long TTL is not called dead, and obeys when i
   assert.equal(job.began().length, 1);
 });
 
-test('`stop` waits only for the short TTL of a stopped process, which still obeys', async (t) => {
+test('stop waits only one TTL for a suspended master, which still stops on waking', async (t) => {
   const job = steeredJob(t, 3);
   const master = job.work('master --join --create --input in --member-ttl 3');
   await job.untilBegun(1);

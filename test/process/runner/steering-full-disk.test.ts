@@ -55,7 +55,7 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
   const started = (): string[] => job.began().map(({ name }) => name);
 
   for (const { request, runs, freeBlocks } of CASES)
-    await t.test(`${request}: all of its items or none`, async () => {
+    await t.test(`on a full disk, ${request} applies to all of its items or to none`, async () => {
       const statuses = new Set<number | null>();
       for (const blocks of isLong ? [0, 1, 2, 3, 4, 5, 6, 7, 8, 12] : freeBlocks) {
         const status = await askWith(request, blocks);
@@ -68,7 +68,7 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
       assert.ok(statuses.has(75) && statuses.has(1), [...statuses].join());
     });
 
-  await t.test('a pause that cannot be stored does not hold the next run', async () => {
+  await t.test('a pause request that cannot be stored does not pause the next run', async () => {
     assert.equal(await askWith('pause', 0), 75);
     const next = work();
     await waitUntil(() => next.child.exitCode !== null || /paused/.test(next.words()), 'its end');

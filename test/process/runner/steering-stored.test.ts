@@ -27,7 +27,7 @@ const finish = async (job: Job, line: string, status = 0): Promise<void> => {
   assert.equal(ended.status, status, `${line}\n${ended.stderr}`);
 };
 
-test('`add --retry-failed` needs no inputs, on a live job and on a stored one', async (t) => {
+test('add --retry-failed works without input options, whether or not the job is running', async (t) => {
   const job = steeredJob(t, 3);
   const master = job.work(`${MASTER} --input in`);
   await job.untilBegun(1);
@@ -50,7 +50,7 @@ test('`add --retry-failed` needs no inputs, on a live job and on a stored one', 
   assert.deepEqual(namesOf(job).slice(1), [first, second]);
 });
 
-test('readers do not call a job done while a stored add waits, and the next run applies it', async (t) => {
+test('a job with a pending add request is not reported as done, and the next run applies the request', async (t) => {
   const job = steeredJob(t, 1);
   job.allow();
   await finish(job, `${MASTER} --input in`);
@@ -77,7 +77,7 @@ test('readers do not call a job done while a stored add waits, and the next run 
   await job.ask('wait');
 });
 
-test('a stopped job takes no row of a list in which one has an unreadable need', async (t) => {
+test('add on a stopped job rejects a whole table if one row has an invalid resource value', async (t) => {
   const job = steeredJob(t, 0);
   const tables = { first: 'a,1h\n', bad: 'b,1h\nc,soon\n', good: 'e,1h\n' };
   for (const [name, rows] of Object.entries(tables))
@@ -94,7 +94,7 @@ test('a stopped job takes no row of a list in which one has an unreadable need',
 });
 
 for (const isSameEpoch of [false, true])
-  test(`the requests of a retired job do not bind the next one${isSameEpoch ? ' with the same --epoch' : ''}`, async (t) => {
+  test(`the requests of a retired job do not apply to the next job${isSameEpoch ? ' with the same --epoch' : ''}`, async (t) => {
     const job = steeredJob(t, 2);
     const line = `${MASTER} --input in${isSameEpoch ? ` --epoch ${'e'.repeat(64)}` : ''}`;
     job.makeInputs('more', 'x');
@@ -117,7 +117,7 @@ for (const isSameEpoch of [false, true])
   });
 
 test(
-  'another user stores no request, even with write access',
+  'a user who does not own the job cannot store requests, even with write access',
   { skip: process.getuid?.() !== 0 && 'needs root, to be two users' },
   async (t) => {
     const job = steeredJob(t, 1);
@@ -140,7 +140,7 @@ test(
   },
 );
 
-test('masters of an earlier release take only a stop, and no other request is stored', async (t) => {
+test('while masters of an older release are running, every request except stop is rejected', async (t) => {
   const job = steeredJob(t, 2);
   const master = job.work(`${MASTER} --input in`);
   await job.untilBegun(1);
@@ -161,7 +161,7 @@ test('masters of an earlier release take only a stop, and no other request is st
   await job.ask('pause');
 });
 
-test('a stop that is killed at its commit point binds the batch jobs, but not the next submission', async (t) => {
+test('a stop killed just after storing its request applies to queued batch jobs but not to a new submission', async (t) => {
   const { root, run, call, lines } = setUp(t);
   const submit = `flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`;
   await call(submit);

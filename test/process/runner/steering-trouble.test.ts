@@ -21,7 +21,7 @@ for (const [request, effect] of [
   ...inLongForm(['cancel 2.txt', /1 failed, 2 left of 3/]),
   ['add --input more', /0 failed, 4 left of 4/],
 ] as const) {
-  test(`${request}: the next root gives the reply that a killed root had committed`, async (t) => {
+  test(`${request}: a new root master delivers the reply that the killed root master had committed`, async (t) => {
     const job = steeredJob(t, 3);
     job.makeInputs('more', 'x');
     const master = (rank: number): string => `master --create --size 2 --rank ${rank} --input in`;
@@ -46,7 +46,7 @@ for (const [request, effect] of [
   });
 }
 
-test('a request that no master confirms in time ends with 1, and takes effect', async (t) => {
+test('a request that no master confirms in time exits with status 1 but still takes effect', async (t) => {
   const job = steeredJob(t, 2);
   job.makeInputs('more', 'x');
   const run = job.work('run --input in --fail-fast --member-ttl 1h');
@@ -77,7 +77,7 @@ test('a master that was silent for a while still gets the request', async (t) =>
   assert.equal((await run.ended).status, 1);
 });
 
-test('a job with a cluster key takes requests only with that key', async (t) => {
+test('a job with a cluster key rejects requests that lack that key', async (t) => {
   const job = steeredJob(t, 1);
   for (const name of ['key', 'other'])
     writeFileSync(join(job.path, name), name.repeat(16), { mode: 0o600 });
@@ -90,7 +90,7 @@ test('a job with a cluster key takes requests only with that key', async (t) => 
   await job.ask('cancel 0.txt', 2);
 });
 
-test('a run with other input options sets added items aside, and a dry run agrees', async (t) => {
+test('a run with different input options sets added items aside, and so does its dry run', async (t) => {
   const job = steeredJob(t, 1);
   job.allow();
   await job.workToEnd('run --input in');
@@ -111,7 +111,7 @@ test('a run with other input options sets added items aside, and a dry run agree
   golden(t, await job.ask('add --input more'));
 });
 
-test('values are added too, but not a table that lacks a column of the command', async (t) => {
+test('add accepts table rows, but rejects a table that lacks a column used by the command', async (t) => {
   const job = steeredJob(t, 0);
   const tables = {
     'first.csv': 'a,b\n1,2\n',
@@ -154,7 +154,7 @@ test('`add --retry-failed` brings a cancelled item back into the live job', asyn
   );
 });
 
-test('added files on a disk of this host are copied for the masters', async (t) => {
+test('add copies files from a host-local disk so that the masters can read them', async (t) => {
   const job = steeredJob(t, 1);
   if (!existsSync('/dev/shm') || statSync('/dev/shm').dev === statSync(job.path).dev)
     return t.skip('/dev/shm is no file system of its own here');
@@ -173,7 +173,7 @@ test('added files on a disk of this host are copied for the masters', async (t) 
 });
 
 test(
-  '`top` pauses with p, and cancels with c only after y',
+  'in top, p pauses the job and c cancels an item after confirmation',
   { skip: !hasTmux && 'there is no tmux here' },
   async (t) => {
     const job = steeredJob(t, 2);

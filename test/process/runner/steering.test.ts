@@ -10,7 +10,7 @@ import { steeredJob } from '../steering-helpers.ts';
 import { isRunning } from '../../support/processes.ts';
 
 for (const masters of isLong ? [1, 2] : [2])
-  test(`every command on a live job of ${masters} masters @gate`, async (t) => {
+  test(`stop, pause, resume, cancel and add work on a running job with ${masters} masters @gate`, async (t) => {
     const job = steeredJob(t, masters + 1);
     const line = `run --input in --masters ${masters}`;
     const run = job.work(line);
@@ -48,7 +48,7 @@ for (const masters of isLong ? [1, 2] : [2])
     assert.deepEqual(readdirSync(mailboxes), [], 'a command removes its mailbox');
   });
 
-test('every command without a master changes the stored job, for the next run', async (t) => {
+test('requests made while no master is running are stored for the next run', async (t) => {
   const job = steeredJob(t, 1);
   job.allow();
   assert.equal((await job.workToEnd('run --input in')).status, 0);

@@ -12,7 +12,7 @@ const TOOL =
   'echo $1 >>ran; if [ $1 = b ] && [ -e hold ]; then touch held; sleep 60; fi; echo of $1';
 const LINE = '--workers 1 -- sh tool {} ::: a b c d e'.split(' ');
 
-test('the items that a stopped rerun has not begun keep their results', async (t) => {
+test('stopping a rerun preserves the results of items that it has not started', async (t) => {
   const cwd = temporaryDirectory(t);
   const succeed = async (words: string[]): ReturnType<typeof command> => {
     const ended = await command(words, { cwd });
@@ -63,7 +63,7 @@ test('a rerun that cannot start its commands keeps the results', async (t) => {
   assert.match((await run('run --retry-failed -- echo {} ::: 1T')).stderr, /keeps 1 result /);
 });
 
-test('a command with {#} keeps only the results whose numbers stay', async (t) => {
+test('a failed rerun of a command with {#} keeps only the results whose item numbers are unchanged', async (t) => {
   const cwd = temporaryDirectory(t);
   const run = (line: string): ReturnType<typeof command> => command(line.split(' '), { cwd });
   await run('run -- echo {#} ::: 997G 998G 999G');

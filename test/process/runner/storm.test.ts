@@ -58,7 +58,7 @@ const KINDS = [
   'block',
 ] as const;
 
-test('the judge sees an old token, a token twice, and two valid ones at once', () => {
+test('the stress test checker detects stale tokens, duplicate tokens and overlapping leases', () => {
   const one = (token: number, fromMs: number, toMs: number | null, owner = 'a'): Execution => ({
     item: 'x',
     token,
@@ -295,12 +295,12 @@ const weather = async (context: TestContext, name: string, lie: Lie | null): Pro
   await assertHolds(context, storm);
 };
 
-test('a steered storm: each request has its effect, and each result is published once and whole @gate', (context) =>
+test('under random faults, every request takes effect and every result is published once and intact @gate', (context) =>
   weather(context, 'honest', null));
 
 // In the short form, model/storm, process/runner/ledger-claims and fault/renewal-locks have lying locks.
 describe(
-  'locks that lie from the middle on, and are not proved again',
+  'locks that stop excluding mid-run, with no renewal',
   { skip: skipUnlessLong || shimMissing },
   () => {
     const shim = shimForSuite();
@@ -311,10 +311,10 @@ describe(
       everywhere,
     });
 
-    test('those of shards: no item is granted twice', (context) =>
+    test('no item is leased twice when the shard locks stop working', (context) =>
       weather(context, 'lying shards', lie(false)));
 
-    test('all: no item is granted twice, whether it is noticed or not', (context) =>
+    test('no item is leased twice when all locks stop working, even if the failure goes undetected', (context) =>
       weather(context, 'lying', lie(true)));
   },
 );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Shell } from '../pipeline-helpers.ts';
 
-test('after --accept-exit is narrowed, a run, its dry run and all readers call a result outdated', async (context) => {
+test('narrowing --accept-exit marks a result as outdated in run, status, why, results and report', async (context) => {
   const shell = new Shell(context);
   const work = ['echo {} >>ran; exit {}', ':::', '3', '10'] as const;
   const why = /--accept-exit no longer includes its exit status 3/;
@@ -28,7 +28,7 @@ test('after --accept-exit is narrowed, a run, its dry run and all readers call a
   assert.deepEqual(shell.lines('ran'), ['10', '3', '3']);
 });
 
-test('an item that is done at its limit need not make its path, and is not lost for that', async (context) => {
+test('an item accepted at its timeout is not considered lost if its --makes path is missing', async (context) => {
   const shell = new Shell(context);
   const line = 'run --timeout 0.2 --accept-exit timeout --makes out/{} --rerun changed';
   await shell.expect(0, line, 'sleep 600', ':::', 'a');
@@ -36,7 +36,7 @@ test('an item that is done at its limit need not make its path, and is not lost 
   await shell.expect(0, 'run --output later --from flockstep-out --gather', 'test -d {}/a');
 });
 
-test('a checkpoint of JupyterLab is no change of a directory', async (context) => {
+test('JupyterLab checkpoints do not count as changes to a directory', async (context) => {
   const shell = new Shell(context);
   const names = ['shared', 'common', 'own/a', 'made/a'];
   for (const name of names) shell.write(`${name}/x`);

@@ -47,7 +47,7 @@ const twoSteps = async (shell: Shell, first = ONE): Promise<void> => {
   assert.deepEqual(await ranBy(shell, TWO, COUNT), ['a', 'b']);
 };
 
-test('a corrected output stays in place, and the next step reruns that item @gate', async (context) => {
+test('--touch keeps a manually edited output, and the downstream step reruns that item @gate', async (context) => {
   const shell = new Shell(context);
   await twoSteps(shell);
   shell.write('text/a', 'the a\n');
@@ -75,7 +75,7 @@ test('a corrected output stays in place, and the next step reruns that item @gat
   assert.deepEqual(shell.lines('text/a.yours'), ['the a']);
 });
 
-test('no bare --touch is suggested for a step whose earlier result was replaced', async (context) => {
+test('--touch is never suggested without --only when an upstream result was replaced', async (context) => {
   const shell = new Shell(context);
   const runFirst = (factor: number) => {
     shell.write('t.csv', `name,k\nann,${factor}\n`);
@@ -92,7 +92,7 @@ test('no bare --touch is suggested for a step whose earlier result was replaced'
   }
 });
 
-test('an accepted script reruns nothing in either step, until it is edited again @gate', async (context) => {
+test('after --touch accepts an edited script, neither step reruns until the script changes again @gate', async (context) => {
   const shell = new Shell(context);
   await twoSteps(shell);
   const printed = (await shell.expect(0, 'results one --print')).stdout;
@@ -117,7 +117,7 @@ test('an accepted script reruns nothing in either step, until it is edited again
   );
 });
 
-test('another command is accepted for every kind of input and of stored result', async (context) => {
+test('--touch accepts a changed command for every input type and result format', async (context) => {
   for (const [flags, ...values] of [
     ['--results table', ':::', 'a', 'b'],
     ['--each-line list'],
@@ -136,7 +136,7 @@ test('another command is accepted for every kind of input and of stored result',
   }
 });
 
-test('existing output is adopted, but not what a failed attempt has left @gate', async (context) => {
+test('--touch adopts existing output unless a failed attempt wrote it @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --output one --input in --max-attempts 1 --makes text/{/}';
   const script = 'echo {/} >>ran; echo new >text/{/}; [ {/} != half ]';
@@ -165,7 +165,7 @@ test('existing output is adopted, but not what a failed attempt has left @gate',
   assert.deepEqual(await touch(shell, line, script), [0, 0, 4]);
 });
 
-test('the output of another version of the input is not accepted as an edit', async (context) => {
+test('--touch does not accept output produced from a different version of the input', async (context) => {
   for (const makes of [' --makes text/{}', '']) {
     const shell = new Shell(context);
     const line = 'run --with reference --max-attempts 1';
@@ -179,7 +179,7 @@ test('the output of another version of the input is not accepted as an edit', as
   }
 });
 
-test('--touch is refused where it cannot know the present state, and changes nothing', async (context) => {
+test('--touch fails without modifying the job if it cannot determine the current state', async (context) => {
   const shell = new Shell(context);
   const script = 'echo {} >>ran; until [ -e go ]; do sleep 0.1; done';
   const refusal = async (status: number, line: string): Promise<string> =>
@@ -205,7 +205,7 @@ describe('a kill during --touch', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
   for (const isNamed of [false, true])
-    test(`leaves each item as it was or fully accepted${isNamed ? ', with --only' : ''}`, async (context) => {
+    test(`a killed --touch leaves each item either unchanged or fully accepted${isNamed ? ', with --only' : ''}`, async (context) => {
       const stride = amount('FLOCKSTEP_KILL_STRIDE', 37, 1);
       const line = 'run --output job --input in --makes text/{/}';
       const script = 'echo {/} >>ran; echo {/} | tee text/{/}; echo kept >{out}/f';

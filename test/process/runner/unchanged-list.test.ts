@@ -23,7 +23,7 @@ const jobWith = (context: TestContext, lines: readonly string[]) => {
   return { project, runOne };
 };
 
-test('a long list resumes in its order after add and cancel, also with a repeated line', async (t) => {
+test('a long list resumes in order after add and cancel, even with a duplicate line', async (t) => {
   const { project, runOne } = jobWith(t, [...LINES, 'v9']);
   assert.equal(await runOne(), 'scanned v1');
   await project.ask(['cancel', 'v2']);
@@ -36,7 +36,7 @@ test('a long list resumes in its order after add and cancel, also with a repeate
   assert.equal((await project.ask(['verify'])).status, 0);
 });
 
-test('a reordered list is scanned once, and later runs take over or restore its stored order', async (t) => {
+test('a reordered list is scanned once, and later runs reuse the stored order or rebuild it if missing', async (t) => {
   const { project, runOne } = jobWith(t, LINES);
   await runOne();
   project.write({ list: LINES.toReversed().join('\n') });
@@ -52,7 +52,7 @@ test('a reordered list is scanned once, and later runs take over or restore its 
   assert.equal(await positionOfFirst(), LONG_LIST_MIN);
 });
 
-test('new declared paths are checked for all values of an unchanged list', async (t) => {
+test('a new --makes pattern is checked for collisions even if the input list is unchanged', async (t) => {
   const { project, runOne } = jobWith(t, [...LINES, 'same.a', 'same.b']);
   await runOne();
   const run = project.start([

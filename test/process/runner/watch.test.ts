@@ -22,7 +22,7 @@ const words = (fixture: Fixture, more: readonly string[]): string[] => [
   ...['--', 'sh', '-c', FIRST_WAITS, fixture.quick, '{}', fixture.path],
 ];
 
-test('two masters: new files become items without a restart, a queue’s once per content @gate', async (t) => {
+test('--watch with two masters picks up new files and deduplicates a fuzzer queue by content @gate', async (t) => {
   const fixture = makeFixture(t, 3);
   const run = flockstep(t, words(fixture, ['--masters', '2', '--watch-idle', '4']));
   await waitUntil(() => fixture.executions().length === 3, 'the first inputs');
@@ -41,7 +41,7 @@ test('two masters: new files become items without a restart, a queue’s once pe
   assert.equal(new Set(fixture.executions()).size, 9);
 });
 
-test('P-150 across a change of view: what the dropped watcher found, or would have, appears once', async (t) => {
+test('P-150 across a view change: each watched file becomes exactly one item after a master is dropped', async (t) => {
   const fixture = makeFixture(t, 8);
   const run = flockstep(
     t,

@@ -9,11 +9,11 @@ const afterTurns = async (count: number): Promise<number> => {
   return count;
 };
 
-test('results are in the order of the values', async () => {
+test('mapConcurrently returns results in input order', async () => {
   assert.deepEqual(await mapConcurrently([5, 1, 3, 0], 3, afterTurns), [5, 1, 3, 0]);
 });
 
-test('the earliest error is thrown once the running calls have finished, and no other call starts', async () => {
+test('after a failure, forEachConcurrently starts no new calls, awaits running ones and throws the first error', async () => {
   const lanes = { spare: 2 };
   const finished: number[] = [];
   const loop = forEachConcurrently([3, 1, 6, 0], lanes, async (turns, index) => {
@@ -24,7 +24,7 @@ test('the earliest error is thrown once the running calls have finished, and no 
   assert.deepEqual([finished, lanes.spare], [[1, 3, 6], 2]);
 });
 
-test('nested loops use all shared lanes, and no more', async () => {
+test('nested loops reach their shared concurrency limit without exceeding it', async () => {
   for (const length of [1, 2, 9]) {
     const lanes = { spare: 3 };
     let [running, most] = [0, 0];

@@ -25,12 +25,12 @@ const endOf = (callMs: number, stoppedMs: number): Promise<[string, number]> =>
     return [exit.value, Math.round(world.now / 1000)];
   });
 
-test('P-32: an operation is not blamed for the time in which its master was stopped', async () => {
+test('P-32: an operation does not time out just because its master was suspended', async () => {
   for (const stoppedMs of [BOUND_MS - 5, BOUND_MS + 5, 6 * BOUND_MS])
     assert.deepEqual(await endOf(10, stoppedMs), ['returned', Math.round(stoppedMs / 1000)]);
 });
 
-test('P-32: an operation that hangs is given up at its deadline, or a second after the stop', async () => {
+test('P-32: a hung operation times out at its deadline, or one second after a suspended master wakes', async () => {
   const text = 'the look did not return before the deadline';
   assert.deepEqual(await endOf(1e6, 1), [text, 10]);
   assert.deepEqual(await endOf(1e6, 60_000), [text, 61]);

@@ -8,7 +8,7 @@ import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
 
 const FILE = { path: '/in/x', id: 'id', out: '/stage/out' };
 
-test('{rel} is the path below the input’s own directory, and never leads out of a tree', () => {
+test('{rel} expands to the path relative to the input directory and never escapes that directory', () => {
   const relOf = (values: Partial<CommandValues>, inputPrefixes?: string[]): unknown =>
     commandExpander({ command: ['{rel}', '{rel.}'], inputPrefixes })({ ...FILE, ...values });
   const argv = ['v1.0/x.png', 'v1.0/x'];
@@ -21,7 +21,7 @@ test('{rel} is the path below the input’s own directory, and never leads out o
   assert.deepEqual(relOf({ name: 'x', from: [], parameters }), { argv: ['column.txt', 'column'] });
 });
 
-test('a declared path is the item’s own only with a placeholder, and is refused if it cannot be kept', () => {
+test('a --makes path belongs to an item only if it has a placeholder, and unusable paths are rejected', () => {
   const shared = { ref: '/ref' };
   const of = (path: string, values: Partial<CommandValues> = {}): string | undefined => {
     const [declared] = declaredPathsOf({ makes: [path], shared }, '/here')({ ...FILE, ...values });
@@ -36,7 +36,7 @@ test('a declared path is the item’s own only with a placeholder, and is refuse
   assert.match(of('{ref}/{/}') ?? '', /every item would depend on it/);
 });
 
-test('a watched job refuses an input whose path is, holds or lies in that of another @mutants', async () => {
+test('--watch rejects an input whose --makes path overlaps that of another input @mutants', async () => {
   const owners = new PathOwners({ makes: ['made/{rel.}', 'all.log'], inputPrefixes: [] }, true);
   async function* scan(): AsyncIterable<ScanEntry> {
     for (const name of ['a.png', 'a.png', 'a.gif', 'a/b.png', 'c/d.png', 'c.png', 'c/e.png'])

@@ -30,14 +30,14 @@ test('a sealed record can be read back', () => {
   assert.equal(reasonOf(sealText({ schema: 'anything-v1', content: [[1]] })), '');
 });
 
-test('text that JSON.parse takes and JSON.stringify cannot write again is refused', (t) => {
+test('a record nested too deeply for JSON.stringify is rejected', (t) => {
   const depth = 100_000;
   assert.throws(() => JSON.stringify(JSON.parse(nest(depth))), RangeError);
   assert.equal(reasonOf(`{"schema":"anything-v1","deep":${nest(depth)}}`), 'nested too deep');
   golden(t, reasonOf(`{"schema":${nest(depth)}}`));
 });
 
-test('the reason does not grow with what was found', (t) => {
+test('the rejection message stays short even for a huge schema name', (t) => {
   assert.ok(reasonOf(`{"schema":"${'x'.repeat(100_000)}"}`).length < 200);
   golden(t, reasonOf('{}'));
   golden(t, reasonOf('{"schema":"other-v1"}'));

@@ -7,7 +7,7 @@ import { onFailure, unlessFailing } from '../../../src/base/errors/expected-fail
 
 const later = async (call: () => unknown): Promise<unknown> => call();
 
-test('failures of files and of data give the fallback', async () => {
+test('unlessFailing and onFailure return the fallback on I/O and data errors', async () => {
   for (const call of [
     () => readFileSync('/absent/file'),
     () => readFileSync('a\0b'),
@@ -24,7 +24,7 @@ test('failures of files and of data give the fallback', async () => {
   }
 });
 
-test('programming errors pass through', async () => {
+test('unlessFailing and onFailure rethrow programming errors', async () => {
   for (const call of [
     () => (undefined as unknown as string).length,
     () => readFileSync(undefined as unknown as string),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LineSplitter } from '../../../src/base/strings/lines.ts';
 
-test('lines are found for every chunk size, and an overlong line is dropped alone', () => {
+test('LineSplitter handles every chunk size and drops only overlong lines', () => {
   const text = Buffer.from('one\ntwé\n\n12345678\n123456789\nnext\nno end');
   for (let size = 1; size <= text.length; size++) {
     const lines: (string | null)[] = [];

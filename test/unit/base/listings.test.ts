@@ -9,7 +9,7 @@ import {
 } from '../../../src/base/records/items/input-share.ts';
 import { fixture, put, scan } from '../support/inputs.ts';
 
-test('a listing is whole once each of its shares is in the ledger', () => {
+test("an input listing is complete once every master's part is in the ledger", () => {
   const share = (names: string): ListingReport => ({ names, shares: 2, found: 3, added: 2 });
   const whole = { names: 'a', shares: 1, found: 6, added: 4 };
   assert.deepEqual(completeListing([share('a'), undefined, share('a')]), whole);
@@ -20,7 +20,7 @@ test('a listing is whole once each of its shares is in the ledger', () => {
 
 const withOrigin = (name: string): string => `${name}\0in/${name}`;
 
-test('each share tells the whole listing; an input that is gone meanwhile makes it another one', async (context) => {
+test('every master reports the full input listing, which changes if an input disappears mid-scan', async (context) => {
   const { inputs, corpus } = fixture(context);
   put(inputs, { b: '2', a: '1', 'c/d': '3' });
   for (const rank of [0, 1, 2]) {
@@ -37,7 +37,7 @@ test('each share tells the whole listing; an input that is gone meanwhile makes 
   assert.deepEqual(names, ['a', 'b', 'c/d', 'b'].map(withOrigin));
 });
 
-test('sources are equal for the very same directory, under whatever path', (context) => {
+test('an input directory has the same identity regardless of the path used to reach it', (context) => {
   const { root, inputs, corpus } = fixture(context);
   put(root, { 'in/a': '1', 'twin/a': '2' });
   symlinkSync(inputs, join(root, 'link'));

@@ -122,7 +122,7 @@ const mountFrom = (tail: string): HostFacts['mount'] => {
   return { type: entry.type, source: entry.source, options: entry.options };
 };
 
-describe('findings of a mount', () => {
+describe('mount diagnoses', () => {
   for (const [tail, codes] of MOUNTS)
     it(`${tail.slice(0, 90)}: ${codes.join(', ') || 'nothing'}`, () => {
       const found = mountDiagnoses(mountFrom(tail));
@@ -133,7 +133,7 @@ describe('findings of a mount', () => {
       for (const { detail } of found) assert.notEqual(detail, '');
     });
 
-  it('say so where the mount is unknown', () => {
+  it('an unknown mount is diagnosed as mount-unknown', () => {
     const found = mountDiagnoses({ type: 'unknown', source: 'unknown', options: '' });
     assert.deepEqual(
       found.map(({ code }) => code),
@@ -141,7 +141,7 @@ describe('findings of a mount', () => {
     );
   });
 
-  it('reach every code that the mount table can tell', () => {
+  it('the sample mounts cover every diagnosis that can be derived from the mount table', () => {
     const reported = new Set(MOUNTS.flatMap(([, codes]) => codes));
     const bySight = (Object.keys(DIAGNOSES) as DiagnosisCode[]).filter((code) =>
       /^(nfs|smb|lustre|cluster|gpfs|beegfs|moosefs|gluster|ceph|afs|overlay|wsl|plan9|vm)/.test(
@@ -155,7 +155,7 @@ describe('findings of a mount', () => {
     );
   });
 
-  it('know what MooseFS tells of itself, and no other file of that name', () => {
+  it('MooseFS lock options are read only from a genuine MooseFS parameter file', () => {
     const params = (flag: string): string =>
       `mfsmaster: 10.0.0.1\nmfsport: 9421\nmfsnoposixlocks: (defined)\nmfsnobsdlocks: ${flag}\nmoosefs_mount_version: 3.0.117-1\n`;
     assert.equal(moosefsOptions(params('(defined)')), 'mfsmaster=10.0.0.1:9421,mfsnobsdlocks');
@@ -163,7 +163,7 @@ describe('findings of a mount', () => {
     assert.equal(moosefsOptions('mfsnobsdlocks: (defined)\n'), null);
   });
 
-  it('read options whole, and the last of two', () => {
+  it('mount options are matched by full name, and the last duplicate wins', () => {
     assert.equal(mountOptionOf('rw,nolocks,local_lock=all', 'nolock'), null);
     assert.equal(mountOptionOf('vers=3,vers=4.2', 'vers'), '4.2');
     assert.equal(mountOptionOf('rw,noac', 'noac'), '');
@@ -176,10 +176,10 @@ describe('findings of a mount', () => {
   });
 });
 
-describe('the table of findings', () => {
+describe('the diagnosis table', () => {
   const rows = Object.entries(DIAGNOSES);
 
-  it('has a cause and a remedy of one sentence each, none twice as a cause', () => {
+  it('every diagnosis has a unique one-sentence cause and a one-sentence remedy', () => {
     for (const [code, { severity, cause, remedy }] of rows) {
       assert.match(code, /^[a-z][a-z0-9-]*$/);
       assert.ok(SEVERITIES.includes(severity));
@@ -202,7 +202,7 @@ describe('the table of findings', () => {
   });
 });
 
-describe('the likely cause of a refused lock', () => {
+describe('the likely cause of a failed lock proof', () => {
   const ACQUIRED = 'master 1 excluded failed: got the lock while another master held it';
 
   const factsOf = (...tails: readonly string[]): Map<number, HostFacts> =>
@@ -240,12 +240,12 @@ describe('the likely cause of a refused lock', () => {
       golden(t, reported);
     });
 
-  it('is not made up where the mounts say nothing', () => {
+  it('no likely cause is suggested if the mounts show no problem', () => {
     assert.equal(withLikelyCause(ACQUIRED, factsOf(FINE, FINE)), ACQUIRED);
     assert.equal(suspicionOf(new Map(), decodeProofFailure(ACQUIRED)), null);
   });
 
-  it('is not that a disk is local, when all masters are on that host', (t) => {
+  it('a local disk is not blamed when all masters run on the same host', (t) => {
     const one = new Map(
       [0, 1].map((rank) => [
         rank,
@@ -258,7 +258,7 @@ describe('the likely cause of a refused lock', () => {
     golden(t, withLikelyCause(ACQUIRED, two));
   });
 
-  it('is told once, and of locks alone', () => {
+  it('the likely cause is appended only once, and only to lock errors', () => {
     const facts = factsOf(v3('nolock'), v3('nolock'));
     const reported = withLikelyCause(ACQUIRED, facts);
     assert.equal(
@@ -269,7 +269,7 @@ describe('the likely cause of a refused lock', () => {
       assert.equal(withLikelyCause(other, facts), other);
   });
 
-  it('leaves what happened whole, however long both are', (t) => {
+  it('appending a long likely cause never truncates the original error', (t) => {
     const facts = factsOf(`overlay ${'x'.repeat(3000)} rw`, `overlay ${'y'.repeat(3000)} rw`);
     const reported = withLikelyCause(ACQUIRED, facts);
     assert.ok(
@@ -280,7 +280,7 @@ describe('the likely cause of a refused lock', () => {
     assert.equal(withLikelyCause(long, facts), long);
   });
 
-  it('is no forwarding of locks unless a lock was seen not to reach the other mount', () => {
+  it('missing lock forwarding is blamed only if a lock failed to exclude another mount', () => {
     const facts = factsOf('fuse /back rw', 'fuse /back rw');
     for (const text of [
       'write register /b/out/.flockstep/registers/1.json: EIO (i/o error)',

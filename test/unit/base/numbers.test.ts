@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fit } from '../../../src/base/strings/columns.ts';
 
-test('a number that does not fit loses digits, and keeps or gets an exponent', () => {
+test('a number shortened to fit a column keeps its order of magnitude', () => {
   const shown = {
     '5.66350324302699e-13': '5.66…e-13',
     '-1.2345678901E+300': '-1.2…e300',
@@ -16,7 +16,7 @@ test('a number that does not fit loses digits, and keeps or gets an exponent', (
   for (const [number, text] of Object.entries(shown)) assert.equal(fit(number, 9), text);
 });
 
-test('a text is never cut between a number and its exponent', () => {
+test('truncation never separates a number from its exponent', () => {
   assert.equal(fit('{"p":5.66350324e-13}', 14), '{"p":…        ');
   assert.equal(fit('{"p":5.6e-13,"q":1}', 14), '{"p":5.6e-13,…');
   assert.equal(fit('sample-12345678901234', 14), 'sample-123456…');

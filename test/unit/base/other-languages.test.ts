@@ -27,7 +27,7 @@ test('the braces of other languages are not mistaken for placeholders', () => {
     expectUnknown(command, []);
 });
 
-test('a mistaken placeholder is found inside other languages too', () => {
+test('an unknown placeholder is detected inside Perl, awk, Python and other embedded code', () => {
   for (const command of [
     ['perl', '-e', 'print "{x}"'],
     ['perl', '-e', 'print $h{{x}}'],

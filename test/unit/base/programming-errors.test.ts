@@ -18,7 +18,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 
 const BUG = new TypeError('x is not a function');
 
-test('a bug in a file operation is no E_STORE, and so is not retried', () => {
+test('a bug in a file operation raises E_INVARIANT rather than the retryable E_STORE', () => {
   const { code, cause } = storeError('read', 'file', BUG);
   assert.deepEqual({ code, cause }, { code: 'E_INVARIANT', cause: BUG });
   const failure = Object.assign(new Error('i/o error'), { code: 'EIO' });
@@ -31,11 +31,11 @@ test('a bug terminates a master with E_INVARIANT', () => {
   assert.equal(first.error?.code, 'E_INVARIANT');
 });
 
-test('a failed assertion of the pure rules is not ignored', () => {
+test('unlessFailing does not swallow a failed assertion', () => {
   assert.throws(() => unlessFailing(() => check(false, 'it holds')), /it holds/);
 });
 
-test('JSON that is nested too deeply to be written again is damage, not a bug', () => {
+test('JSON nested too deeply to serialize is treated as bad data rather than a bug', () => {
   const depth = 100_000;
   assert.equal(tryStringifyJson(JSON.parse('['.repeat(depth) + ']'.repeat(depth)) as object), null);
 });
@@ -51,7 +51,7 @@ test("a TypeError in a program's callback is not blamed on flockstep", () => {
   assert.deepEqual([first.error?.code, first.error?.message], ['E_CONTROL', BUG.message]);
 });
 
-test('a bug in a shutdown step that has outlasted its limit is logged, and rejects nothing', async () => {
+test('an error from a shutdown step that already timed out is logged instead of thrown', async () => {
   const logged: unknown[] = [];
   const note = (fields: object): void => void logged.push(fields);
   const log = { debug: note, info: note, warn: note, error: note };
@@ -62,7 +62,7 @@ test('a bug in a shutdown step that has outlasted its limit is logged, and rejec
   assert.deepEqual(logged.slice(1), [{ error: BUG.message }]);
 });
 
-test('a file that is no source map leaves a stack trace as it is', (t) => {
+test('an invalid source map leaves the stack trace unchanged', (t) => {
   const path = `${temporaryDirectory(t)}/program.js`;
   const stack = `at main (${pathToFileURL(path).href}:1:1)`;
   for (const text of ['', 'null', '{}']) {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Batcher } from '../../../src/base/async/queues.ts';
 
-test('a caller never joins a running flush, and a failed flush stops no later one', async () => {
+test('Batcher defers new items to the next flush and continues after a failed flush', async () => {
   const flushes: string[] = [];
   const endings: ((error?: Error) => void)[] = [];
   const batcher = new Batcher<number>(

@@ -41,13 +41,13 @@ const record = sealRecord({
 /** Later than a client of CephFS hears of what others did. */
 const LATE_MS = 8_000;
 
-test('a record whose name is seen before its content is waited for', async () => {
+test('readRecord waits for a file that is listed but not yet readable', async () => {
   const about = { listedMs: [0, Infinity] as [number, number], readableMs: LATE_MS, bytes: record };
   for (const read of [readRecord, readUnlessRemoved])
     assert.equal((await read(portsOf(about), PATH, ABORT))?.text, 'the lock failed');
 });
 
-test('a record whose size shows after its name is waited for', async () => {
+test('readRecord waits for a file that initially appears empty', async () => {
   const ports = portsOf({ listedMs: [0, Infinity], readableMs: 0, bytes: record });
   const directory = {
     ...ports.directory,
@@ -72,13 +72,13 @@ test('a listed record that stays unreadable is reported as damaged', async () =>
       });
 });
 
-test('a record that was listed and then removed is gone, where that may be', async () => {
+test('readUnlessRemoved returns null for a removed record, whereas readRecord throws', async () => {
   const about = { listedMs: [0, 100] as [number, number], readableMs: Infinity, bytes: record };
   assert.equal(await readUnlessRemoved(portsOf(about), PATH, ABORT), null);
   await assert.rejects(readRecord(portsOf(about), PATH, ABORT), { code: 'E_RECORD' });
 });
 
-test('a damaged record under a name that is listed no more is damaged all the same', async () => {
+test('a damaged record is reported even if its directory no longer lists it', async () => {
   const about = { listedMs: [0, 0] as [number, number], readableMs: 0, bytes: Buffer.from('{') };
   await assert.rejects(readUnlessRemoved(portsOf(about), PATH, ABORT), { code: 'E_RECORD' });
 });

@@ -35,7 +35,7 @@ const open = (bytes: Uint8Array) => {
   return opened.value;
 };
 
-test('standard output is text where it is UTF-8, else base64', () => {
+test('stdout is stored as text if it is valid UTF-8, and as base64 otherwise', () => {
   const bom = Buffer.from('\ufeffé\0\u2028');
   assert.equal(open(build(bom)).stdout.text, bom.toString());
   assert.equal(open(build(bom)).stdout.base64, null);
@@ -43,13 +43,13 @@ test('standard output is text where it is UTF-8, else base64', () => {
   assert.deepEqual([binary.stdout.text, binary.stdout.base64], [null, '/0E=']);
 });
 
-test('output that was cut inside a character is still text; a whole one is not mended', () => {
+test('a trailing partial UTF-8 character is dropped only if the output was truncated', () => {
   const cut = Buffer.from('aé').subarray(0, 2);
   assert.equal(open(build(cut, true)).stdout.text, 'a');
   assert.equal(open(build(cut, false)).stdout.base64, cut.toString('base64'));
 });
 
-test('characters are never split', () => {
+test('wholeCharacters never splits a UTF-8 character', () => {
   for (const text of ['', 'a', 'é', '€', '😀', 'x😀']) {
     const bytes = Buffer.from(text);
     assert.equal(wholeCharacters(bytes), bytes.length);
@@ -61,7 +61,7 @@ test('characters are never split', () => {
   assert.equal(wholeCharacters(Buffer.from([0x80, 0x80, 0x80, 0x80])), 4, 'no character at all');
 });
 
-test('the largest result fits its bound', () => {
+test('the largest possible result record fits within RESULT_BYTES_MAX', () => {
   const stdout = Buffer.alloc(64 * 1024, 1);
   const file = {
     name: 'n',
@@ -81,7 +81,7 @@ test('the largest result fits its bound', () => {
   assert.deepEqual(open(recordOf([file])).files, [file]);
 });
 
-test('a foreign, edited or path-carrying record is refused', () => {
+test('result records that are malformed, tampered with or contain unsafe paths are rejected', () => {
   const record = Buffer.from(build(Buffer.from('x')));
   assert.ok(openResult(record).ok);
   assert.ok(!openResult(record.subarray(0, -1)).ok);

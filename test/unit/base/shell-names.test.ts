@@ -69,23 +69,27 @@ const isMissing = (shell: string): boolean => spawnSync(shell, ['-c', ':']).stat
 for (const shell of ['dash', 'bash'] as const) {
   const skip = ['dash', shell].some(isMissing) && `dash or ${shell} is missing`;
 
-  test(`no generated script runs or changes a name under ${shell}`, { skip }, (t) => {
-    const names = fc.tuple(fc.constantFrom(...PLAIN), fc.constantFrom(...ORDINARY), hostile);
-    const cases = fc.tuple(scriptsFor(shell), names);
-    let run = 0;
-    for (let done = 0; done < SCRIPTS; done += BATCH) {
-      const batch = fc.sample(cases, { seed: SEED + done, numRuns: BATCH, unbiased: true });
-      const trials = batch.flatMap(([script, [plain, ordinary, attack]]) => [
-        { script, name: plain, needs: TAKES.plain },
-        { script, name: ordinary, needs: TAKES.ordinary },
-        { script, name: attack, needs: TAKES.all },
-      ]);
-      run += check(t, shell, trials);
-    }
-    t.diagnostic(`${SCRIPTS} scripts with 3 names each: ${run} ran, the others were refused`);
-  });
+  test(
+    `file names substituted into random scripts are never executed or altered by ${shell}`,
+    { skip },
+    (t) => {
+      const names = fc.tuple(fc.constantFrom(...PLAIN), fc.constantFrom(...ORDINARY), hostile);
+      const cases = fc.tuple(scriptsFor(shell), names);
+      let run = 0;
+      for (let done = 0; done < SCRIPTS; done += BATCH) {
+        const batch = fc.sample(cases, { seed: SEED + done, numRuns: BATCH, unbiased: true });
+        const trials = batch.flatMap(([script, [plain, ordinary, attack]]) => [
+          { script, name: plain, needs: TAKES.plain },
+          { script, name: ordinary, needs: TAKES.ordinary },
+          { script, name: attack, needs: TAKES.all },
+        ]);
+        run += check(t, shell, trials);
+      }
+      t.diagnostic(`${SCRIPTS} scripts with 3 names each: ${run} ran, the others were refused`);
+    },
+  );
 
-  test(`no construct of ${shell} that evaluates a word runs a name`, { skip }, (t) => {
+  test(`eval-like constructs in ${shell} never execute a malicious file name`, { skip }, (t) => {
     const trials = hazardsFor(shell).flatMap((script) =>
       ATTACKS.map((name) => ({ script, name, needs: TAKES.all })),
     );

@@ -139,7 +139,7 @@ const ALSO_UNQUOTABLE = [
   'echo $(cat {}',
 ];
 
-test('a name that cannot be quoted in its place is refused with the cause', (t) => {
+test('a file name that cannot be safely quoted in its context is rejected with a reason', (t) => {
   const name = '`>ran`';
   for (const script of UNQUOTABLE) golden(t, expand(['sh', '-c', script], name) as string);
   for (const script of ALSO_UNQUOTABLE)
@@ -148,7 +148,7 @@ test('a name that cannot be quoted in its place is refused with the cause', (t) 
     assert.ok(Array.isArray(expand(['sh', '-c', script], name)), script);
 });
 
-test('scripts as people write them take names with spaces and quotes', () => {
+test('typical shell scripts accept file names with spaces and quotes', () => {
   const scripts = [
     'set -euo pipefail; cd {//} && ./tool --in={/} >{out}/log 2>&1 || echo "failed: {}" >&2',
     'eval "$(conda shell.bash hook)"; source {//}/env; module load x; "$HOME/bin/tool" {}',
@@ -167,7 +167,7 @@ test('scripts as people write them take names with spaces and quotes', () => {
   assert.ok(Array.isArray(expand(['bash', '-c', 'tool >& {/}.log'], 'a (1).txt')));
 });
 
-test('a program from a variable takes any name unless the script makes it an evaluator', () => {
+test('a command run through a shell variable accepts any file name unless it acts like eval, sh -c or ssh', () => {
   const scripts = [
     '"$TOOL" {}',
     '${CAT:-cat} {}',
@@ -188,31 +188,35 @@ test('a program from a variable takes any name unless the script makes it an eva
 
 for (const shell of ['dash', 'bash', 'zsh']) {
   const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
-  test(`every variable in which ${shell} itself keeps a name is followed`, { skip }, (t) => {
-    const uses =
-      'mkdir {}; cd {}; cd .; getopts n: o -n "$PWD"; p="(.*)"; [[ {} =~ $p ]]; read <<E\n$PWD\nE\n: {}';
-    const script = `${uses.replaceAll('{}', 'marker')}; set`;
-    const options = { cwd: temporaryDirectory(t), env: { PATH: process.env['PATH'] } };
-    const listed = String(spawnSync(shell, ['-c', script], options).stdout);
-    const variables = listed.match(/^\w+(?==.*marker)/gm) ?? [];
-    assert.ok(variables.length > 1);
-    const accepting = uses.replace('"$PWD"', 'x').replace('<<E\n$PWD\nE', '<<<{}');
-    assert.ok(Array.isArray(expand([shell, '-c', accepting], 'a;b')));
-    for (const variable of variables) {
-      const evaluating = `${accepting}; eval ": $${variable}"`;
-      assert.equal(typeof expand([shell, '-c', evaluating], 'a;b'), 'string', variable);
-    }
-  });
+  test(
+    `file names are tracked through every variable that ${shell} sets implicitly`,
+    { skip },
+    (t) => {
+      const uses =
+        'mkdir {}; cd {}; cd .; getopts n: o -n "$PWD"; p="(.*)"; [[ {} =~ $p ]]; read <<E\n$PWD\nE\n: {}';
+      const script = `${uses.replaceAll('{}', 'marker')}; set`;
+      const options = { cwd: temporaryDirectory(t), env: { PATH: process.env['PATH'] } };
+      const listed = String(spawnSync(shell, ['-c', script], options).stdout);
+      const variables = listed.match(/^\w+(?==.*marker)/gm) ?? [];
+      assert.ok(variables.length > 1);
+      const accepting = uses.replace('"$PWD"', 'x').replace('<<E\n$PWD\nE', '<<<{}');
+      assert.ok(Array.isArray(expand([shell, '-c', accepting], 'a;b')));
+      for (const variable of variables) {
+        const evaluating = `${accepting}; eval ": $${variable}"`;
+        assert.equal(typeof expand([shell, '-c', evaluating], 'a;b'), 'string', variable);
+      }
+    },
+  );
 }
 
-test('ssh gets a name quoted for the remote shell, except in its own options', () => {
+test("a file name passed to ssh is quoted for the remote shell, except in ssh's own options", () => {
   assert.deepEqual(expand(['sh', '-c', 'timeout 5 ssh -i {} host -t cat {} <{}'], 'a b'), [
     ...['sh', '-c', String.raw`timeout 5 ssh -i 'a b' host -t cat ''\''a b'\''' <'a b'`],
   ]);
   assert.equal(typeof expand(['sh', '-c', 'ssh host cat {}'], 'a;b'), 'string');
 });
 
-test('a plain name is refused where the shell would give it a meaning', () => {
+test('a file name without metacharacters is still rejected where the shell would treat it specially', () => {
   const cases = [
     ['{} x', 'eval'],
     ['{} x', 'a=b'],
@@ -231,7 +235,7 @@ test('a plain name is refused where the shell would give it a meaning', () => {
   }
 });
 
-test('any text is scanned to its end, and a plain name stays in it', () => {
+test('a plain file name is substituted even at the end of a random, malformed script', () => {
   const tokens = [...PIECES, ...'case in esac [[ ]] =~ << <( $( (( a=( eval function'.split(' ')];
   const scripts = fc.array(fc.constantFrom(...tokens, ' ', ' {} '), { size: 'medium' });
   const property = fc.property(scripts, (parts) => {
@@ -241,7 +245,7 @@ test('any text is scanned to its end, and a plain name stays in it', () => {
   fc.assert(property, { seed: SEED, numRuns: RUNS * 40 });
 });
 
-test('a plain name is inserted as it is in every place', () => {
+test('a plain file name is substituted without quoting in every context', () => {
   const name = '/in/é-1_a=b.txt';
   for (const script of [...QUOTABLE, ...LIMITED, ...UNQUOTABLE, ...ALSO_UNQUOTABLE]) {
     const expected = script.replaceAll(/\{(out|scratch|)\}/g, name);
@@ -249,7 +253,7 @@ test('a plain name is inserted as it is in every place', () => {
   }
 });
 
-test('the script is found behind options and other programs, and nowhere else', () => {
+test('only the script argument of sh -c gets shell quoting, even after options and wrapper commands', () => {
   const starts = [
     '/bin/sh -c',
     'bash -euo pipefail -c',
@@ -271,13 +275,13 @@ test('the script is found behind options and other programs, and nowhere else', 
     assert.equal(expand([...start.split(' '), '{}'], 'a b').at(-1), 'a b', start);
 });
 
-test('braces after a dollar sign belong to the shell', () => {
+test('braces after a dollar sign are not treated as placeholders', () => {
   const command = ['sh', '-c', 'echo ${id} ${out} ${scratch} ${}', '${out}'];
   assert.deepEqual(expand(command, 'a'), [...command, 'a']);
   assert.equal(usesOut({ command }), false);
 });
 
-test('a chosen placeholder stands for the path, and all braces stay', () => {
+test('a custom placeholder expands to the input path and disables brace placeholders', () => {
   const script = 'f=%; echo "%" ${f%.c} {} {out}';
   assert.deepEqual(expand(['sh', '-c', script, '%', '{/}'], 'a b', '%'), [
     ...['sh', '-c', 'f=\'a b\'; echo "a b" ${f%.c} {} {out}', 'a b', '{/}'],
@@ -290,7 +294,7 @@ test('a chosen placeholder stands for the path, and all braces stay', () => {
   assert.equal(usesOut({ command: ['sh', '-c', 'ls $FLOCKSTEP_OUT'], placeholder: '%' }), true);
 });
 
-test('a chosen placeholder is part of the identity of a command', () => {
+test("a custom placeholder is part of the command's identity", () => {
   const command = ['p', '%'];
   assert.deepEqual(commandIdentity({ command }), command);
   const digests = [{}, { placeholder: '%' }, { placeholder: '@' }].map((chosen) =>
@@ -301,7 +305,7 @@ test('a chosen placeholder is part of the identity of a command', () => {
 
 const namesFile = (value: string): boolean => ['d/day one.txt', 'a&b'].includes(value);
 
-test('a value that names a file is quoted as a path, with its parts', () => {
+test('a value that names an existing file is shell-quoted, as are its path components', () => {
   const scriptOf = (script: string, values: readonly string[], exists = namesFile): string => {
     const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
     const expander = commandExpander({ command: ['sh', '-c', script] }, exists);
@@ -321,7 +325,7 @@ test('a value that names a file is quoted as a path, with its parts', () => {
   assert.equal(scriptOf('cat {}', ['plain.txt'], assert.fail), 'cat plain.txt');
 });
 
-test('values are inserted as they are, with one warning if one holds shell syntax', (t) => {
+test('values are substituted unquoted, with a single warning if any contains shell syntax', (t) => {
   const warningsFor = (script: string, values: readonly string[]): string[] => {
     const warnings: string[] = [];
     const see = shellSyntaxWarner(
@@ -350,7 +354,7 @@ test('values are inserted as they are, with one warning if one holds shell synta
   });
 });
 
-test('any bytes survive as text, also through JSON', () => {
+test('arbitrary bytes round-trip through text and JSON', () => {
   const property = fc.property(fc.uint8Array(), fc.string({ unit: 'grapheme' }), (raw, text) => {
     const bytes = Buffer.concat([raw, Buffer.from(`${text}\u{10080}`), raw]);
     const sent = JSON.parse(JSON.stringify(textOfBytes(bytes))) as string;

@@ -16,7 +16,7 @@ import { totalBusyWorkers, WorkStatus } from '../../../src/runner/scheduler/work
 
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text)) - 2;
 
-test('a text is cut to so many bytes of JSON, and whole where it fits', () => {
+test('truncateToJsonBytes respects the byte limit and leaves short text intact', () => {
   const texts = fc.oneof(fc.string({ unit: 'binary', maxLength: 200 }), fc.string());
   fc.assert(
     fc.property(texts, fc.integer({ min: 3, max: 60 }), fc.boolean(), (text, most, isEnd) => {
@@ -46,7 +46,7 @@ const busyWord = () => {
   return { shown, word: shown.report(300) };
 };
 
-test('names, reasons and last lines of any length and kind take little of a register', () => {
+test("a master's status report stays within 800 bytes regardless of name and message length", () => {
   const { shown, word } = busyWord();
   assert.deepEqual([word.workers, word.busy, word.held], [256, 256, 300]);
   assert.deepEqual(word.slowest, { item: 'a'.repeat(12), name: 'first', ranMs: 0 });
@@ -59,7 +59,7 @@ test('names, reasons and last lines of any length and kind take little of a regi
   assert.ok(bytes <= 800, `${bytes} bytes`);
 });
 
-test('a worker between two commands is not idle, and one that gets no other is', () => {
+test('a worker counts as busy between commands, but as idle if no next command starts', () => {
   let nowMs = 0;
   const shown = new WorkStatus({
     clock: { ...clock, now: () => nowMs },
@@ -92,7 +92,7 @@ const work = (word: ReturnType<WorkStatus['report']>): NonNullable<Frame['work']
   shown: word,
 });
 
-test('root tells how many workers of all masters are at work, or nothing', () => {
+test('the root master totals the busy workers only once every master has reported', () => {
   const { word } = busyWord();
   const frames = [null, { work: work({ ...word, busy: 3 }) }, { work: work({ ...word, busy: 1 }) }];
   const peersOf = (ranks: readonly number[]) =>
@@ -102,7 +102,7 @@ test('root tells how many workers of all masters are at work, or nothing', () =>
   assert.equal(totalBusyWorkers(2, peersOf([1, 3])), null, 'one has said nothing yet');
 });
 
-test('a full register omits only its display fields', () => {
+test('a full heartbeat register drops only display fields', () => {
   const capacity = registerCapacityBytes(2);
   const written: Uint8Array[] = [];
   const own = new OwnRegister({
@@ -145,7 +145,7 @@ test('a full register omits only its display fields', () => {
   assert.deepEqual(frameOf().work?.shown, word);
 });
 
-test('root keeps the ten newest failures of the job, each once', () => {
+test("the root master keeps the job's ten most recent failures, without duplicates", () => {
   const failures = new LatestFailures();
   const failure = { item: 'a'.repeat(12), name: '', reason: '', said: '' };
   for (let number = 1; number <= 12; number += 1)

@@ -23,7 +23,7 @@ const argumentsOf = (words: readonly string[], value: string): string[] => {
   return expansion.argv.slice(1);
 };
 
-test('the program and the values that are paths become absolute, and plain words stay', () => {
+test('--workdir converts the program and path values to absolute paths, but not literal arguments', () => {
   assert.deepEqual(expand('{out}', ['./sim', 'a.txt', '{1}', '{2}'], 'a.txt', 'cases/a/'), {
     argv: [`${HERE}/sim`, 'a.txt', `${HERE}/a.txt`, `${HERE}/cases/a/`],
     directory: '/out',
@@ -34,7 +34,7 @@ test('the program and the values that are paths become absolute, and plain words
   ]);
 });
 
-test('a value stays if it only resembles a path, or continues one', () => {
+test('--workdir leaves a value unchanged if it only resembles a path or is part of a longer one', () => {
   for (const value of ['1', 'tree', '1/2', 'none.txt', 'cases/a cases/b', 'https://x/y', ''])
     assert.deepEqual(argumentsOf(['{}'], value), [value]);
   assert.deepEqual(argumentsOf(['../{}', 'copy_{}', '{out}/{}'], 'a.txt'), [
@@ -44,7 +44,7 @@ test('a value stays if it only resembles a path, or continues one', () => {
   ]);
 });
 
-test('a script gets an absolute path quoted, and a value that is the script as it is', () => {
+test('--workdir quotes absolute paths in a script, but leaves a value used as the script unchanged', () => {
   const scriptOf = (script: string, value: string): string | undefined =>
     argumentsOf(['sh', '-c', script], value).at(-1);
   assert.equal(scriptOf('cat {} ;', 'a b.txt'), `cat '${HERE}/a b.txt' ;`);
@@ -55,14 +55,14 @@ test('a script gets an absolute path quoted, and a value that is the script as i
   });
 });
 
-test('the item is appended unless the command or the directory has it', () => {
+test('the item is appended to the command unless the command or --workdir already refers to it', () => {
   assert.deepEqual(expand('{}', ['make'], 'cases/a/'), { argv: ['make'], directory: 'cases/a/' });
   assert.deepEqual(expand('runs/{1}', ['make'], 'x'), { argv: ['make'], directory: 'runs/x' });
   assert.deepEqual(argumentsOf([], 'a.txt'), [`${HERE}/a.txt`]);
   assert.ok('refusal' in expand('{}', ['make'], ''));
 });
 
-test('the base name of a directory with a final slash names a working directory and an item', () => {
+test('base name placeholders ignore a trailing slash in --workdir and in item names', () => {
   assert.deepEqual(expand('runs/{1/}', ['make', '{1//}'], 'cases/a/'), {
     argv: ['make', `${HERE}/cases`],
     directory: 'runs/a',
@@ -74,7 +74,7 @@ test('the base name of a directory with a final slash names a working directory 
   assert.deepEqual(names, ['a.b', 'a', 'cases/a.b/']);
 });
 
-test('the directory asks for {out} and {scratch}, and is a part of the command', () => {
+test("--workdir can use {out} and {scratch}, and is part of the command's identity", () => {
   const command = ['make'];
   assert.ok(usesOut({ command, workdir: '{out}/x' }) && !usesOut({ command, workdir: '{}' }));
   assert.ok(usesScratch({ command, workdir: '{scratch}' }));

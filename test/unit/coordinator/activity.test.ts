@@ -29,16 +29,16 @@ const idleTimes = (
   });
 };
 
-test('P-301: a program that computes beside an open receive is never idle, even on a tenth of a processor', () => {
+test('P-301: a program that computes during a pending receive is not idle, even at 10% CPU', () => {
   for (const usedMs of [1_000, 100])
     assert.deepEqual(idleTimes(Array(60).fill(usedMs)), Array(60).fill(0));
 });
 
-test('P-301: the idle time begins at the end of a computation, and reading events does not end it', () => {
+test('P-301: idle time starts when computation ends and is not reset by reading events', () => {
   assert.deepEqual(idleTimes([0, 0, 1_000, 10, 10]), [1_000, 2_000, 0, 1_000, 2_000]);
 });
 
-test('a program that waits for a lock is idle only if its holders wait too', () => {
+test('a program waiting for a lock is idle only if its own lock-holding tasks are also waiting', () => {
   const lock = { type: 'lock', id: 2, name: 'b' } as const;
   const held = [{ id: 1 }];
   assert.deepEqual(idleTimes([0], lock, held), [0]);

@@ -12,7 +12,7 @@ const reason = (line: string | null): string => {
   return parsed.ok ? '' : parsed.reason;
 };
 
-test('requests need not be canonical text', () => {
+test('agent requests need not be canonical JSON', () => {
   for (const line of [
     '{"type":"claim","count":1}',
     ' { "count" : 1 , "type" : "claim" } ',
@@ -45,7 +45,7 @@ test('an invalid request is rejected with its cause', (t) => {
   for (const line of cases) golden(t, reason(line));
 });
 
-test('id 0 is as good as any, in each request that has one and in its answer', (t) => {
+test('0 is a valid ID in agent requests and replies', (t) => {
   for (const line of [
     '{"type":"publish","id":0,"name":null,"content":""}',
     '{"type":"call","id":0,"peer":0,"procedure":"add","arguments":{}}',
@@ -61,7 +61,7 @@ test('id 0 is as good as any, in each request that has one and in its answer', (
   assert.ok(isAgentMessage({ type: 'refused', id: 0, code: 'E_USAGE', text: 'no' }));
 });
 
-test('a text above 1 MiB is refused by its length, with the way out', (t) => {
+test('a request field over 1 MiB is rejected with a suggested alternative', (t) => {
   const long = 'x'.repeat(2 ** 20);
   const base64 = Buffer.from(long).toString('base64');
   const publish = { type: 'publish', id: 1, name: 'n' };
@@ -84,7 +84,7 @@ test('a text above 1 MiB is refused by its length, with the way out', (t) => {
   golden(t, reason(null));
 });
 
-test('a key is found twice exactly when an object has it twice', () => {
+test('repeatedKey reports a key only if it appears twice in the same JSON object', () => {
   fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), fc.string(), (value, key) => {
       const text = JSON.stringify(value, null, 1);
@@ -101,7 +101,7 @@ test('a key is found twice exactly when an object has it twice', () => {
   );
 });
 
-test('a character that is escaped as two halves is accepted, and one half is not', () => {
+test('an escaped surrogate pair is accepted, but a lone surrogate is rejected', () => {
   const isAccepted = (name: string): boolean =>
     parseRequest(`{"type":"publish","id":1,"name":"${name}","content":""}`).ok;
   assert.deepEqual(['\\ud83d\\ude00', '\\ud83d', '\\\\ud83d\\ude00'].map(isAccepted), [

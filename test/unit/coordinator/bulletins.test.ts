@@ -27,7 +27,7 @@ const give = (changes: Partial<typeof POSITION> = {}): RootRequest => ({
   part: PLAIN_BARRIER,
 });
 
-test('P-315: a member takes only an outcome to which it has contributed', () => {
+test("P-315: a member accepts a collective's result only if it contributed to that collective", () => {
   const answers = answersOf([{ from: B, request: give(), reply: DONE }]);
   assert.deepEqual(replyIn(answers, give(), MEMBER), DONE);
   assert.equal(replyIn(answers, give({ after: 5 }), MEMBER), null, 'it knows the outcome');
@@ -36,7 +36,7 @@ test('P-315: a member takes only an outcome to which it has contributed', () => 
   assert.equal(replyIn(answers, give({ view: 1 }), { ownId: A, view: 1 }), null, 'it was dropped');
 });
 
-test('P-315: a withdrawal waits for its own answer', () => {
+test('P-315: a request to withdraw from a collective ignores replies to other members', () => {
   const request: RootRequest = { type: 'withdraw', position: POSITION, fault: null };
   const other = { from: B, request: give(), reply: DONE };
   assert.equal(replyIn(answersOf([other]), request, MEMBER), null);
@@ -46,7 +46,7 @@ test('P-315: a withdrawal waits for its own answer', () => {
   );
 });
 
-test('P-315: a failure is listed once, and answers no later request', () => {
+test('P-315: a failure reply is published once for all members and does not apply to later requests', () => {
   const reply = { state: 'view', view: 2 } as const;
   const answers = answersOf([A, B].map((from) => ({ from, request: give(), reply })));
   assert.equal(answers.replies.length, 1);
@@ -54,7 +54,7 @@ test('P-315: a failure is listed once, and answers no later request', () => {
   assert.equal(replyIn(answers, give({ serial: 8 }), MEMBER), null);
 });
 
-test('P-314: a bulletin counts only unchanged, from its member and under the cluster key', () => {
+test('P-314: a bulletin is rejected if its content, sender or cluster key does not match', () => {
   const key = Buffer.alloc(32, 1);
   const bulletin = { from: A, number: 1, body: give() };
   const entry = announcementOfBulletin(bulletin, key);

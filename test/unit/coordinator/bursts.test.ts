@@ -112,7 +112,7 @@ const busyRoot = async (
   return { state, directory, own, peers, partners, mail, send, poll };
 };
 
-test('in a burst, each frame costs one short read, and each answer is a burst write', async (context) => {
+test('during a message burst, each incoming frame takes one short read and each reply uses a burst write', async (context) => {
   const { state, own, mail, send, poll } = await busyRoot(context, { size: 4 });
   for (let round = 0; round < 40; round += 1) {
     send();
@@ -125,7 +125,7 @@ test('in a burst, each frame costs one short read, and each answer is a burst wr
   assert.ok(state.bytes < state.direct * 1500, `${state.bytes} bytes`);
 });
 
-test('the last frame of a master is never a burst write, even with new mail', async (context) => {
+test("a master's final frame never uses a burst write, even with messages pending", async (context) => {
   for (const lifecycle of ['left', 'failed'] as const) {
     const { state, own, mail } = await busyRoot(context);
     mail.announce();
@@ -137,7 +137,7 @@ test('the last frame of a master is never a burst write, even with new mail', as
   }
 });
 
-test('a long wait for a frame transfers few bytes', async (context) => {
+test('polling an unchanged register during a burst reads only a few bytes', async (context) => {
   const { state, send, poll } = await busyRoot(context);
   for (let count = 0; count < 80; count += 1) await poll();
   send();
@@ -146,7 +146,7 @@ test('a long wait for a frame transfers few bytes', async (context) => {
   assert.ok(state.bytes < 10_000, `${state.bytes} bytes`);
 });
 
-test('the last of several frames is found by two quick polls, or by one after a pause', async (context) => {
+test('a reader catches up to the newest frame within two quick polls, or one poll after a pause', async (context) => {
   const { state, send, poll } = await busyRoot(context);
   for (const frames of [2, 3, 4, 5]) {
     for (let frame = 0; frame < frames; frame += 1) send();
@@ -158,7 +158,7 @@ test('the last of several frames is found by two quick polls, or by one after a 
   assert.equal(state.byName, 0);
 });
 
-test('a silent register is closed and read by name, and its silence counts in full @mutants', async (context) => {
+test("a reader closes a silent peer's register and falls back to reading by path without resetting the silence timer @mutants", async (context) => {
   const { state, peers, partners, poll } = await busyRoot(context);
   await poll(250);
   await poll(250);
@@ -167,7 +167,7 @@ test('a silent register is closed and read by name, and its silence counts in fu
   assert.equal(partners.hasLongBurst(), false);
 });
 
-test('after a failed direct read or a long frame, the same poll reads by name', async (context) => {
+test('a poll falls back to reading by path after a failed direct read or an oversized frame', async (context) => {
   for (const isStale of [true, false]) {
     const { state, send, poll } = await busyRoot(context);
     state.isStale = isStale;
@@ -189,7 +189,7 @@ test('a replaced register is noticed although its writer continues in the old fi
   assert.throws(() => peers.get(1).throwIfDamaged(), { code: 'E_RECORD' });
 });
 
-test('slow direct reads overlap, and leaving closes every file', async (context) => {
+test('slow direct reads run concurrently, and all files are closed on shutdown', async (context) => {
   const { state, partners, send, poll } = await busyRoot(context, { size: 16, readMs: 2 });
   send();
   assert.ok(await poll());
@@ -199,7 +199,7 @@ test('slow direct reads overlap, and leaving closes every file', async (context)
   assert.equal(state.openFiles, 0);
 });
 
-test('a large view and a writer on this client are read by name', async (context) => {
+test('registers are not held open in a large view or for a writer on the same client', async (context) => {
   for (const options of [{ size: 17 }, { isNotified: true }]) {
     const { state, partners } = await busyRoot(context, options);
     assert.deepEqual([state.openFiles, partners.hasLongBurst()], [0, false]);

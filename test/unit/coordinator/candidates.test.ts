@@ -117,7 +117,7 @@ const failOnce = (scene: Scene, path: string): void => {
   });
 };
 
-test('a candidate is taken as live once it answers', () => {
+test('a joiner is considered alive once it responds', () => {
   const scene = new Scene();
   assert.equal(scene.pass(2_000), true);
   assert.equal(scene.reads, 1, 'its record is read once');
@@ -129,7 +129,7 @@ for (const [what, path] of [
   ['its register', REGISTER],
   ['the listing', 'list'],
 ] as const)
-  test(`one failed read of ${what} refuses no candidate`, () => {
+  test(`a single failed read of ${what} does not reject a joiner`, () => {
     const scene = new Scene();
     failOnce(scene, path);
     assert.equal(scene.pass(250), false);
@@ -137,7 +137,7 @@ for (const [what, path] of [
     assert.equal(scene.pass(4_000), true);
   });
 
-test('a partial record is read again, and reported once', () => {
+test("a joiner's truncated record is retried and reported only once", () => {
   const scene = new Scene();
   scene.failing.set(RECORD, () => roster.subarray(0, 40));
   assert.equal(scene.pass(120_000), false);
@@ -148,7 +148,7 @@ test('a partial record is read again, and reported once', () => {
   assert.equal(scene.pass(35_000), true);
 });
 
-test('P-171 a member of any earlier view is never live again, though it answers', () => {
+test('P-171 a former member is never readmitted under the same ID, even if it responds', () => {
   for (const [named, expected] of [
     [joiner, false],
     ['0'.repeat(31) + '3', true],
@@ -161,7 +161,7 @@ test('P-171 a member of any earlier view is never live again, though it answers'
   }
 });
 
-test('P-171 an earlier view that shows late is waited for, one that never does is told', () => {
+test('P-171 admitting a joiner waits a limited time for earlier view files to become visible', () => {
   const scene = new Scene(3);
   scene.files.set(layout.view(2), pastView(2, [root]));
   assert.equal(scene.pass(10_000), false, 'nobody is taken in before it is known');

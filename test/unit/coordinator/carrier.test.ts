@@ -31,8 +31,8 @@ const seenBothWays = (frames: number, stepMs = 100): WriteModeMeasurement => {
   return sight;
 };
 
-describe('what a reader says of the two ways (P-16)', () => {
-  it('nothing, until it has compared long enough', () => {
+describe('the write mode that a reader recommends (P-16)', () => {
+  it('a reader recommends no write mode until it has enough measurements', () => {
     assert.equal(writeModeReport([], 0), 'unknown');
     const sight = seenBothWays(COMPARISON_FRAMES);
     assert.equal(writeModeReport([sight], 100 + COMPARISON_WINDOW_MS - 1), 'unknown');
@@ -45,7 +45,7 @@ describe('what a reader says of the two ways (P-16)', () => {
     );
   });
 
-  it('fresh-name, when what a fresh name has shown is not in place much later', () => {
+  it('a reader recommends fresh-name mode when in-place writes become visible late', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 2, 10);
     sight = look(sight, 'in-place', 1, 10 + WRITE_MODE_LATE_MS - 1);
@@ -55,7 +55,7 @@ describe('what a reader says of the two ways (P-16)', () => {
     assert.equal(writeModeReport([seenBothWays(20), sight], 9_000), 'fresh-name', 'one is enough');
   });
 
-  it('in-place, when a name is missing whose successor stands in place', () => {
+  it('a reader recommends in-place mode when newly created files become visible late', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'in-place', 2, 10);
     sight = look(sight, 'fresh-name', 1, 500);
@@ -69,7 +69,7 @@ describe('what a reader says of the two ways (P-16)', () => {
     assert.equal(writeModeReport([sight], 700), 'in-place');
   });
 
-  it('nothing is proved by a reader that was stopped between two looks', () => {
+  it('a reader suspended between two polls draws no conclusion about write modes', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     // Stopped for ten seconds; then the first look shows it.
     sight = look(sight, 'in-place', 2, 10_000);
@@ -77,21 +77,21 @@ describe('what a reader says of the two ways (P-16)', () => {
     assert.equal(writeModeReport([sight], 10_001), 'unknown');
   });
 
-  it('a read that hung proves nothing', () => {
+  it('a hung read does not count against a write mode', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     const hung = { beganMs: 1, endedMs: 9_000, sequence: 1, uses: 'both' as const };
     sight = recordRead(sight, { ...hung, way: 'in-place' });
     assert.equal(writeModeReport([sight], 9_000), 'unknown');
   });
 
-  it('frames that went by fresh names alone are not missed in place', () => {
+  it('frames written only in fresh-name mode do not count against in-place mode', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 9, 10, 'fresh-name');
     sight = look(sight, 'in-place', 1, 900);
     assert.equal(writeModeReport([sight], 900), 'unknown');
   });
 
-  it('the way that was late for less time, when both were', () => {
+  it('if both write modes lag, a reader recommends the one with less delay', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     sight = look(sight, 'in-place', 1, 900);
     sight = look(sight, 'in-place', 2, 950);
@@ -105,10 +105,10 @@ describe('what a reader says of the two ways (P-16)', () => {
   });
 });
 
-describe('what a writer uses (P-17)', () => {
+describe('the write mode that a writer chooses (P-17)', () => {
   const known = { elsewhere: 1, readsQuickly: false };
 
-  it('in place alone where every reader shares its client', () => {
+  it('a writer uses only in-place mode if all readers share its client', () => {
     for (const readsQuickly of [true, false])
       assert.equal(
         chooseWriteMode({ elsewhere: 0, readsQuickly, reports: ['unknown'] }),
@@ -116,12 +116,12 @@ describe('what a writer uses (P-17)', () => {
       );
   });
 
-  it('both ways until the clients are known, where reading asks a server', () => {
+  it('on a remote file system, a writer uses both write modes until the clients are known', () => {
     assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: false, reports: [] }), 'both');
     assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: true, reports: [] }), 'in-place');
   });
 
-  it('both ways until every reader has spoken, then what is late for nobody', () => {
+  it('a writer uses both write modes until all readers report, then picks one that suits them all', () => {
     const uses = (...words: Parameters<typeof carrierChoice>[0]) => carrierChoice(words);
     const carrierChoice = (words: Parameters<typeof chooseWriteMode>[0]['reports']): WriteMode =>
       chooseWriteMode({ ...known, reports: words });

@@ -74,7 +74,7 @@ test('golden vectors: renewal configuration and requests', () => {
   }
 });
 
-test('the superseded request token is another digest than the current one', () => {
+test('the current renewal request token differs from the legacy token', () => {
   for (const { epoch, generation, value } of vectors.renewalRequestTokenF330) {
     const counter = Buffer.alloc(8);
     counter.writeBigUInt64BE(BigInt(generation));
@@ -91,7 +91,7 @@ test('the superseded request token is another digest than the current one', () =
   }
 });
 
-test('golden vectors: scheduled delay, bit for bit', () => {
+test('scheduled renewal delays match the golden vectors exactly', () => {
   assert.equal(vectors.scheduledDelaySeconds.length, 8);
   for (const { epoch, generation, interval, jitter, value } of vectors.scheduledDelaySeconds) {
     const delay = digest.scheduledDelaySeconds(epoch, BigInt(generation), interval, jitter);
@@ -101,7 +101,7 @@ test('golden vectors: scheduled delay, bit for bit', () => {
   assert.equal(0.12 * (1 + 0.1), 0.132);
 });
 
-test('the scheduled delay stays below its bound at every edge', () => {
+test('the renewal delay stays below its upper bound for extreme inputs', () => {
   const highest = 'f'.repeat(64);
   const lowest = '0'.repeat(64);
   assert.equal(digest.delayFromDigest(lowest, 60, 0.1), 60);
@@ -129,7 +129,7 @@ test('the scheduled delay stays below its bound at every edge', () => {
   assert.equal(digest.delayFromDigest(highest, 0, 0.5), 0);
 });
 
-test('a delay that would round up to its bound is the number next below it', () => {
+test('a delay that would round up to its upper bound is clamped to the next smaller float', () => {
   const highest = 'f'.repeat(64);
   let corrected = 0;
   for (let index = 1; index <= 2000; index++) {
@@ -176,7 +176,7 @@ test('golden vectors: proof transcript', () => {
     );
 });
 
-test('a malformed epoch or generation still has an identity to report under', () => {
+test('a malformed epoch or generation maps to a fixed fallback digest', () => {
   const invalid = createHash('sha256').update('symcc-cluster-lock-v1\0invalid-epoch').digest('hex');
   for (const epoch of ['', 'A'.repeat(64), 'a'.repeat(63), null, 7])
     assert.equal(digest.lockIdentity(epoch), invalid);
@@ -187,7 +187,7 @@ test('a malformed epoch or generation still has an identity to report under', ()
   assert.notEqual(digest.exchangeToken(identity, 1n), zero);
 });
 
-test('the envelope token binds generation and view, each as 32 raw bytes', () => {
+test('the envelope token hashes the exchange token and view digest as raw bytes', () => {
   const exchange = digest.exchangeToken(digest.lockIdentity(A), 1n);
   const view = sha256('view');
   const expected = createHash('sha256')
@@ -199,7 +199,7 @@ test('the envelope token binds generation and view, each as 32 raw bytes', () =>
   assert.notEqual(digest.envelopeToken(exchange, sha256('another view')), expected);
 });
 
-test('arguments out of bounds are refused', () => {
+test('digest functions reject out-of-range arguments', () => {
   const bad = (call: () => unknown): void => assert.throws(call, { code: 'E_INVARIANT' });
   for (const jitterFraction of [-0.001, 0.500001, Infinity, NaN]) {
     const odd = { intervalSeconds: 60, timeoutSeconds: 30, jitterFraction };

@@ -27,7 +27,7 @@ const keeperOf = (directory: SharedDirectory, view = 1, writer = 0): EvidenceSto
 
 const FOLDER = layout.evidences(EPOCH);
 
-test('the first record and the last 64 stay, whatever the number of generations', async () => {
+test('only the first and the latest 64 proof evidence records are retained', async () => {
   const disk = new Disk();
   const { directory } = new Client(disk);
   const keeper = keeperOf(directory);
@@ -53,7 +53,7 @@ test('the first record and the last 64 stay, whatever the number of generations'
   assert.deepEqual(auditEvidence(directory, EPOCH).findings, []);
 });
 
-test('the first record of a generation is never replaced', async () => {
+test("a generation's evidence record is never overwritten", async () => {
   const disk = new Disk();
   const { directory } = new Client(disk);
   const result = await resultOf(0n);
@@ -62,7 +62,7 @@ test('the first record of a generation is never replaced', async () => {
   assert.equal(auditEvidence(directory, EPOCH).records[0]?.writer, 0);
 });
 
-test('a record that cannot be removed is tried again, but not for ever', async () => {
+test('failed removals of old evidence records are retried a limited number of times', async () => {
   const disk = new Disk();
   const { directory } = new Client(disk);
   let isBroken = true;
@@ -88,7 +88,7 @@ test('a record that cannot be removed is tried again, but not for ever', async (
   assert.ok(disk.names(FOLDER).length < 140);
 });
 
-test('the audit names what is damaged, forged or missing', async (t) => {
+test('the audit reports damaged, forged and missing evidence records', async (t) => {
   const disk = new Disk();
   const { directory } = new Client(disk);
   assert.throws(
@@ -119,7 +119,7 @@ test('the audit names what is damaged, forged or missing', async (t) => {
   golden(t, texts.join('\n'));
 });
 
-test('masters learn where the others run; one that fails to tell costs nothing but that', async () => {
+test("masters exchange host details, and a malformed message loses only its sender's details", async () => {
   const clock = new VirtualClock();
   const bus = new Bus([0, 1], clock, clock.now() + 1000);
   bus.tamper = (_phase, rank, word) => (rank === 1 ? { ...word, extra: true } : word);

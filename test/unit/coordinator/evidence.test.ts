@@ -98,11 +98,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 for (const [name, scenario] of Object.entries(SCENARIOS))
-  test(`nothing is found against the evidence of ${name}`, async () => {
+  test(`the proof evidence passes verification: ${name}`, async () => {
     for (const record of await recordsOf(scenario)) assert.deepEqual(verifyEvidence(record), []);
   });
 
-test('a record says who took part from where', async () => {
+test("an evidence record lists each participant's host, client and mount", async () => {
   const record = await proved();
   assert.equal(record.generation, '9223372036854775807');
   assert.deepEqual(
@@ -200,14 +200,14 @@ const DIAGNOSES: Readonly<Record<string, number>> = {
 };
 
 for (const [name, edit] of Object.entries(FORGERIES))
-  test(`a verified record with ${name} is found out`, async (t) => {
+  test(`verification rejects a successful proof's evidence with ${name}`, async (t) => {
     const record = await proved();
     const findings = verifyEvidence({ ...record, ...edit(record) });
     assert.equal(findings.length, DIAGNOSES[name] ?? 1, findings.join('\n'));
     golden(t, findings.join('\n'));
   });
 
-test('evidence of clients that took turns still holds, also beside the new kind', async () => {
+test('v1 proof evidence still verifies, alone or in a series with the current format', async () => {
   const opened = openRecord(readFileSync(IN_TURN), EVIDENCE);
   assert.ok(opened.ok, opened.ok ? '' : opened.reason);
   const { value: old } = opened;
@@ -224,7 +224,7 @@ test('evidence of clients that took turns still holds, also beside the new kind'
   assert.deepEqual(verifySeries(old.epoch, series), []);
 });
 
-test('a single-client record that claims too much is rejected', async (t) => {
+test('single-client evidence that claims cross-client checks is rejected', async (t) => {
   const record = first(await recordsOf({ masters: ['a', 'a'] }));
   for (const change of [
     { verified: true, scope: 'cross-client-files-v1' },
@@ -240,7 +240,7 @@ test('a single-client record that claims too much is rejected', async (t) => {
   }
 });
 
-test('a failed record that claims too much is rejected', async (t) => {
+test('evidence of a failed proof is rejected if its fields contradict the failure', async (t) => {
   const record = first(
     await recordsOf({ masters: ['a', { client: 'b', faults: { lockErrno: 'EIO' } }] }),
   );
@@ -270,7 +270,7 @@ test('the server of a mount comes from its options, or else from its source', ()
     assert.equal(serverOf({ type: 'x', source, options }), server, source);
 });
 
-test('facts fit a register, however long they are', () => {
+test('long host and mount details are truncated to fit in a register', () => {
   const long = '"\\é'.repeat(400);
   const mount = { type: long, source: long, options: long };
   const payload = factsPayload(65535, { host: long, kernel: long, mount });
@@ -278,14 +278,14 @@ test('facts fit a register, however long they are', () => {
   assert.ok(payload.mount.options.length > 50);
 });
 
-test('records are named by view and generation', () => {
+test('evidence files are named by view and generation', () => {
   const key = { view: 12, generation: 2n ** 63n - 1n };
   assert.deepEqual(parseEvidenceName(evidenceName(key)), key);
   for (const name of ['1.json', '0.1.json', '1.01.json', '1.1.json.tmp', 'x.1.json', '-1.1.json'])
     assert.equal(parseEvidenceName(name), null, name);
 });
 
-test('a series with a foreign, missing, misnamed or impossible member is found out', async (t) => {
+test('verifySeries detects foreign, missing, misnamed and out-of-order evidence records', async (t) => {
   const results = await Promise.all(
     [0n, 1n, 2n].map((generation) => runGeneration({ masters: ['a', 'b'], generation })),
   );

@@ -14,7 +14,7 @@ const ok = (phase: string, size: number) => ({
 });
 
 describe('an exchange', () => {
-  it('gives every master all contributions in each phase', async (test) => {
+  it('an exchange delivers all contributions to every master in each phase', async (test) => {
     const masters = await openMasters(test, 3);
     for (const phase of ['one', 'two'])
       for (const reported of await Promise.all(
@@ -23,7 +23,7 @@ describe('an exchange', () => {
         assert.deepEqual(reported.ok && { ok: true, payloads: reported.payloads }, ok(phase, 3));
   });
 
-  it('keeps the decision before beside a failure, for who has not taken it', async (test) => {
+  it("when a phase fails, the previous phase's decision stays available to slower masters", async (test) => {
     const [root, peer] = await openMasters(test, 2, 50);
     assert.ok(root && peer);
     await Promise.all([root, peer].map(({ exchange }, rank) => exchange('one', word(rank, 'one'))));
@@ -35,7 +35,7 @@ describe('an exchange', () => {
     );
   });
 
-  it('accepts only contributions with its own phase and token', () => {
+  it('an exchange ignores contributions with a different phase or token', () => {
     const contribution = { token: TOKEN, phase: 'one', payload: word(1, 'one'), ahead: [] };
     const frame = { contribution } as unknown as Frame;
     assert.deepEqual(contributionOf(frame, { token: TOKEN, phase: 'one' }), word(1, 'one'));
@@ -44,7 +44,7 @@ describe('an exchange', () => {
   });
 });
 
-describe('earlier decisions', () => {
+describe('decisions from earlier exchange phases', () => {
   const records = [word(0, 'one'), word(1, 'one')];
   const decision = {
     token: TOKEN,
@@ -61,7 +61,7 @@ describe('earlier decisions', () => {
   const frame = { decision } as unknown as Frame;
   const of = (phase: string, size = 2) => decisionOf(frame, { token: TOKEN, phase }, size);
 
-  it('stand beside the last one, also beside a failure', () => {
+  it('decisions from earlier phases remain readable after a later phase fails', () => {
     assert.deepEqual(of('one'), { kind: 'records', records });
     assert.deepEqual(of('filed'), { kind: 'file', digest: 'c3'.repeat(32) });
     assert.deepEqual(of('two'), { kind: 'failed', error: 'broken' });

@@ -73,14 +73,14 @@ const memberOf = (id: string) => {
   return { rosters, calls, requester: new LockRequester(context), tick, answer, update };
 };
 
-test('P-266: a token never reaches the range of the next view, or exceeds the safe integers', () => {
+test("P-266: lock tokens never overflow into the next view's range or beyond the safe integers", () => {
   assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 2, 1), 2 * TOKENS_PER_VIEW - 1);
   assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 1, 1), null);
   assert.equal(nextLockToken(2 * TOKENS_PER_VIEW - 1, 2), 2 * TOKENS_PER_VIEW + 1);
   assert.equal(nextLockToken(0, 9_007_200), null);
 });
 
-test('P-268: a grant from a former root is ignored', async () => {
+test('P-268: a lock granted by a former root master is ignored', async () => {
   const { rosters, requester, answer } = memberOf('c');
   const request = requester.add('name', { mayWait: true });
   rosters.enter(viewOf(2, 'b', 'c'));
@@ -90,7 +90,7 @@ test('P-268: a grant from a former root is ignored', async () => {
   assert.equal(await request.outcome.promise, 9);
 });
 
-test('P-268: a member that may have been evicted holds a grant back', async () => {
+test('P-268: a member defers using a granted lock while it may have been dropped', async () => {
   const { calls, requester, answer, tick } = memberOf('c');
   const request = requester.add('name', { mayWait: true });
   calls.mayAnswer = false;
@@ -101,7 +101,7 @@ test('P-268: a member that may have been evicted holds a grant back', async () =
   assert.equal(request.token, 5);
 });
 
-test("P-267: a report includes the grants that arrive before the new root's view", async () => {
+test("P-267: a member's report to a new root master includes locks granted just before the view change", async () => {
   const { rosters, requester, answer } = memberOf('c');
   const { key } = requester.add('name', { mayWait: true });
   const report = requester.report({ type: 'report', view: 2, after: 0 }, signal);
@@ -110,7 +110,7 @@ test("P-267: a report includes the grants that arrive before the new root's view
   assert.deepEqual(await report, { type: 'reported', requests: [{ serial: 1, key, token: 5 }] });
 });
 
-test('P-267: a new root repeats a failed call, and omits members that were dropped meanwhile', async () => {
+test('P-267: a new root master retries failed lock queries and ignores members dropped in the meantime', async () => {
   const { rosters, answer, update } = memberOf('b');
   rosters.enter(viewOf(2, 'b', 'c', 'old'));
   const reply = update('b', 1, { add: 1 });
@@ -122,7 +122,7 @@ test('P-267: a new root repeats a failed call, and omits members that were dropp
   assert.deepEqual(await reply, granted(1, 3 * TOKENS_PER_VIEW + 1));
 });
 
-test('P-265: a repeated update, a late one and one of a dropped member add no request', async () => {
+test('P-265: lock updates that are duplicated, stale or from a dropped member are ignored', async () => {
   const { update } = memberOf('a');
   assert.deepEqual(await update('b', 1, { add: 1 }), await update('b', 2, { add: 1 }));
   await update('b', 3, { remove: 1 });
@@ -131,7 +131,7 @@ test('P-265: a repeated update, a late one and one of a dropped member add no re
   assert.deepEqual(await update('c', 1, { add: 1 }), granted(1, TOKENS_PER_VIEW + 2));
 });
 
-test('a root without named locks refuses the request', async () => {
+test('a lock request fails as unsupported if the root master lacks named locks', async () => {
   const { requester, answer } = memberOf('c');
   const request = requester.add('name', { mayWait: true });
   await answer('a', NO_PROCEDURE);

@@ -13,7 +13,7 @@ import {
 
 const bytesOf = (value: unknown): Buffer => Buffer.concat(pack(value));
 
-test('a value arrives as it was sent, however its bytes are cut into chunks', () => {
+test('a packed value round-trips regardless of chunk size', () => {
   const leaf = fc.oneof(
     fc.jsonValue({ maxDepth: 1 }).map((value) => JSON.parse(JSON.stringify(value)) as unknown),
     fc.constantFrom(undefined, -0, 2 ** 60, '\ud800', '\n'),
@@ -42,7 +42,7 @@ test('a value arrives as it was sent, however its bytes are cut into chunks', ()
   );
 });
 
-test('the bytes of a value stay the same, because they identify the calls of a map', () => {
+test('the packed encoding is stable, because map uses it to identify calls', () => {
   const marks = [
     '{"path":["a",0],"type":"undefined"}',
     '{"path":["a",1],"type":"float"}',
@@ -54,12 +54,12 @@ test('the bytes of a value stay the same, because they identify the calls of a m
   );
 });
 
-test('a part of a larger array arrives with memory of its own', () => {
+test('a subarray is unpacked into its own buffer', () => {
   const part = unpack(bytesOf(Float64Array.of(1, 2, 3, 4).subarray(1, 3))) as Float64Array;
   assert.deepEqual([part, part.byteOffset, part.buffer.byteLength], [Float64Array.of(2, 3), 0, 16]);
 });
 
-test('a value that would not survive transfer is rejected, with its path', () => {
+test('pack rejects an unsupported value and reports where it is nested', () => {
   class Point {
     x = 1;
   }
@@ -76,14 +76,14 @@ test('a value that would not survive transfer is rejected, with its path', () =>
   assert.throws(() => new NdArray(Float64Array.of(1, 2, 3), [2, 2]), { code: 'E_USAGE' });
 });
 
-test('a value may have more than 1 GiB, and one above the limit is refused', () => {
+test('pack accepts values over 1 GiB but rejects those above the size limit', () => {
   const part = new Uint8Array(1024 * 1024);
   const parts = (count: number): unknown => Array.from({ length: count }, () => part);
   assert.ok(sizeOf(pack(parts(2000))) > 1024 ** 3);
   assert.throws(() => pack(parts(VALUE_BYTES_MAX / part.length)), { code: 'E_BUDGET' });
 });
 
-test('bytes that are cut short, too long or no packed value give an error', () => {
+test('unpack rejects truncated, overlong and invalid data', () => {
   const bytes = bytesOf({ sums: Float64Array.of(1, 2) });
   const damaged = [bytes.subarray(0, -1), bytes.subarray(0, 5), Buffer.concat([bytes, bytes])];
   for (const each of [...damaged, Buffer.of(), Buffer.from('{}\n')])

@@ -63,7 +63,7 @@ const open = () => {
 };
 
 describe("another master's register", () => {
-  it('never goes back to an older state that a cache serves again (P-12)', () => {
+  it("a peer's state never regresses when a cache returns stale data (P-12)", () => {
     const { register, show } = open();
     const states = history(6);
     assert.equal(show(states[4] ?? null, 100), 5);
@@ -73,7 +73,7 @@ describe("another master's register", () => {
     assert.equal(show(states[5] ?? null, 300), 6);
   });
 
-  it('is not alive by old states that are served again, in whatever order', () => {
+  it('stale cached frames do not count as heartbeats, in any order', () => {
     const { register, show } = open();
     const states = history(5);
     show(states[4] ?? null, 100);
@@ -85,7 +85,7 @@ describe("another master's register", () => {
     assert.equal(register.hasMoved, true);
   });
 
-  it('keeps its last state while the file is absent, and takes none of another incarnation', () => {
+  it("a peer's last state is retained if its register disappears or is written by another incarnation", () => {
     const { register, show } = open();
     const states = history(3);
     assert.equal(show(states[2] ?? null, 100), 3);
@@ -140,8 +140,8 @@ const asFile = (...args: Parameters<typeof travelling>): Uint8Array =>
 const inPlaceOf = (sequence: number, uses: Uses): Uint8Array =>
   Buffer.concat([Buffer.alloc(CAPACITY, ' '), travelling(sequence, uses)]);
 
-describe("another master's frames under fresh names (P-15, P-18)", () => {
-  it('are looked for only once a frame has announced them', () => {
+describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
+  it('a reader lists fresh-name files only after the peer announces that write mode', () => {
     const { names, listed, show, poll } = openTrail();
     names.set('9.json', asFile(9, 'both'));
     show(inPlaceOf(1, 'in-place'));
@@ -152,7 +152,7 @@ describe("another master's frames under fresh names (P-15, P-18)", () => {
     assert.equal(listed.length, 1);
   });
 
-  it('are proved one by one: half a frame, another name, another master, another number', () => {
+  it('fresh-name frames that are truncated, misnamed or from another master are skipped', () => {
     const { names, show, poll } = openTrail();
     show(inPlaceOf(1, 'both'));
     names.set('12.json', asFile(12, 'both').subarray(0, 300));
@@ -167,7 +167,7 @@ describe("another master's frames under fresh names (P-15, P-18)", () => {
     assert.equal(poll(10), 12, 'looked at again');
   });
 
-  it('leave the file in place to a look a heartbeat, and lead back to it', () => {
+  it('in fresh-name mode, a reader checks the in-place file once per heartbeat and can switch back to it', () => {
     const { names, listed, show, poll, register } = openTrail();
     show(inPlaceOf(1, 'fresh-name'));
     poll(0);
@@ -182,7 +182,7 @@ describe("another master's frames under fresh names (P-15, P-18)", () => {
     assert.equal(register.hasMoved, true);
   });
 
-  it('cover a damaged file in place as long as they move', () => {
+  it('a damaged in-place register is tolerated as long as fresh-name frames keep arriving', () => {
     const { names, show, poll } = openTrail();
     show(inPlaceOf(1, 'both'));
     poll(0);

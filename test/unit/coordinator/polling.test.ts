@@ -19,21 +19,21 @@ const BUSY: PollFacts = {
 const intervalMs = (facts: Partial<PollFacts>): number =>
   pollIntervalFor({ beatMs: 3_000, pollMs: 2_000 }, { ...BUSY, ...facts });
 
-test('a master polls quickly only while it expects news', () => {
+test('a master polls frequently only while it expects updates from peers', () => {
   assert.equal(intervalMs({}), 1_000);
   assert.equal(intervalMs({ isWaitingForPeers: true }), 25);
   assert.equal(intervalMs({ hasIdleWorkers: true }), 1_000);
   assert.equal(intervalMs({ hasIdleWorkers: true, isRoot: true }), 25);
 });
 
-test('a due renewal ends the backoff of every master but root', () => {
+test('a due renewal resets the polling backoff on every master except the root master', () => {
   const waitedMs = 60_000;
   assert.equal(intervalMs({ waitedMs }), 2_000);
   assert.equal(intervalMs({ waitedMs, isRenewalDue: true }), HEARTBEAT_MS);
   assert.equal(intervalMs({ waitedMs, isRenewalDue: true, isRoot: true }), 3_000);
 });
 
-test('a large view polls a silent root slowly, and limits the backoff during an import', () => {
+test('in a large view, masters poll a silent root master slowly and cap their backoff while awaiting items', () => {
   const waiting = { isWaitingForPeers: true, floorMs: 100 };
   const largeView = { rootSilentMs: 0, awaitsItems: true };
   assert.equal(intervalMs({ ...waiting, largeView }), 100);

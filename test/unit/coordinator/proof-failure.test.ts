@@ -38,7 +38,7 @@ const withInputs =
     observation: { ...input.observation, ...change },
   });
 
-test('one local probe failure reaches everybody, without a lock round', async () => {
+test("one master's local probe failure is reported to all masters before any lock is tested", async () => {
   const outcome = await runGeneration({
     masters: ['a', { client: 'b', overrides: withInputs({ localError: 'hard_link: EPERM' }) }, 'c'],
   });
@@ -51,7 +51,7 @@ test('one local probe failure reaches everybody, without a lock round', async ()
   assert.equal(outcome.disk.files.size, 0);
 });
 
-test('all masters report the failure of the lowest rank', async () => {
+test("if several masters fail the proof, all report the lowest rank's error", async () => {
   const broken = (text: string) => withInputs({ localError: text });
   const outcome = await runGeneration({
     masters: [
@@ -63,7 +63,7 @@ test('all masters report the failure of the lowest rank', async () => {
   assert.equal(failsAlike(outcome, 3), 'master 1 local probe failed: first');
 });
 
-test('a stale root identity fails before lock rounds', async (t) => {
+test('a changed state directory identity fails the proof before any lock is tested', async (t) => {
   const disk = new Disk();
   const { capability } = observationFor(disk, 'b');
   const stale: Capability = {
@@ -78,7 +78,7 @@ test('a stale root identity fails before lock rounds', async (t) => {
   assert.equal(outcome.results[0]?.rounds, 0);
 });
 
-test('a capability without every operation is refused by name', async (t) => {
+test('the proof fails and names the missing operation if the file system lacks one', async (t) => {
   const disk = new Disk();
   const { capability } = observationFor(disk, 'b');
   const partial: Capability = {
@@ -92,7 +92,7 @@ test('a capability without every operation is refused by name', async (t) => {
   golden(t, failsAlike(outcome, 2));
 });
 
-test('generations that disagree never meet', async () => {
+test('the proof fails if masters disagree on the generation', async () => {
   const other = (input: ProofInput): ProofInput => ({ ...input, generation: 2n });
   const outcome = await runGeneration({
     masters: ['a', { client: 'b', overrides: other }],
@@ -106,7 +106,7 @@ test('generations that disagree never meet', async () => {
   }
 });
 
-test('an invalid generation or epoch is agreed upon, and fails', async () => {
+test('an invalid generation or epoch fails the proof with the same error on all masters', async () => {
   for (const generation of [-1n, 2n ** 63n]) {
     const outcome = await runGeneration({ masters: ['a', 'b'], generation });
     assert.equal(
@@ -125,7 +125,7 @@ test('an invalid generation or epoch is agreed upon, and fails', async () => {
   assert.equal(failsAlike(outcome, 2), 'master 0 local probe failed: invalid work epoch');
 });
 
-test('an unexpected topology is refused without an exchange', async () => {
+test('an invalid member list fails the proof before any messages are exchanged', async () => {
   for (const members of [[], [0, 0], [1, 0], [-1, 0], [0.5, 1], [1, 2]]) {
     const refused = await runGeneration({
       masters: [{ client: 'a', overrides: (input) => ({ ...input, members }) }],
@@ -136,7 +136,7 @@ test('an unexpected topology is refused without an exchange', async () => {
   }
 });
 
-test('a missing master is bounded by the deadline and fails closed', async (t) => {
+test('the proof fails at its deadline if a master is missing', async (t) => {
   const clock = new VirtualClock();
   const startMs = clock.now();
   const outcome = await runGeneration({ masters: ['a', 'b'], absent: [1], timeoutMs: 25, clock });
@@ -146,7 +146,7 @@ test('a missing master is bounded by the deadline and fails closed', async (t) =
   assert.equal(outcome.disk.files.size, 0);
 });
 
-test('data that is stale under a right lock fails, unless one way of reading is current', async () => {
+test('the proof fails if both read methods return stale data under the lock, but tolerates one', async () => {
   const verifier = (faults: object) =>
     runGeneration({ masters: [{ client: 'a', faults }, { client: 'b', faults }, 'b'] });
   const reopen = await verifier({ staleReopen: true });
@@ -170,7 +170,7 @@ test('data that is stale under a right lock fails, unless one way of reading is 
   assert.equal(both.results[0]?.releaseChecks, 0);
 });
 
-test('carriers that work only under different locks do not qualify', async () => {
+test('the proof fails unless the same read method works on every client', async () => {
   const outcome = await runGeneration({
     masters: [
       { client: 'a', faults: { staleReopen: true } },
@@ -181,7 +181,7 @@ test('carriers that work only under different locks do not qualify', async () =>
   assert.equal(outcome.results[0]?.visibilityChecks, 0);
 });
 
-test('an operation that throws, whichever it is, is contained or heard by all', async () => {
+test('an exception in any proof operation is either tolerated or reported to all masters', async () => {
   let tolerated = 0;
   let failed = 0;
   for (const rank of [0, 1, 2]) {
@@ -212,7 +212,7 @@ test('an operation that throws, whichever it is, is contained or heard by all', 
   assert.ok(tolerated > 0 && failed > 2 * tolerated, `${failed} failed, ${tolerated} tolerated`);
 });
 
-test('an exchange that throws becomes a failed result of that master', async () => {
+test('an exception during an exchange is returned as a failed proof result', async () => {
   const overrides = (input: ProofInput): ProofInput => ({
     ...input,
     exchange: () => Promise.reject(new URIError('register gone')),
@@ -224,7 +224,7 @@ test('an exchange that throws becomes a failed result of that master', async () 
   assert.equal(outcome.disk.openDescriptors, 0);
 });
 
-test('a lock call that never returns is bounded, and its cause is heard', async () => {
+test('a hung lock call times out and is reported to all masters', async () => {
   const clock = new VirtualClock();
   const startMs = clock.now();
   const outcome = await runGeneration({
@@ -239,7 +239,7 @@ test('a lock call that never returns is bounded, and its cause is heard', async 
   assert.equal(clock.now() - startMs, 29_000);
 });
 
-test('descriptors that arrive after their caller gave up are closed', async (t) => {
+test('file descriptors returned after an open has timed out are closed', async (t) => {
   const clock = new VirtualClock();
   const openAfter = clock.sleep(40_000);
   const outcome = await runGeneration({
@@ -256,7 +256,7 @@ test('descriptors that arrive after their caller gave up are closed', async (t) 
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('interruption passes through, and still closes everything', async () => {
+test('an interrupted proof rethrows E_INTERRUPTED and closes all file descriptors', async () => {
   for (const index of [0, 4, 6, 9]) {
     const error = new FlockstepError('E_INTERRUPTED', 'asked to stop');
     const outcome = await runGeneration({
@@ -271,7 +271,7 @@ test('interruption passes through, and still closes everything', async () => {
   }
 });
 
-test('the boundary contains exceptions of every make, bounded', async (t) => {
+test('containProof converts exceptions to failed results, but rethrows bugs and interruptions', async (t) => {
   class LookupError extends Error {
     override name = 'LookupError';
   }
@@ -314,7 +314,7 @@ test('the boundary contains exceptions of every make, bounded', async (t) => {
   await assert.rejects(contain(new DOMException('aborted', 'AbortError')));
 });
 
-test('input observation turns ordinary failures into text and asks each source once', async () => {
+test('observeHost queries each source once and returns failures as error text', async () => {
   const disk = new Disk();
   const { locks } = new Client(disk);
   const roots = [rootObserver('state root', locks, layout.state(EPOCH))];
@@ -389,7 +389,7 @@ test('input observation turns ordinary failures into text and asks each source o
   assert.deepEqual(outcome.results[0]?.representatives, [0]);
 });
 
-test('a renewal brings the capability of the start, and never runs the probes', async () => {
+test('a renewal reuses the file system capabilities probed at startup', async () => {
   const { identity, capability } = observationFor(new Disk(), 'a');
   assert.ok(identity !== null);
   const port = { observe: () => identity };
@@ -406,7 +406,7 @@ test('a renewal brings the capability of the start, and never runs the probes', 
   assert.equal((await known({})).localError, 'filesystem capability input is invalid');
 });
 
-test('P-39 a holder whose lock process has ended is the cause, and not the lock', async () => {
+test("P-39 if the holder's lock process dies, the proof blames that process rather than the lock", async () => {
   const outcome = await runGeneration({
     masters: ['a', { client: 'b', faults: { losesLocks: true } }, 'c'],
   });

@@ -8,7 +8,7 @@ import { PHASE_NAMES } from '../../../src/coordinator/proof/rules/phases.ts';
 import { golden } from '../../support/golden.ts';
 import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from '../support/proof-world.ts';
 
-test('every client holds and every master observes exclusion', async () => {
+test('in a successful proof, every client holds a lock and every master observes exclusion', async () => {
   const { results, bus, disk, clients } = await runGeneration({ masters: ['a', 'b', 'b'] });
   assert.equal(results.length, 3);
   // Of each client one master writes one lock file.
@@ -56,7 +56,7 @@ test('every client holds and every master observes exclusion', async () => {
   assert.deepEqual(disk.names(layout.litmus(EPOCH)), []);
 });
 
-test('one client is clean, unverified, and creates nothing', async () => {
+test('with a single client, the proof passes as unverified and creates no files', async () => {
   const { results, bus, disk } = await runGeneration({ masters: ['a', 'a', 'a'] });
   for (const result of results) {
     assert.equal(result.clean, true);
@@ -73,7 +73,7 @@ test('one client is clean, unverified, and creates nothing', async () => {
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('an injected identity marks the whole result', async () => {
+test('one synthetic client identity marks the whole proof result as synthetic', async () => {
   const { results } = await runGeneration({ masters: ['a', { client: 'b', synthetic: true }] });
   for (const result of results) {
     assert.equal(result.verified, true);
@@ -81,7 +81,7 @@ test('an injected identity marks the whole result', async () => {
   }
 });
 
-test('the same epoch is qualified again under a new generation, without touching the lock file', async () => {
+test('repeating the proof in a new generation leaves the lock file unchanged', async () => {
   const disk = new Disk();
   const first = await runGeneration({ masters: ['a', 'b'], disk, generation: 0n });
   const inode = disk.files.get(LOCK_PATH);
@@ -94,7 +94,7 @@ test('the same epoch is qualified again under a new generation, without touching
   assert.equal(second.results[0]?.generation, 1n);
 });
 
-test('broken exclusion fails closed on every master', async () => {
+test('a lock that does not exclude fails the proof on every master', async () => {
   const faults = { lockAlwaysAcquired: true };
   const { results, disk } = await runGeneration({
     masters: ['a', 'b', 'c'].map((client) => ({ client, faults })),
@@ -114,7 +114,7 @@ test('broken exclusion fails closed on every master', async () => {
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('one client with a local lock among many is found at once', async (t) => {
+test('the proof detects a single client with local-only locks among several', async (t) => {
   const { results } = await runGeneration({
     masters: ['a', 'b', 'c', { client: 'd', faults: { lockAlwaysAcquired: true } }],
   });
@@ -125,7 +125,7 @@ test('one client with a local lock among many is found at once', async (t) => {
   }
 });
 
-test('a lock that survives its release is found by the verifier', async () => {
+test('the proof detects a lock that stays held after release', async () => {
   const { results } = await runGeneration({
     masters: [{ client: 'a', faults: { closeKeepsLock: true } }, 'b'],
   });
@@ -137,7 +137,7 @@ test('a lock that survives its release is found by the verifier', async () => {
   }
 });
 
-test('every other errno of the lock is a failure of its own, never contention', async () => {
+test('lock errors such as EIO and ENOLCK fail the proof instead of counting as contention', async () => {
   for (const errno of ['EIO', 'ENOLCK', 'ENOSYS', 'EOPNOTSUPP', 'EBADF']) {
     const holder = await runGeneration({
       masters: [{ client: 'a', faults: { lockErrno: errno } }, 'b'],
@@ -158,7 +158,7 @@ test('every other errno of the lock is a failure of its own, never contention', 
   }
 });
 
-test('a foreign lock record fails before any round', async (t) => {
+test('an existing lock file with foreign content fails the proof before any lock is tested', async (t) => {
   const disk = new Disk();
   disk.create(LOCK_PATH, Buffer.from('somebody else\n'));
   const { results } = await runGeneration({ masters: ['a', 'b'], disk });
@@ -170,7 +170,7 @@ test('a foreign lock record fails before any round', async (t) => {
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('foreign content under the prepared lock is not waited for', async () => {
+test('a lock file overwritten after preparation fails the proof immediately', async () => {
   const disk = new Disk();
   const { results } = await runGeneration({
     masters: ['a', 'b'],
@@ -188,7 +188,7 @@ test('foreign content under the prepared lock is not waited for', async () => {
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('a record that is visible only in part is waited for', async () => {
+test('the proof waits for a partially visible lock file', async () => {
   const disk = new Disk();
   const clock = new VirtualClock();
   const { results } = await runGeneration({
@@ -210,7 +210,7 @@ test('a record that is visible only in part is waited for', async () => {
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('a lock file replaced by the same content fails the namespace closure', async () => {
+test("replacing the lock file with an identical copy fails the proof's final identity check", async () => {
   const disk = new Disk();
   const { results } = await runGeneration({
     masters: ['a', 'b', 'b'],
@@ -234,7 +234,7 @@ test('a lock file replaced by the same content fails the namespace closure', asy
   assert.equal(disk.openDescriptors, 0);
 });
 
-test('a lock file replaced while it is held is found at the end', async (t) => {
+test('a lock file replaced mid-proof is detected at the end of the proof', async (t) => {
   const disk = new Disk();
   const { results } = await runGeneration({
     masters: ['a', 'b'],
@@ -251,7 +251,7 @@ test('a lock file replaced while it is held is found at the end', async (t) => {
   }
 });
 
-test('a replaced state root and an unlinked lock file fail the namespace closure', async (t) => {
+test('a replaced state directory or a deleted or rewritten lock file fails the final identity check', async (t) => {
   for (const change of [
     (disk: Disk) => (disk.rootIdentity = disk.newIdentity()),
     (disk: Disk) => disk.files.delete(LOCK_PATH),
@@ -280,7 +280,7 @@ test('a replaced state root and an unlinked lock file fail the namespace closure
   }
 });
 
-test('P-44: a lock file that was rewritten between two generations fails the second', async (t) => {
+test('P-44: rewriting a lock file between two proofs fails the second proof', async (t) => {
   for (const file of [0, 1, 2]) {
     const disk = new Disk();
     const masters = ['a', 'b', 'c'].map((client) => {
@@ -300,7 +300,7 @@ test('P-44: a lock file that was rewritten between two generations fails the sec
   }
 });
 
-test('a disagreement on the transcript fails closed on every master', async () => {
+test('a transcript mismatch fails the proof on every master', async () => {
   for (const masters of [
     ['a', 'b'],
     ['a', 'b', 'c'],
@@ -324,7 +324,7 @@ test('a disagreement on the transcript fails closed on every master', async () =
   }
 });
 
-test('a malformed word ends the exchange on every master and names its sender', async () => {
+test('a malformed message fails the proof on every master, with an error that names the sender', async () => {
   const cases: [string, Record<string, unknown>][] = [
     ['membership', { rank: 0 }],
     ['membership', { client: '' }],

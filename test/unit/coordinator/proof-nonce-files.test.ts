@@ -21,7 +21,7 @@ const filesOf = (client: Client) =>
 
 const GENERATIONS = isLong ? 1_000 : 100;
 
-test('the directory stays bounded over many generations, with kept nonce files', async () => {
+test('nonce files are reused and do not accumulate over repeated proofs', async () => {
   const disk = new Disk();
   const clock = new VirtualClock();
   const keepers = [0, 1].map(() => filesOf(new Client(disk)));
@@ -48,7 +48,7 @@ test('the directory stays bounded over many generations, with kept nonce files',
   assert.deepEqual(disk.names(LITMUS), []);
 });
 
-test('the lowest master sweeps only the files of dead masters', async () => {
+test('the proof removes nonce files left by dead masters and preserves unrelated files', async () => {
   const disk = new Disk();
   for (let index = 0; index < 50; index++) {
     disk.create(`${LITMUS}/${testRandom.hex(16)}.file`, Buffer.from('old'));
@@ -61,7 +61,7 @@ test('the lowest master sweeps only the files of dead masters', async () => {
   assert.deepEqual(disk.names(LITMUS), ['.nfs0001', 'notes.txt']);
 });
 
-test('a master that stalls after the announcements sweeps no file of a later view', async () => {
+test('a stalled master does not remove nonce files created by a later view', async () => {
   const disk = new Disk();
   const later = `${testRandom.hex(16)}.file`;
   const overrides = (input: ProofInput): ProofInput => ({
@@ -77,7 +77,7 @@ test('a master that stalls after the announcements sweeps no file of a later vie
   assert.deepEqual(disk.names(LITMUS), [later]);
 });
 
-test('each generation writes in place with a changing length, and a nonce of its own', async () => {
+test('each proof rewrites the nonce file in place with a new nonce and a different length', async () => {
   const disk = new Disk();
   const files = filesOf(new Client(disk));
   const name = await files.open();
@@ -94,7 +94,7 @@ test('each generation writes in place with a changing length, and a nonce of its
   assert.deepEqual(disk.names(LITMUS), [`${name}.file`]);
 });
 
-test('a read accepts only complete, current content from the expected writer', async () => {
+test('a nonce read accepts only complete, current content from the expected writer', async () => {
   const disk = new Disk();
   const writer = filesOf(new Client(disk));
   const reader = filesOf(new Client(disk));
@@ -120,7 +120,7 @@ test('a read accepts only complete, current content from the expected writer', a
   assert.equal(reader.read(name, nonce).reopen, 'file is absent');
 });
 
-test('a closed master makes no nonce file any more', async () => {
+test('closing during a pending open leaves no nonce file behind', async () => {
   const disk = new Disk();
   const files = filesOf(new Client(disk));
   const opening = files.open();
@@ -129,7 +129,7 @@ test('a closed master makes no nonce file any more', async () => {
   assert.deepEqual(disk.names(LITMUS), []);
 });
 
-test('an operation count per generation: constant for a peer, linear for the lowest master', async () => {
+test('file operations per master in a proof grow at most linearly with the number of clients', async () => {
   const counts = async (clients: readonly string[]): Promise<number[]> => {
     const disk = new Disk();
     const keepers = clients.map(() => filesOf(new Client(disk)));

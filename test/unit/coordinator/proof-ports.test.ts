@@ -62,7 +62,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
     });
   });
 
-test('every way in which a simulated lock can lie is found, with one text on all masters', async (t) => {
+test('the proof detects every simulated lock fault, with the same error on all masters', async (t) => {
   const path = layout.state(EPOCH);
   const cases: LockRule[] = [
     { mode: 'always-grant' },
@@ -81,7 +81,7 @@ test('every way in which a simulated lock can lie is found, with one text on all
   }
 });
 
-test('a slow view of rewritten files or of new names leaves the other way of reading', async () => {
+test('the proof falls back to the other read method if rewrites or new files become visible late', async () => {
   const slow = { probability: 1, minMs: 5_000, maxMs: 5_000 };
   const atOnce = { probability: 0, minMs: 0, maxMs: 0 };
   const visibility = { names: atOnce, removals: atOnce, rewrites: atOnce, contents: atOnce };
@@ -99,7 +99,7 @@ test('a slow view of rewritten files or of new names leaves the other way of rea
     }
 });
 
-test('content that never comes is not waited for beyond the deadline', async (t) => {
+test('the proof stops waiting for lock file content at its deadline', async (t) => {
   const never = { probability: 1, minMs: 1e6, maxMs: 1e6 };
   const atOnce = { probability: 0, minMs: 0, maxMs: 0 };
   const visibility = { names: atOnce, removals: atOnce, rewrites: never, contents: atOnce };

@@ -83,7 +83,7 @@ const FAULTS: Readonly<Record<string, Faults>> = {
   'a lock call that hangs': { lockHangs: true },
 };
 
-test('a right lock is verified over registers as over a barrier in memory, with the same transcript', async (context) => {
+test('a working lock gives the same proof result over registers as over an in-memory barrier', async (context) => {
   const direct = await run(context, null, { isByRegisters: true });
   const barred = await run(context, null, { isByRegisters: false });
   for (const result of direct.results) {
@@ -93,7 +93,7 @@ test('a right lock is verified over registers as over a barrier in memory, with 
   assert.equal(direct.disk.openDescriptors, 0);
 });
 
-test('it proves as much where two masters are one client', async (context) => {
+test('register-based and in-memory proofs agree when masters share a client', async (context) => {
   const clients = ['a', 'a', 'b', 'b', 'c'];
   const direct = await run(context, null, { isByRegisters: true, clients });
   const barred = await run(context, null, { isByRegisters: false, clients });
@@ -104,7 +104,7 @@ test('it proves as much where two masters are one client', async (context) => {
 
 for (const [name, faults] of Object.entries(FAULTS))
   for (const rank of RANKS)
-    test(`${name} on master ${rank}: over registers all end as over a barrier in memory`, async (context) => {
+    test(`${name} on master ${rank}: the proof fails identically over registers and an in-memory barrier`, async (context) => {
       const direct = await run(context, { rank, faults }, { isByRegisters: true });
       const barred = await run(context, { rank, faults }, { isByRegisters: false });
       const expected = anyContender(barred.results[0] as ProofResult);
@@ -118,14 +118,14 @@ for (const [name, faults] of Object.entries(FAULTS))
       }
     });
 
-test('a missing master fails all the others with the same result', async (context) => {
+test('a missing master causes the proof to time out on all other masters', async (context) => {
   const { results } = await run(context, null, { isByRegisters: true, absent: [2] });
   assert.equal(results.length, 2);
   for (const { error } of results)
     assert.match(error, /timed out waiting for (masters \[2\]|master 0)/);
 });
 
-test('P-33 all masters reach the same verdict if any operation throws on any of them', async (context) => {
+test('P-33 all masters reach the same proof result if an operation throws on any of them', async (context) => {
   let failures = 0;
   for (const rank of RANKS)
     for (let index = 0; index < 40; index += 3) {
@@ -140,7 +140,7 @@ test('P-33 all masters reach the same verdict if any operation throws on any of 
   assert.ok(failures > RANKS.length * 5, `${failures} failures`);
 });
 
-test('a lock file that was exchanged between two generations is found over registers too', async (context) => {
+test('a register-based proof detects a lock file replaced since the previous proof', async (context) => {
   const disk = new Disk();
   const proved = RANKS.map(emptyProvedFiles);
   const clock = new VirtualClock();

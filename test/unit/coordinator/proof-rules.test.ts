@@ -88,7 +88,7 @@ const walk = (
   return { error: '', progress: current };
 };
 
-test('representatives are the lowest rank of each client, in order of appearance', () => {
+test('each client is represented by its lowest rank, in order of appearance', () => {
   const topology = topologyOf([
     member(0, 'c'),
     member(2, 'a'),
@@ -107,7 +107,7 @@ test('representatives are the lowest rank of each client, in order of appearance
   });
 });
 
-test('nine phases, whatever the number of clients, with names that fit a frame', () => {
+test('the proof has nine phases, each with a unique, valid name', () => {
   assert.equal(PHASE_NAMES.length, 9);
   assert.equal(new Set(PHASE_NAMES).size, 9);
   for (const name of PHASE_NAMES) assert.match(name, /^[a-z0-9-]{1,64}$/);
@@ -115,7 +115,7 @@ test('nine phases, whatever the number of clients, with names that fit a frame',
 
 const ranksOf = (count: number): number[] => Array.from({ length: count }, (_, place) => 3 * place);
 
-test('P-41 each client holds a lock whose file it has not made, and the next one takes it', () => {
+test('P-41 each client holds a lock file created by another client, then hands the lock to the next', () => {
   assert.deepEqual(locksOf([4], 0n, false), []);
   for (const clients of [2, 3, 4, 17, 64]) {
     const representatives = ranksOf(clients);
@@ -138,7 +138,7 @@ test('P-41 each client holds a lock whose file it has not made, and the next one
   }
 });
 
-test('P-87 of more than 64 clients a part holds in each renewal, each once in a few', () => {
+test('P-87 with more than 64 clients, renewals rotate lock holding through subsets of at most 64', () => {
   for (const [clients, parts] of [
     [64, 1],
     [65, 2],
@@ -165,7 +165,7 @@ test('P-87 of more than 64 clients a part holds in each renewal, each once in a 
   }
 });
 
-test('each free lock is kept by one representative of another client', () => {
+test("each master's free lock is assigned to exactly one representative on another client", () => {
   const topology = topologyOf(
     ['a', 'b', 'a', 'c', 'c'].map((client, rank) => member(rank, client)),
   );
@@ -173,7 +173,7 @@ test('each free lock is kept by one representative of another client', () => {
   assert.deepEqual(wards, [[3, 4], [0, 2], [], [1], []]);
 });
 
-test('a walk through all phases reaches exactly the expected counts', () => {
+test('completing all proof phases yields exactly the expected check counts', () => {
   for (const clients of [
     ['a', 'b'],
     ['a', 'b', 'b', 'c'],
@@ -187,7 +187,7 @@ test('a walk through all phases reaches exactly the expected counts', () => {
   }
 });
 
-test('a failure in any phase by any master ends the walk there, named', () => {
+test('a failure in any proof phase stops the proof and names the master and phase', () => {
   const start = started(['a', 'b', 'b']);
   for (const name of LOCK_PHASES)
     for (const { rank } of start.topology.members) {
@@ -198,7 +198,7 @@ test('a failure in any phase by any master ends the walk there, named', () => {
     }
 });
 
-test('a missing, foreign or misplaced word is malformed, and named by rank', () => {
+test("missing, invalid or misordered proof messages are rejected with the sender's rank", () => {
   const start = started(['a', 'b']);
   for (const name of LOCK_PHASES) {
     const at = (change: (words: unknown[]) => unknown[]): string =>
@@ -230,7 +230,7 @@ test('a missing, foreign or misplaced word is malformed, and named by rank', () 
   assert.equal(twins.error, 'two masters announced the same nonce file');
 });
 
-test('membership: shape, rank and the duty to know one’s client', () => {
+test('a membership message must have a valid shape, rank and client ID', () => {
   const words = [membershipMessage(member(0, 'a'), null), membershipMessage(member(2, 'b'), null)];
   assert.equal(evaluateMembership([0, 2], words, FIRST).ok, true);
   const refused = (payloads: unknown[]): string => {
@@ -248,7 +248,7 @@ test('membership: shape, rank and the duty to know one’s client', () => {
   );
 });
 
-test('the transcript commit is unanimous in generation and transcript', () => {
+test('committing a proof requires all masters to agree on the generation and transcript', () => {
   const topology = topologyOf([member(0, 'a'), member(1, 'b')]);
   const own = { generation: 5n, transcript: 'a'.repeat(64) };
   const right = [0, 1].map((rank) => transcriptMessage(rank, 5n, own));
@@ -269,7 +269,7 @@ test('the transcript commit is unanimous in generation and transcript', () => {
   );
 });
 
-test('the transcript binds generation, topology and every count', () => {
+test('the transcript digest depends on the generation, topology and check counts', () => {
   const base: TranscriptFacts = {
     epoch: EPOCH,
     generation: 1n,
@@ -323,7 +323,7 @@ const evidence = (): ProofEvidence => ({
   ways: ['reopen'],
 });
 
-test('the upgrade gate lets complete evidence through and names what is missing', (t) => {
+test('validateProofEvidence accepts complete evidence and otherwise reports what is missing', (t) => {
   assert.equal(validateProofEvidence(evidence()), null);
   const without = (name: string) => ({
     operations: LOCAL_OPERATIONS.filter((each) => each !== name),
@@ -356,7 +356,7 @@ test('the upgrade gate lets complete evidence through and names what is missing'
   for (const change of cases) golden(t, validateProofEvidence({ ...evidence(), ...change }));
 });
 
-test('results: only gated evidence is verified, only one client is clean without', () => {
+test('a verified proof result requires complete evidence, and only a single client may pass unverified', () => {
   const facts = { generation: 1n, capability: evidence().capability, phases: [], elapsedMs: 3 };
   const { members, ways } = evidence();
   const topology = topologyOf(members);
@@ -380,7 +380,7 @@ test('results: only gated evidence is verified, only one client is clean without
   assert.notEqual(failedResult(facts, { error: '' }).error, '');
 });
 
-test('local preconditions are told in a fixed order', () => {
+test('failed proof preconditions are reported in a fixed order', () => {
   const right = {
     localError: '',
     generation: 0n,
@@ -413,7 +413,7 @@ test('local preconditions are told in a fixed order', () => {
     assert.equal(preconditionError({ ...right, generation }), 'invalid cluster lock generation');
 });
 
-test('the binding check compares each root, and the set of roots', (t) => {
+test('describeRootMismatch detects changed, added and removed root directories', (t) => {
   const root = { label: 'state root', device: '1', inode: '2' };
   const output = { label: 'publication root', device: '1', inode: '9' };
   assert.equal(describeRootMismatch([root, output], [output, root]), null);

@@ -35,7 +35,7 @@ const file = (sequence: number): Buffer => {
   return bytes;
 };
 
-test('P-10: a reader takes the valid line with the higher sequence', () => {
+test('P-10: readRegister returns the valid frame with the higher sequence number', () => {
   for (const sequence of [1, 2, 3, 64]) {
     const reading = readRegister(file(sequence));
     assert.equal(reading.kind, 'frame');
@@ -43,7 +43,7 @@ test('P-10: a reader takes the valid line with the higher sequence', () => {
   }
 });
 
-test('P-11: every prefix of a write under way leaves the previous frame readable', () => {
+test('P-11: a partial register write leaves the previous frame readable', () => {
   const before = file(7);
   const next = Buffer.from(line(8));
   for (let written = 0; written <= CAPACITY; written += 61) {
@@ -55,7 +55,7 @@ test('P-11: every prefix of a write under way leaves the previous frame readable
   }
 });
 
-test('P-11: one flipped byte in either line never opens a frame that was not written', () => {
+test('P-11: a corrupted byte in the newest frame makes the reader fall back to the previous frame', () => {
   for (let at = 0; at < 700; at += 13) {
     const bytes = file(7);
     bytes[CAPACITY + at] = (bytes[CAPACITY + at] ?? 0) ^ 1;
@@ -64,7 +64,7 @@ test('P-11: one flipped byte in either line never opens a frame that was not wri
   }
 });
 
-test('blank, truncated and foreign registers are told apart', (t) => {
+test('readRegister distinguishes blank registers from damaged or unrecognized ones', (t) => {
   assert.equal(readRegister(Buffer.alloc(0)).kind, 'blank');
   assert.equal(readRegister(Buffer.alloc(2 * CAPACITY)).kind, 'blank');
   assert.equal(readRegister(Buffer.from('hello')).kind, 'damaged');
@@ -73,7 +73,7 @@ test('blank, truncated and foreign registers are told apart', (t) => {
   golden(t, reading.kind === 'damaged' ? reading.reason : '');
 });
 
-test('canonical text only: duplicate keys, white space, -0 and 2^53+1 are refused', () => {
+test('frames with non-canonical JSON (duplicate keys, whitespace, -0, 2^53+1) are rejected', () => {
   const good = sealText(body(5));
   assert.equal(decodeLine(Buffer.from(good)).kind, 'frame');
   for (const bad of [
@@ -87,7 +87,7 @@ test('canonical text only: duplicate keys, white space, -0 and 2^53+1 are refuse
     assert.equal(decodeLine(Buffer.from(bad)).kind, 'damaged', bad.slice(0, 90));
 });
 
-test('capacity follows from the size, whatever the tail, and an oversized frame is refused', () => {
+test('register capacity is derived from the file size, and oversized frames are rejected', () => {
   for (let tail = 0; tail < 32; tail++) assert.equal(capacityOf(2 * CAPACITY + tail), CAPACITY);
   assert.equal(
     encodeLine(
@@ -98,7 +98,7 @@ test('capacity follows from the size, whatever the tail, and an oversized frame 
   );
 });
 
-test('P-4: knowing the previous frame saves decoding its state, and changes no verdict', () => {
+test("P-4: decodeLine reuses the previous frame's state without changing the decoded result", () => {
   const sealed = (extra: object): string =>
     sealText({ ...body(1, { calls: [2] }), sequence: 2, ...extra });
   const first = decodeLine(Buffer.from(sealText(body(1, { calls: [1] }))));

@@ -72,7 +72,7 @@ const previousView = (
   return { view, members: [{ member: view.members[0] as View['members'][number], state }] };
 };
 
-test('P-20: rank 0 proposes once all are live, in rank order; others wait for it', () => {
+test('P-20: only rank 0 proposes the view, in rank order, once all masters are alive', () => {
   const both = [candidate(roster(0)), candidate(roster(1))];
   const judged = decideRendezvous(sight(both));
   assert.equal(judged.kind, 'propose');
@@ -86,12 +86,12 @@ test('P-20: rank 0 proposes once all are live, in rank order; others wait for it
   assert.equal(decideRendezvous(sight([...both].reverse())).kind, 'wait');
 });
 
-test('P-21: a roster record of a dead process does not count', () => {
+test("P-21: a dead master's roster record does not count toward forming a view", () => {
   const judged = decideRendezvous(sight([candidate(roster(0)), candidate(roster(1), false)]));
   assert.equal(judged.kind, 'wait');
 });
 
-test('P-22: two live masters of one rank are refused by name, by each of them', (t) => {
+test('P-22: two live masters with the same rank cause every master to fail with E_IN_USE', (t) => {
   const twins = [candidate(roster(0)), candidate(roster(1)), candidate(roster(2, { rank: 1 }))];
   for (const self of twins) {
     const judged = decideRendezvous(sight(twins, { self: self.roster }));
@@ -100,7 +100,7 @@ test('P-22: two live masters of one rank are refused by name, by each of them', 
   }
 });
 
-test('P-23: a live previous view refuses, a silent one is waited for, a gone one is superseded', (t) => {
+test('P-23: new masters fail if the previous view is alive, wait if it is silent and replace it if it is gone', (t) => {
   const both = [candidate(roster(0)), candidate(roster(1))];
   const alive = decideRendezvous(sight(both, { previous: previousView('other', 'alive') }));
   assert.equal(alive.kind === 'refuse' && alive.code, 'E_IN_USE');
@@ -118,7 +118,7 @@ test('P-23: a live previous view refuses, a silent one is waited for, a gone one
   );
 });
 
-test('P-24: another size, option or epoch is refused by name', (t) => {
+test('P-24: a mismatch in size, options or epoch is rejected with an error that names the difference', (t) => {
   for (const change of [
     { size: 3 },
     { configuration: 'd'.repeat(64) },
@@ -136,7 +136,7 @@ test('P-24: another size, option or epoch is refused by name', (t) => {
   assert.equal(judged.kind === 'refuse' && judged.code, 'E_EPOCH');
 });
 
-test('P-24: options that masters must share are refused by their names, and no others', (t) => {
+test('P-24: a mismatch error lists only the differing options that masters must share', (t) => {
   const limits = { memberTtlMs: 30_000, clusterTimeoutMs: 30_000 };
   const options = {
     command: ['/mnt/a/solve', '{}'],
@@ -198,7 +198,7 @@ test('P-24: options that masters must share are refused by their names, and no o
   golden(t, met.kind === 'refuse' ? met.text : '');
 });
 
-test('P-25: without ranks the order is that of the incarnations; a supernumerary waits', () => {
+test('P-25: masters without ranks are ordered by incarnation ID, and surplus masters wait', () => {
   const free = [3, 1, 2].map((index) => candidate(roster(index, { rank: null })));
   const [third, first] = [free[0], free[1]];
   assert.ok(third && first);
@@ -210,7 +210,7 @@ test('P-25: without ranks the order is that of the incarnations; a supernumerary
   assert.equal(decideRendezvous(sight(free, { self: third.roster })).kind, 'wait');
 });
 
-test('a failing candidate takes the others with it', (t) => {
+test("one master's failure during rendezvous fails the other masters too", (t) => {
   const failed: RendezvousCandidate = {
     ...candidate(roster(1)),
     failure: { code: 'E_STORE', text: 'disk' },
@@ -220,7 +220,7 @@ test('a failing candidate takes the others with it', (t) => {
   golden(t, judged.kind === 'refuse' ? judged.text : '');
 });
 
-test('view numbers: foreign names are ignored; a view must be what its name says', () => {
+test('unrelated file names are ignored when numbering views, and a view must match its file name', () => {
   assert.equal(latestViewNumber([]), 0);
   assert.equal(
     latestViewNumber(['1.json', '12.json', '9.json', '13.tmp', '.nfs1', '007.json']),

@@ -67,7 +67,7 @@ const countsOf = ({ generation, successes, failures }: RenewalState) => [
   failures,
 ];
 
-test('a renewal is due when its delay has passed, or once it was asked for', () => {
+test('a renewal is due after its delay or on request', () => {
   const state = started();
   assert.deepEqual(
     [14.999, 15].map((now) => isDue(state, now, 0n)),
@@ -80,7 +80,7 @@ test('a renewal is due when its delay has passed, or once it was asked for', () 
   assert.equal(isDue(failed(state, 20), 1e6, 9n), false);
 });
 
-test('P-94: one renewal fits into a third of the member TTL', () => {
+test('P-94: the renewal timeout is normally capped at a third of the member TTL', () => {
   const options = { renewIntervalMs: 60_000, renewJitter: 0.1, clusterTimeoutMs: 30_000 };
   assert.deepEqual(renewalTiming({ ...options, memberTtlMs: 60_000 }, 0), {
     intervalSeconds: 60,
@@ -91,7 +91,7 @@ test('P-94: one renewal fits into a third of the member TTL', () => {
   assert.equal(renewalTiming({ ...options, memberTtlMs: 60_000 }, 45_000).timeoutSeconds, 45);
 });
 
-test('P-92: a request for any generation but the next one of this view is refused', () => {
+test('P-92: a renewal request is accepted only for the next generation of the current view', () => {
   const state = renewed(started(), 20, 15);
   const request = nextRequest(state);
   assert.equal(request.generation, '2');
@@ -124,7 +124,7 @@ test('P-92: a request for any generation but the next one of this view is refuse
     assert.equal(validateRenewalRequest(state, value), 'the request is malformed');
 });
 
-test('P-95: only a proof of the same clients and capability renews', (t) => {
+test('P-95: a renewal succeeds only with the same clients and capabilities as the first proof', (t) => {
   const refusal = (result: ProofResult) => validateRenewalResult(started(), result);
   assert.equal(refusal(proofOf()), null);
   const clients = 'clients changed without the agreement of the view';
@@ -142,7 +142,7 @@ test('P-95: only a proof of the same clients and capability renews', (t) => {
   assert.equal(refusal(failedResult(factsOf(), { error: 'EIO' })), 'EIO');
 });
 
-test('P-96: a proof stands until a renewal would have ended, and not a moment after a failure', () => {
+test("P-96: a proof expires at the next renewal's deadline, or immediately if a renewal fails", () => {
   const lapses = (state: RenewalState) => [16.999, 17, 17.001].map((now) => hasExpired(state, now));
   assert.deepEqual(lapses(started()), [false, false, true]);
   assert.deepEqual(lapses(begun(started())), [false, false, true]);
@@ -150,7 +150,7 @@ test('P-96: a proof stands until a renewal would have ended, and not a moment af
   assert.deepEqual(lapses(failed(begun(started()), 20)), [true, true, true]);
 });
 
-test('P-99: the failed generation that others tell of is counted if it is the next one, once', () => {
+test('P-99: a renewal failure reported by peers is counted once, and only for the next generation', () => {
   const state = renewed(started(), 20, 15);
   for (const generation of [0n, 1n, 3n]) assert.equal(conceded(state, generation), state);
   const lost = conceded(state, 2n);
@@ -163,7 +163,7 @@ test('P-99: the failed generation that others tell of is counted if it is the ne
   assert.deepEqual(countsOf(failed(flying, 20)), countsOf(lost));
 });
 
-test('P-99: changed mount options of a root are reported with their differences', (t) => {
+test('P-99: a root directory remounted with different options is reported with the differences', (t) => {
   const root = { ...ROOT, mount: 'nfs4 s:/x rw,hard' };
   assert.equal(describeRootMismatch([root], [{ ...root }]), null);
   assert.equal(
@@ -173,7 +173,7 @@ test('P-99: changed mount options of a root are reported with their differences'
   golden(t, describeRootMismatch([root], [{ ...root, inode: '2' }]));
 });
 
-test('the metrics of a view, with the views before it apart', () => {
+test('renewal metrics report the current view separately from earlier views', () => {
   const state = failed(renewed(started(), 250, 16.5), 500);
   const first = renewalMetrics(state, null);
   assert.deepEqual(first, {

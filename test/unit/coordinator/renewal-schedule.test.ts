@@ -10,7 +10,7 @@ import {
 
 const EPOCH = 'ab'.repeat(32);
 
-test('the delay is drawn from epoch and generation alone, and due to the bit', () => {
+test('the renewal delay is determined by the epoch and generation, and the due time is exact', () => {
   const timing = { intervalSeconds: 60, timeoutSeconds: 2, jitterFraction: 0.1 };
   const first = { members: [], capability: null };
   let state = initialRenewalState({ epoch: EPOCH, view: 'cd'.repeat(32), timing, first }, 0);
@@ -34,7 +34,7 @@ test('the delay is drawn from epoch and generation alone, and due to the bit', (
  * jitter all renewals of a generation fall into one bucket. Published for another set of epochs:
  * peak 26, 2 232 buckets. For these epochs: peak 31, 2 237 buckets.
  */
-test('1 024 jobs disperse over 12 generations', () => {
+test('jitter spreads out the renewals of 1,024 jobs over 12 generations', () => {
   const jobs = Array.from({ length: 1024 }, (_, index) => ({
     epoch: createHash('sha256').update(`job-${index}`).digest('hex'),
     atSeconds: 0,

@@ -137,7 +137,7 @@ class World {
   }
 }
 
-test('fifty generations over one lock file: counts grow, nothing else does', async () => {
+test('fifty renewals leak no files or file descriptors', async () => {
   const world = await World.of(['a', 'b']);
   await world.turn();
   const files = world.disk.files.size;
@@ -155,7 +155,7 @@ test('fifty generations over one lock file: counts grow, nothing else does', asy
   );
 });
 
-test('P-97: a lock that stops excluding fails the next generation, alike on every master', async (t) => {
+test('P-97: a lock that stops excluding fails the next renewal on every master', async (t) => {
   const world = await World.of(['a', 'b', 'b']);
   await world.turn();
   for (const faults of world.faults) faults.lockAlwaysAcquired = true;
@@ -175,7 +175,7 @@ test('P-97: a lock that stops excluding fails the next generation, alike on ever
   assert.deepEqual(world.counts(), ['2', 1, 1]);
 });
 
-test('P-95: other clients than at the start are a failure on every master, and told as one', async (t) => {
+test('P-95: a change in the set of clients fails the renewal on every master', async (t) => {
   for (const clients of [
     ['a', 'b', 'c'],
     ['a', 'a', 'a'],
@@ -192,7 +192,7 @@ test('P-95: other clients than at the start are a failure on every master, and t
   }
 });
 
-test('P-92: requests that do not fit are counted once and change nothing', async () => {
+test('P-92: invalid renewal requests are counted once and otherwise ignored', async () => {
   const world = await World.of(['a', 'b']);
   const [root, peer] = world.masters;
   assert.ok(root && peer);
@@ -210,7 +210,7 @@ test('P-92: requests that do not fit are counted once and change nothing', async
   assert.deepEqual(world.counts(), ['2', 2, 0]);
 });
 
-test('P-93: a heartbeat that fails or hangs is told by its master to all', async (t) => {
+test("P-93: one master's failed or hung heartbeat fails the renewal on all masters", async (t) => {
   for (const heartbeat of [
     () => Promise.reject(new Error('disk gone')),
     () => new Promise<void>(() => undefined),
@@ -231,7 +231,7 @@ test('P-93: a heartbeat that fails or hangs is told by its master to all', async
   assert.deepEqual(world.reported[0]?.fatal, ['asked to stop']);
 });
 
-test('P-99: silence is a failed generation, once, where no other view can come', async (t) => {
+test('P-99: a renewal timeout counts as one failure if the view cannot change', async (t) => {
   const world = await World.of(['a', 'b']);
   const peers = world.masters.slice(1);
   await world.turn(INTERVAL_MS + TIMEOUT_MS, peers);
@@ -247,7 +247,7 @@ test('P-99: silence is a failed generation, once, where no other view can come',
   golden(t, world.reported[0]?.fatal.join());
 });
 
-test('silence suspends the view where another one can come, unless the root is another one', async (t) => {
+test('a renewal timeout only suspends a changeable view, unless the state directory was replaced', async (t) => {
   for (const isExchanged of [false, true]) {
     const unheard: string[] = [];
     const world = await World.of(['a', 'b'], { onTimeout: ({ message }) => unheard.push(message) });
@@ -262,7 +262,7 @@ test('silence suspends the view where another one can come, unless the root is a
   }
 });
 
-test('P-99: whoever fails counts the generation that the others are in, or have failed', async () => {
+test('P-99: a failing master records the same failed generation as its peers', async () => {
   const world = await World.of(['a', 'b']);
   const [root, peer] = world.masters;
   await world.turn();

@@ -5,13 +5,13 @@ import { isLost } from '../../../src/coordinator/members/intervals.ts';
 
 const [here, gone] = [() => false, () => true];
 
-test('a silent master is waited for as long as its TTL, unless its process is gone from this host', () => {
+test('a silent master is presumed dead after its TTL, or sooner if its local process is gone', () => {
   assert.equal(isLost(29_000, 30_000, here), false);
   assert.equal(isLost(30_001, 30_000, here), true);
   assert.equal(isLost(7_000, 30_000, gone), true);
 });
 
-test('a process that cannot be found may be in another container: its register must have missed a heartbeat', () => {
+test('a master whose process cannot be found is presumed dead only after a missed heartbeat', () => {
   // Heartbeats are 3.75 s apart with this TTL, and 5 s with the next one.
   assert.equal(isLost(5_000, 30_000, gone), false);
   assert.equal(isLost(8_000, 60_000, gone), false);

@@ -60,7 +60,7 @@ const openPeers = (rank: number) => {
   return { peers, look };
 };
 
-test('root reads all registers, every other master root’s', () => {
+test("the root master reads every register, while other masters read only the root master's", () => {
   assert.deepEqual(openPeers(0).look(100, []), [1, 2, 3]);
   assert.deepEqual(openPeers(2).look(100, []), [0]);
   assert.deepEqual(openPeers(2).look(100, [], true), [0, 1, 3], 'while a view is opened');
@@ -73,7 +73,7 @@ test('P-172: a master detects silence only in the registers that it reads', () =
   assert.equal(peers.lost(3 * TTL_MS, TTL_MS), null, 'nobody has looked at the others');
 });
 
-test('P-173: all are looked at once root is silent, and who moves since then is alive', () => {
+test('P-173: when the root master goes silent, a master polls all peers to find the live ones', () => {
   const { peers, look } = openPeers(2);
   look(0, []);
   assert.deepEqual(look(500, [1, 3]), [0]);
@@ -88,7 +88,7 @@ test('P-173: all are looked at once root is silent, and who moves since then is 
   assert.deepEqual(look(TTL_MS + 500, [0]), [0], 'root is back');
 });
 
-test('the next loss is known ahead, and one that has come is not waited for again', () => {
+test('nextLossMs returns the next peer TTL expiry, skipping those already past', () => {
   const { peers, look } = openPeers(0);
   look(0, []);
   look(700, [1, 3]);
@@ -121,7 +121,7 @@ const homeOf = (pendingIn: number[], failedIn: number[]): Partial<WorkReport> =>
   },
 });
 
-test('root publishes a summary of the members', () => {
+test("the root master combines the members' reports into one summary", () => {
   const none = { calling: [], mailed: false };
   const words = [
     word({ ...homeOf([4, 0], []), hungry: 1, taken: 5 }),
@@ -147,14 +147,14 @@ test('root publishes a summary of the members', () => {
   );
 });
 
-test('whether a member has read its own shards, whatever it knows of others', () => {
+test('hasReadOwnShards considers only the shards that the member owns', () => {
   const place = { rank: 1, size: 2 };
   assert.equal(hasReadOwnShards([0, 5, 0, 7], [9, 5, 9, 7], place), true);
   assert.equal(hasReadOwnShards([9, 4, 9, 7], [9, 5, 9, 7], place), false);
   assert.equal(hasReadOwnShards([], [9, 5, 9, 7], place), false);
 });
 
-test('the pace follows from the member TTL where a server is asked', () => {
+test('on a remote file system, heartbeat and polling intervals scale with the member TTL', () => {
   assert.deepEqual(memberIntervalsFor(30_000, true), { beatMs: 250, pollMs: 250 });
   assert.deepEqual(memberIntervalsFor(30_000, false), { beatMs: 3_750, pollMs: 2_500 });
   assert.deepEqual(memberIntervalsFor(2_000, false), { beatMs: 250, pollMs: 250 });
@@ -169,7 +169,7 @@ test('the pace follows from the member TTL where a server is asked', () => {
   );
 });
 
-test('P-148: the shards of a silent owner that were written since count as having pending items', () => {
+test("P-148: shards written since their owner's last report are assumed to have pending items", () => {
   const counts = { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 };
   const report: WorkReport = {
     idle: true,

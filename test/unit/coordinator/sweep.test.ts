@@ -74,7 +74,7 @@ const scene = (expired: { item: string; token: number }[] = []) => {
   };
 };
 
-test('P-147 a dropped master that still writes is left alone until it is still', async () => {
+test("P-147 a dropped master's files are removed only after it stops writing", async () => {
   const { files, pass } = scene();
   const path = layout.register(incarnationOf(1));
   const roster = layout.rosterRecord('test', incarnationOf(1));
@@ -89,7 +89,7 @@ test('P-147 a dropped master that still writes is left alone until it is still',
   assert.deepEqual([...files.keys()], [layout.register(incarnationOf(0))]);
 });
 
-test('P-147 an observer that was itself stopped begins to watch anew', async () => {
+test('P-147 cleanup restarts its observation period after its own master was suspended', async () => {
   const { files, pass } = scene();
   const path = layout.register(incarnationOf(1));
   files.set(path, registerOf(1, 1));
@@ -101,7 +101,7 @@ test('P-147 an observer that was itself stopped begins to watch anew', async () 
   assert.ok(!files.has(path));
 });
 
-test('P-147 a pass removes a bounded number of names, and stages of expired leases', async () => {
+test('P-147 each cleanup pass removes a limited number of stale files and staging directories', async () => {
   const count = SWEEP_NAMES_MAX + 10;
   const expired = [
     { item: 'a', token: 3 },
@@ -121,7 +121,7 @@ test('P-147 a pass removes a bounded number of names, and stages of expired leas
   assert.deepEqual(discarded, ['a-3', 'b-1']);
 });
 
-test('P-147 a pass that fails ends nothing, and the next one goes on', async () => {
+test('P-147 a failed cleanup pass is not fatal, and the next pass finishes the work', async () => {
   const { files, pass, sweep, ...stage } = scene();
   files.set(layout.shardLock(epoch, 0, 1), Buffer.from(''));
   stage.break(true);

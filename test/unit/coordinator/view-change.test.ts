@@ -44,7 +44,7 @@ const change = (states: MemberState[], joiners: number[] = [], requalify = false
   return neededChange({ members, joiners: joiners.map(rosterOf), needsProof: requalify });
 };
 
-test('P-170 which change is needed, and what it says', () => {
+test('P-170 a proposed view change lists the members that joined, left or were evicted', () => {
   const table: [
     MemberState[],
     number[],
@@ -85,7 +85,7 @@ test('P-170 which change is needed, and what it says', () => {
   assert.equal(allLeave(sights('leaving', 'here')), false);
 });
 
-test('P-173 whose turn it is: the live in order of rank, who leaves last, strangers never first', () => {
+test('P-173 live members propose view changes in rank order, ahead of leaving members and non-members', () => {
   const turns = (states: MemberState[]) =>
     [...states.keys(), 9].map((index) => turnOf(sights(...states), name(index)));
   assert.deepEqual(turns(['here', 'here', 'here']), [0, 1, 2, 3]);
@@ -93,7 +93,7 @@ test('P-173 whose turn it is: the live in order of rank, who leaves last, strang
   assert.deepEqual(turns(['leaving', 'here', 'gone']), [1, 0, 2, 2]);
 });
 
-test('P-171 a view that does not follow is refused by name', (t) => {
+test('P-171 an invalid view transition is rejected with a specific reason', (t) => {
   const before = viewOf(1, [0, 1, 2]);
   const cause = (joined: number[], left: number[], evicted: number[]): View['cause'] => ({
     kind: 'changed',

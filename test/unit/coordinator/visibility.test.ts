@@ -49,7 +49,7 @@ const honest =
     return step.act === 'see' ? { delayMs } : {};
   };
 
-test('each representative writes each kind once, one after the other, told before seen', () => {
+test('in the visibility test, clients take turns performing each kind of write before it is observed', () => {
   const steps = visibilitySteps([0, 2]);
   assert.deepEqual(
     steps.map(({ phase }) => phase),
@@ -65,7 +65,7 @@ test('each representative writes each kind once, one after the other, told befor
   assert.ok(steps.every(({ phase }) => /^[a-z0-9-]{1,64}$/.test(phase)));
 });
 
-test('each pair of clients is measured for each kind; others have no say', () => {
+test('visibility delay is measured for each client pair and write kind, using one master per client', () => {
   // Rank 1 is on the client of rank 0.
   const seen = visibilityOf(
     run([0, 2], 3, (rank, step) => (rank === 1 ? { delayMs: 1_999 } : honest(12.5)(rank, step))),
@@ -85,7 +85,7 @@ test('each pair of clients is measured for each kind; others have no say', () =>
   assert.deepEqual(verifyVisibility(seen, [0, 2]), []);
 });
 
-test('a write that is not seen in time is late, and a failed measurement is an error', () => {
+test('the visibility test distinguishes late writes from failed measurements', () => {
   const late = visibilityOf(
     run([0, 1], 2, (rank, step) => honest(step.act === 'see' && rank === 1 ? null : 3)(rank, step)),
   );
@@ -114,7 +114,7 @@ test('a write that is not seen in time is late, and a failed measurement is an e
   assert.deepEqual(verifyVisibility(failed, [0, 1]), []);
 });
 
-test('words that are malformed or of another rank end it', () => {
+test('the visibility test rejects messages that are malformed or from the wrong rank', () => {
   const [step] = visibilitySteps([0, 1]);
   assert.ok(step);
   const good = [visibilityMessage(0, { name: NONCE }), visibilityMessage(1)];
@@ -129,7 +129,7 @@ test('words that are malformed or of another rank end it', () => {
     assert.equal(applyVisibilityStep(beginVisibility([0, 1]), step, words).ok, false);
 });
 
-test('an impossible stored measurement is reported', (t) => {
+test('verifyVisibility reports inconsistent stored measurements', (t) => {
   const whole = visibilityOf(run([0, 1], 2, honest(5)));
   const [first, ...others] = whole.measurements;
   assert.ok(first);

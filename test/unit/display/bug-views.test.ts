@@ -35,7 +35,7 @@ const GROUPED: Campaign = {
 };
 const MARKUP = '</pre><script>a&b</script><!-- data -->"\\\u001b[2J\u202e';
 
-test('the lines of a campaign give bugs, then crashes, and what the limits have discarded', () => {
+test('the exploration summary lists bugs, crashes and discarded findings', () => {
   assert.deepEqual(campaignLines(GROUPED).slice(2), [
     'found  2 bugs, 51 crashes (3 not reproduced), 1 hang; 1 bug fixed',
     '       120 findings not kept: duplicate path, or bug has enough inputs',
@@ -45,14 +45,14 @@ test('the lines of a campaign give bugs, then crashes, and what the limits have 
   assert.equal(campaignBrief(GROUPED), '9 edges, 2 bugs, 51 crashes, 1 hang');
 });
 
-test('crashes that an earlier release has not grouped are not called 0 bugs', () => {
+test('ungrouped crashes from an older release are not reported as "0 bugs"', () => {
   assert.match(campaignLines({ ...GROUPED, bugs: 4, places: 1 })[2] ?? '', /4 bugs at 1 place,/);
   assert.deepEqual(campaignLines(RELEASED).slice(2), ['found  51 crashes, 1 hang']);
   assert.equal(campaignBrief(RELEASED), '9 edges, 51 crashes, 1 hang');
   assert.equal(valueOf(metricsOf(RELEASED), 'flockstep_bugs', { state: 'open' }), undefined);
 });
 
-test('the hint names `findings` whenever that has something to list', () => {
+test('flockstep findings is suggested only if there are findings to list', () => {
   const none = { ...RELEASED, crashes: 0, hangs: 0 };
   assert.deepEqual(findingsHint(none, ['out']), []);
   for (const some of [{ crashes: 1 }, { hangs: 1 }, { fixedBugs: 1 }])
@@ -61,7 +61,7 @@ test('the hint names `findings` whenever that has something to list', () => {
     ]);
 });
 
-test('a title is one printable line, and a long one keeps its type and its place', () => {
+test('a bug title is one printable line, and truncation preserves its type and location', () => {
   assert.equal(formatBugTitle('a\u001b[2J\nb'), 'a?[2J?b');
   const long = formatBugTitle(`SEGV in ${'𝒳'.repeat(900)} (app.c:12)`);
   assert.match(long, /^SEGV in 𝒳+…𝒳+ \(app\.c:12\)$/u);
@@ -81,7 +81,7 @@ const metricsOf = (campaign: Campaign) =>
     }),
   );
 
-test('metrics count bugs, and a title stays the value of its label', () => {
+test('metrics count bugs and escape the bug title in labels', () => {
   const samples = metricsOf({ ...GROUPED, newestBug: { id: ID, title: 'a"} 7\n\\' } });
   assert.deepEqual(
     [
@@ -96,7 +96,7 @@ test('metrics count bugs, and a title stays the value of its label', () => {
   );
 });
 
-test('bugs that come while a notice is sent share the next one', async () => {
+test('bugs found while a notification is being sent are batched into the next one', async () => {
   const sent: JobNotification[] = [];
   let endFirst = (): void => undefined;
   const first = new Promise<void>((resolve) => (endFirst = resolve));
@@ -145,7 +145,7 @@ const bugOf = (more: Partial<Bug> = {}): Bug => {
 const sectionOf = (bugs: Bug[], readHead: BugFacts['readHead'] = () => Buffer.from('the stack')) =>
   renderBugsSection({ bugs, campaign: GROUPED, place: 'out', readHead });
 
-test('the report shows open bugs first, each with its facts and its folded report', () => {
+test('the HTML report lists open bugs first, each with details and a collapsible crash report', () => {
   const others = [
     { fixedAt: 1 },
     { movedTo: [ID] },
@@ -177,7 +177,7 @@ test('the report escapes text from the target', () => {
   assert.deepEqual(tagsOf(MARKUP), tagsOf('plain'));
 });
 
-test('the report bounds its bugs and their reports, and says what it leaves out', () => {
+test('the HTML report limits the bugs and crash reports shown, and states what was omitted', () => {
   const bugs = Array.from({ length: BUGS_SHOWN + 7 }, () => bugOf());
   const html = sectionOf(bugs, (_, bytesMax) => Buffer.alloc(bytesMax, 'x'));
   const countOf = (text: string): number => html.split(text).length - 1;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { valueTextIn } from '../../../src/base/records/items/python-call.ts';
 
-test('the column last of a Python call has its value and nothing else', () => {
+test('for a Python call, the "last" column contains only the return value', () => {
   const cases = {
     '{"result": 12345678901234567890}': '12345678901234567890',
     '{"result": "a, \\"b\\"}", "files": [["in", "1 2"]]}': 'a, "b"}',

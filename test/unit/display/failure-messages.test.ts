@@ -33,11 +33,11 @@ const OUTPUTS: readonly (readonly [string, string])[] = [
   ],
 ];
 
-test('the message is found before the closing lines of a runtime', () => {
+test("the error message is extracted from above a language runtime's backtrace", () => {
   for (const [output, message] of OUTPUTS) assert.equal(messageBeforeBacktrace(output), message);
 });
 
-test('a backtrace that the program has outlived, or that has lost its message, gives none', () => {
+test('no message is extracted if output follows the backtrace or nothing precedes it', () => {
   for (const [output] of OUTPUTS) assert.equal(messageBeforeBacktrace(`${output}gave up\n`), null);
   for (const output of ['', 'Execution halted\n', '\tat P.depth(P.java:2)\n'])
     assert.equal(messageBeforeBacktrace(output), null);
@@ -50,7 +50,7 @@ const causesOf = (failures: readonly Partial<GroupableFailure>[]): string[] => {
   return Array.from(found, ({ text }) => text.replace('exit status 1: ', ''));
 };
 
-test('numbers, paths and ids are no part of a cause, and the exit status is', () => {
+test('failure grouping ignores numbers, paths and IDs, but distinguishes exit statuses', () => {
   for (const [message, expected] of [
     ['line 12: cannot open /tmp/x 3/a.dat: No such file', 'line N: cannot open … …: No such file'],
     ['Segmentation fault at 0x7ffe12ab (core 0f3a9c1d2e)', 'Segmentation fault at N (core N)'],
@@ -62,7 +62,7 @@ test('numbers, paths and ids are no part of a cause, and the exit status is', ()
   assert.equal(causesOf([{ message: 'no licence' }, { message: 'no memory' }]).length, 2);
 });
 
-test('failures have one cause, however their items are called', () => {
+test('failures that differ only in the item name are grouped under one cause', () => {
   const names = ['ann', 'file', 'b', '7', '1000', 's12', 'mols/x/', 'case-7.smt2'];
   const causesFor = (failure: (name: string) => Partial<GroupableFailure>): string[] =>
     causesOf(names.map((name) => ({ name, ...failure(name) })));

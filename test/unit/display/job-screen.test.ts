@@ -89,7 +89,7 @@ const textsOf = (lines: readonly ScreenLine[]): string[] => lines.map(({ text })
 const rowOf = (lines: readonly ScreenLine[], what: string): string =>
   textsOf(lines).find((text) => text.includes(what)) ?? assert.fail(`no line with ${what}`);
 
-test('a screen is as large as the terminal, and says what matters at every size', (t) => {
+test('the top screen fits the terminal and shows the key information at every size', (t) => {
   assert.ok(isStatus(STATUS), whyStatus());
   for (const size of SIZES) {
     const lines = jobLines(SCREEN, size);
@@ -99,7 +99,7 @@ test('a screen is as large as the terminal, and says what matters at every size'
   }
 });
 
-test('hosts are sorted, the chosen one stays in sight, and stands for its slowest item', () => {
+test('top sorts hosts, keeps the selected row visible and links each host to its slowest item', () => {
   const size = { columns: 80, rows: 16 };
   const first = (sort: JobScreen['sort']): string =>
     textsOf(jobLines({ ...SCREEN, sort }, SIZES[1])).find((text) => / node\d/.test(text)) ?? '';
@@ -117,7 +117,7 @@ test('hosts are sorted, the chosen one stays in sight, and stands for its slowes
   assert.deepEqual(entries[5]?.item, hex(5, 12));
 });
 
-test('hosts and failures share the room', () => {
+test('top divides the available rows between hosts and failures', () => {
   assert.deepEqual(divideRows(20, 5, 5), [5, 5]);
   assert.deepEqual(divideRows(12, 50, 10), [8, 4]);
   assert.deepEqual(divideRows(12, 2, 10), [2, 10]);
@@ -125,7 +125,7 @@ test('hosts and failures share the room', () => {
   assert.deepEqual(divideRows(0, 50, 10), [0, 0]);
 });
 
-test('the end of a job says how it ended and where the results are', (t) => {
+test('top shows the outcome and results location of a finished job', (t) => {
   const items = { ...STATUS.items, pending: 0, leased: 0, committing: 0, done: 990 };
   const done = jobLines({ ...SCREEN, status: { ...STATUS, state: 'done', items } }, SIZES[0]);
   golden(t, textsOf(done).join('\n'));
@@ -144,14 +144,14 @@ test('the advice for a job without masters is never truncated', (t) => {
   golden(t, wide[0]);
 });
 
-test('the heading above failures is whole, however short the names are', () => {
+test('the failure table heading is not truncated when item names are short', () => {
   const failures = [{ ...failure(1), name: '7' }];
   const status = { ...STATUS, failures };
   assert.match(rowOf(jobLines({ ...SCREEN, status }, SIZES[0]), 'why'), /^ {2}failed item {2}/);
   assert.match(formatStatus(status, 80), /\n {2}failed item {2}/);
 });
 
-test('status prints the same information once', (t) => {
+test('status prints a one-off job summary and collapses departed masters into one line', (t) => {
   const text = formatStatus(STATUS, 100);
   assert.match(text, /\b500 done, 10 failed, 490 left of 1000\b/);
   golden(t, text);
@@ -170,7 +170,7 @@ test('committed items count as done, even without a running master', (t) => {
   assert.match(rowOf(jobLines({ ...SCREEN, status }, SIZES[0]), ' items'), / 6 of 40 items/);
 });
 
-test('an output is shown from its end; help fits the smallest terminal', () => {
+test('top opens command output at its last line, and its help fits the smallest terminal', () => {
   const lines = Array.from({ length: 100 }, (_, index) => `line ${index + 1}`);
   const shown = (below: number): string[] =>
     textsOf(outputLines({ title: 'output of x', lines, below }, SIZES[0]));
@@ -182,7 +182,7 @@ test('an output is shown from its end; help fits the smallest terminal', () => {
   assert.deepEqual(textsOf(help), textsOf(helpLines({ columns: 200, rows: 24 })), 'nothing is cut');
 });
 
-test('a job that is stopping says so, and has no time left', (t) => {
+test('status shows "stopping" and no time estimate while a job is stopping', (t) => {
   const masters = MASTERS.map((each) => ({ ...each, lifecycle: 'draining' }));
   const lines = formatStatus({ ...STATUS, masters }, 100).split('\n');
   assert.match(lines[0] ?? '', /stopping/);
@@ -190,7 +190,7 @@ test('a job that is stopping says so, and has no time left', (t) => {
   golden(t, lines.slice(0, 2).join('\n'));
 });
 
-test('wait warns of the hosts that a running job has refused', (t) => {
+test('wait warns about hosts that a running job has rejected', (t) => {
   const absent = (['refused', 'lost'] as const).map((cause) => ({
     host: 'beta',
     pid: 7,

@@ -20,7 +20,7 @@ const locksIn = (t: TestContext): ((memberTtlMs: number) => JoblogLock) => {
     new JoblogLock({ directory, locks: new FileLocks(root) }, EPOCH, memberTtlMs);
 };
 
-test('a writer that keeps the lock is passed over, and the others still exclude each other', async (t) => {
+test('a writer stuck holding the job log lock is bypassed, and the other writers remain mutually exclusive', async (t) => {
   const lockWith = locksIn(t);
   let wake = (): void => {};
   const asleep = new Promise<void>((resolve) => (wake = resolve));

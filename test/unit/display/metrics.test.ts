@@ -31,7 +31,7 @@ const FIGURES: Figures = {
 const ITEMS = { items: 11, pending: 5, leased: 2, committing: 0, done: 3, failed: 1 };
 const JOB = { figures: FIGURES, items: ITEMS, recent: { ended: 1, ms: 4_000 } };
 
-test('each name is read back, whatever the label holds', () => {
+test('metrics parse correctly when labels contain quotes, newlines or backslashes', () => {
   for (const output of ['/out', 'a "b" \\n c', 'line\nbreak', '\\', 'ümlaut']) {
     const text = formatMetrics({
       ...JOB,
@@ -48,7 +48,7 @@ test('each name is read back, whatever the label holds', () => {
   }
 });
 
-test('unknown values are omitted', () => {
+test('metrics with unknown values are omitted', () => {
   const known = { ...JOB, labels: { output: 'o' } };
   const samples = parsePrometheus(
     formatMetrics({ ...known, proofAgeSeconds: null, exitStatus: null }),
@@ -58,7 +58,7 @@ test('unknown values are omitted', () => {
     assert.equal(valueOf(samples, name), undefined);
 });
 
-test('of two masters: the job as the one knows it that has seen more, and both their work', () => {
+test("merged metrics take job counts from the most up-to-date master and sum the masters' work", () => {
   const behind = { ...FIGURES, rank: 1, done: 1, pending: 7, busy: 1, provedAt: 7 };
   const both = mergeFigures([behind, FIGURES]);
   assert.deepEqual(both, {
@@ -71,7 +71,7 @@ test('of two masters: the job as the one knows it that has seen more, and both t
   });
 });
 
-test('a master that exited before seeing any item reports no items', () => {
+test('item metrics are omitted if the master exited before seeing any item', () => {
   const items = { ...ITEMS, items: 0, pending: 0, leased: 0, done: 0, failed: 0 };
   const facts = { ...JOB, labels: {}, items, recent: null, proofAgeSeconds: null };
   const stateOf = (exitStatus: number): number | undefined =>
@@ -82,7 +82,7 @@ test('a master that exited before seeing any item reports no items', () => {
   assert.equal(stateOf(0), 0, 'a job without items');
 });
 
-test('the final file has the counts of the report, and no running item', async (t) => {
+test("the final metrics file matches the report's counts and shows no running items", async (t) => {
   const path = join(temporaryDirectory(t), 'job.prom');
   const file = new MetricsFile(path, { output: 'o', localMasters: 1 }, assert.ifError);
   file.update(0, FIGURES);
@@ -96,7 +96,7 @@ test('the final file has the counts of the report, and no running item', async (
   assert.deepEqual(await after({ items: 0, done: 0, failed: 0 }), [7, 0, 3, 1]);
 });
 
-test('nothing is written before each master has told its figures, or has ended', async (t) => {
+test('the metrics file is not written until every local master has reported or exited', async (t) => {
   const directory = temporaryDirectory(t);
   const path = join(directory, 'job.prom');
   const written = async (
@@ -132,7 +132,7 @@ const RENEWALS = {
 };
 const CALLS = { resent: 7, replayed: 6, cachedBytes: 100, cachedBytesMax: 1_000 };
 
-test('the masters of a host share their renewals, and add up their calls', () => {
+test('metrics count renewals once per host but sum the calls of its masters', () => {
   const behind = { ...RENEWALS, attempts: 4, failures: 0, lastFailure: '' };
   const figures = mergeFigures(
     [behind, RENEWALS].map((renewals) => ({ ...FIGURES, renewals, calls: CALLS })),
@@ -158,14 +158,14 @@ test('the masters of a host share their renewals, and add up their calls', () =>
   assert.equal(valueOf(samples, 'flockstep_renewal_last_failure_info', { cause }), 1);
 });
 
-test('the time of renewals does not decrease when another master of the host reports first', () => {
+test('the total renewal time metric does not decrease when a different local master reports first', () => {
   const secondsOf = (...all: (typeof RENEWALS)[]): number | undefined =>
     mergeFigures(all.map((renewals) => ({ ...FIGURES, renewals }))).renewals?.totalSeconds;
   assert.equal(secondsOf(RENEWALS, { ...RENEWALS, totalSeconds: 2 }), 3);
   assert.equal(secondsOf(RENEWALS, { ...RENEWALS, attempts: 6, totalSeconds: 2.25 }), 3);
 });
 
-test('the counters of a master that joins again do not decrease', () => {
+test("a master's metric counters do not decrease when it rejoins", () => {
   const published: unknown[] = [];
   const publisher = new FiguresPublisher(1, (reported) => {
     if (reported.kind === 'figures') published.push(reported.renewals, reported.calls);

@@ -14,7 +14,7 @@ const ordered = (masters: number): { order: InOrder<number>; passed: number[] } 
   return { order: new InOrder(masters, (value) => passed.push(value)), passed };
 };
 
-test('outputs come in the order of the inputs, each as soon as it can', () => {
+test('--keep-order prints each output as soon as all preceding outputs are printed', () => {
   const { order, passed } = ordered(1);
   for (const place of [2, 3, 1, 5]) order.add(place, place);
   assert.deepEqual(passed, [1, 2, 3]);
@@ -23,7 +23,7 @@ test('outputs come in the order of the inputs, each as soon as it can', () => {
   assert.deepEqual(passed, [1, 2, 3, 99, 4, 5], 'what has no place waits for nobody');
 });
 
-test('an input that will not come is not waited for, once every master says so twice', () => {
+test('--keep-order skips a missing item once every master has twice reported being past it', () => {
   const { order, passed } = ordered(2);
   for (const place of [4, 3, 8]) order.add(place, place);
   order.setFirstOpen(0, 6);
@@ -69,7 +69,7 @@ const ended: EndedCommand = {
   stderr: stream(''),
 };
 
-test('a line of the job log has the columns of GNU parallel', () => {
+test("job log lines use GNU parallel's column format", () => {
   const line = "7\tnode?1\t1700000000.123\t     1.234\t0\t4\t3\t0\tsh -c 'a\0b'";
   assert.equal(formatJoblogLine(ended), line);
   const reported = (about: Partial<EndedCommand>): string[] =>
@@ -80,7 +80,7 @@ test('a line of the job log has the columns of GNU parallel', () => {
   assert.deepEqual(reported({ signal: 'SIGTERM', timedOut: true }), ['-1', '15']);
 });
 
-test('progress waits for an output, and its line is drawn again below it', async () => {
+test('the progress line is hidden while output prints, then redrawn below it', async () => {
   const written: string[] = [];
   const terminal = new SharedTerminal((text) => written.push(String(text)));
   const clear = '\r\u001b[K';
@@ -98,7 +98,7 @@ test('progress waits for an output, and its line is drawn again below it', async
   assert.deepEqual(written.slice(lines.length), [clear, `${clear}[###-]`]);
 });
 
-test('flags that do not fit together are refused', (t) => {
+test('incompatible output options are rejected', (t) => {
   assert.equal(requestedOutput({}, true), null);
   assert.throws(
     () => requestedOutput({ print: true, json: true }, true),

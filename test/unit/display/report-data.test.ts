@@ -82,7 +82,7 @@ test('a failure shows its message in place of the end of a backtrace', () => {
   );
 });
 
-test('causes are listed by frequency, each with an example', () => {
+test('the report lists failure causes by frequency, each with an example', () => {
   const data = reportData(
     facts([
       failure('one', 'no room for 1'),
@@ -98,7 +98,7 @@ test('causes are listed by frequency, each with an example', () => {
   assert.deepEqual(data.items.cause, [1, -1, 0, 0]);
 });
 
-test('an item whose name cannot be typed is found by its id', () => {
+test('the report refers to an item by ID if its name cannot be typed in a shell', () => {
   const names = ['-dash', 'a b', 'two\nlines', 'esc\u001b[1m'];
   const { words } = reportData(
     facts(names.map((name, place) => result(name, { item: `${place}`.repeat(64) }))),
@@ -106,7 +106,7 @@ test('an item whose name cannot be typed is found by its id', () => {
   assert.deepEqual(words, { 0: '0'.repeat(12), 2: '2'.repeat(12), 3: '3'.repeat(12) });
 });
 
-test('last lines of items that are done are kept up to a limit, those of failures whole', () => {
+test('the report truncates the last lines of successful items, but not those of failed items', () => {
   const long = 'x'.repeat(200);
   const one = result('one');
   const many = Array.from({ length: 42_000 }, (_, index) => ({
@@ -119,7 +119,7 @@ test('last lines of items that are done are kept up to a limit, those of failure
   assert.equal(lines[items.line.at(-1) ?? -1], long);
 });
 
-test('totals leave out pauses; progress counts each item where it ended', () => {
+test('report totals exclude pauses, and the progress chart counts each item at its finish time', () => {
   const hour = 3_600_000;
   const data = reportData(
     facts([
@@ -162,7 +162,7 @@ test('totals leave out pauses; progress counts each item where it ended', () => 
   assert.deepEqual(running, [0, 3, 2, 1, 1]);
 });
 
-test('attempts before the last one are told of their host and lane, the last one with its item alone', () => {
+test('the report attributes each retried attempt to the host and worker that ran it', () => {
   const attempt = { item: 'a'.padEnd(64, '0'), durationMs: 500, host: 'b', worker: 1 };
   const data = reportData(
     facts([result('a', { startedAt: BEGAN + 700 }), result('b', { startedAt: BEGAN + 900 })], {
@@ -194,7 +194,7 @@ test('attempts before the last one are told of their host and lane, the last one
   );
 });
 
-test('times: every item is in one bin, and the slowest come first', () => {
+test('duration statistics put each item in one histogram bin and list the slowest first', () => {
   const binsOf = (times: readonly number[]) => {
     const results = times.map((durationMs, index) => result(`i${index}`, { durationMs }));
     return computeDurationStatistics(reportData(facts(results)));
@@ -324,7 +324,7 @@ test('a lost master is listed with the items that it held', () => {
   assert.deepEqual(copied, [null, null, null], 'files of a copy say nothing of the job');
 });
 
-test('similar hosts are grouped', () => {
+test('the report groups hosts that have the same kernel and mount', () => {
   const member = (host: string, source: string) => ({
     host,
     kernel: 'Linux 6',
@@ -342,7 +342,7 @@ test('similar hosts are grouped', () => {
   );
 });
 
-test('columns that are longer than a compressed block arrive whole', () => {
+test('report columns longer than one compressed block are preserved in full', () => {
   for (const length of [4096, 4097, 9000]) {
     const names = Array.from({ length }, (_, index) => `é "${index}"`);
     const { items } = reportData(facts(names.map((name) => failure(name, 'wrong'))));
@@ -350,7 +350,7 @@ test('columns that are longer than a compressed block arrive whole', () => {
   }
 });
 
-test('a Python call shows its result or its error, and nothing that only its executor reads', () => {
+test("the report shows a Python call's result or error, but not its internal fields", () => {
   const parameters = [{ name: 'python-function', value: 'f'.repeat(32) }];
   const call = (status: 'done' | 'failed', said: Record<string, string>): ItemResult => {
     const all = { ...said, pickle: 'gAWV' };
@@ -367,7 +367,7 @@ test('a Python call shows its result or its error, and nothing that only its exe
   assert.deepEqual(data.lines, ['', 'KeyError: 2']);
 });
 
-test('an earlier result is listed as such, and counts in no figure', () => {
+test('the report lists results outside the selection but excludes them from statistics', () => {
   const earlier = result('old', { current: false, startedAt: BEGAN - 9000, durationMs: 5000 });
   const data = reportData(facts([result('new'), earlier]));
   const totals = totalsOf(data, spansOf(data));

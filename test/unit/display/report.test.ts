@@ -65,7 +65,7 @@ const SUMMARY: RunSummary = {
   elapsedMs: 12_345,
 };
 
-test('JSON for scripts has no character that a terminal obeys or that ends a line', () => {
+test('JSON output escapes terminal control characters and line separators', () => {
   const special = [0x7f, 0x80, 0x85, 0x9b, 0x9f, 0x2028, 0x2029, 0x202a, 0x202e, 0x2066, 0x2069];
   const plain = 'é~\u00a0\u2027\u202f\u2065\u206a\u{1f600}"\\\n\u001b';
   const name = `${plain}${String.fromCharCode(...special)}`;
@@ -78,7 +78,7 @@ test('JSON for scripts has no character that a terminal obeys or that ends a lin
   assert.equal(jsonText(plain), JSON.stringify(plain), 'others are as they were');
 });
 
-test('every command escapes its JSON in that way', () => {
+test('no CLI command prints JSON.stringify output directly', () => {
   const folder = join(projectRoot, 'src/frontends/cli');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   for (const file of names.filter((name) => name.endsWith('.ts'))) {
@@ -101,7 +101,7 @@ const outcome = (
 const CONTEXT = { run: 'r', elapsedMs: 5 };
 const TEXT = { colour: false, output: 'out', logsOptions: ['--output', 'out dir'] };
 
-test('figures: the job’s are the ledger’s, this run’s are the sum of its masters', () => {
+test('the report takes job counts from the ledger and sums run statistics across masters', () => {
   const report = reportOf(outcome({}), CONTEXT);
   assert.ok(isReport(report));
   assert.equal(report.items, report.published + report.failed + report.remaining);
@@ -114,7 +114,7 @@ test('figures: the job’s are the ledger’s, this run’s are the sum of its m
   assert.deepEqual(JSON.parse(JSON.stringify(report)), report);
 });
 
-test('a master that joined nothing still reports, with the cause', (t) => {
+test('a master that fails before joining still produces a report with the error', (t) => {
   const error = { code: 'E_DIRECTORY', message: '/x is a symbolic link' } as const;
   const report = reportOf(outcome({ exitCode: 69, error, rank: null, summary: null }), CONTEXT);
   assert.ok(isReport(report));
@@ -125,7 +125,7 @@ test('a master that joined nothing still reports, with the cause', (t) => {
   assert.doesNotMatch(text, /published/);
 });
 
-test('verbose text says what was proved and what was not; the ordinary one is silent of it', (t) => {
+test('lock proof details appear only in the verbose report', (t) => {
   const whole = { ...TEXT, isVerbose: true };
   const say = (summary: Partial<RunSummary>, context = whole): string =>
     textReport(reportOf(outcome({ exitCode: 0 }, summary), CONTEXT), context);
@@ -143,7 +143,7 @@ test('verbose text says what was proved and what was not; the ordinary one is si
     golden(t, /^ {2}masters .*/m.exec(say(summary))?.[0]);
 });
 
-test('text names the first failed items, with nothing in them that moves a terminal', (t) => {
+test('the text report lists the first few failed items without terminal escape sequences', (t) => {
   const messages = new Map([['f'.repeat(64), { message: 'no \u001b[31mlicence', values: [] }]]);
   const text = textReport(reportOf(outcome({}), CONTEXT), { ...TEXT, messages });
   golden(t, text);
@@ -180,7 +180,7 @@ test('failures with one cause share a row, and the most frequent cause comes fir
   ]);
 });
 
-test('text of an interrupted run says how far it is and how to go on', (t) => {
+test('the report of an interrupted run shows its progress and how to resume', (t) => {
   const error = { code: 'E_INTERRUPTED', message: 'SIGTERM' } as const;
   const stopped = reportOf(outcome({ exitCode: 75, error }), CONTEXT);
   const text = textReport(stopped, TEXT);
@@ -194,7 +194,7 @@ test('text of an interrupted run says how far it is and how to go on', (t) => {
   assert.doesNotMatch(done, /again/);
 });
 
-test('colour only where wanted', () => {
+test('colour output respects the terminal type, NO_COLOR and FORCE_COLOR', () => {
   assert.equal(wantsColour({}, true), true);
   assert.equal(wantsColour({}, false), false);
   assert.equal(wantsColour({ NO_COLOR: '1' }, true), false);
@@ -206,7 +206,7 @@ test('colour only where wanted', () => {
   assert.ok(textReport(report, { ...TEXT, colour: true }).includes('\u001b[33m'));
 });
 
-test('how progress is shown', () => {
+test('the automatic progress mode depends on the terminal and --quiet', () => {
   const mode = (isTTY: boolean, term?: string, quiet = false): ProgressMode =>
     progressMode('auto', { isTTY, term, quiet });
   assert.equal(mode(true, 'xterm'), 'live');
@@ -244,7 +244,7 @@ const watch = (
   return { progress, written, clock };
 };
 
-test('live: one line, rewritten, never wider than the terminal', () => {
+test('live progress redraws a single line that fits the terminal', () => {
   const { progress, written, clock } = watch('live');
   progress.onEvent({ ...JOINED, rank: 0 });
   for (let step = 0; step < 10; step += 1) {
@@ -261,7 +261,7 @@ test('live: one line, rewritten, never wider than the terminal', () => {
   assert.equal(written.at(-1), '\r\u001b[K');
 });
 
-test('lines: a line every few seconds while the counts change, none in a short run', () => {
+test('line-mode progress prints every few seconds, and only if the counts changed', () => {
   const { progress, written, clock } = watch('lines');
   progress.onEvent({ ...JOINED, rank: 0 });
   for (let second = 0; second < 600; second += 1) {
@@ -275,7 +275,7 @@ test('lines: a line every few seconds while the counts change, none in a short r
   );
 });
 
-test('a resumed run shows no counts before it has read them, and only its own rate', () => {
+test('a resumed run hides progress until the counts are loaded, and excludes earlier work from its rate', () => {
   const { progress, written, clock } = watch('live');
   progress.onEvent({ ...JOINED, size: 1, rank: 0, resumed: true });
   written.length = 0;
@@ -299,7 +299,7 @@ test('a resumed run shows no counts before it has read them, and only its own ra
   );
 });
 
-test('a stop is announced once, and again only when it ends the running commands', () => {
+test('a stop is announced once, and again only if it escalates to killing running commands', () => {
   const linesOf = (...requests: string[]): string[] => {
     const { progress, written } = watch('lines');
     progress.onEvent({ ...JOINED, size: 1, rank: 0 });
@@ -316,7 +316,7 @@ test('a stop is announced once, and again only when it ends the running commands
   assert.deepEqual(linesOf('leave', 'drain', 'now'), ['leave', 'now']);
 });
 
-test('names of refused inputs fit the report and the register; older reports are reports', () => {
+test('the list of rejected inputs is capped in reports and registers, and is optional in older reports', () => {
   const refused = Array.from({ length: 80 }, (_, index) => ({ name: `n${index}`, reason: 'gone' }));
   const counters = { ...noCounters(), refusedInputs: 80, refused };
   const all = withRefusedInputs(statistics(0), counters, null);
@@ -343,7 +343,7 @@ test('a refused input is reported even without progress output', () => {
   assert.deepEqual(written, ['flockstep: input refused: a?: does not exist\n']);
 });
 
-test('only root prints counts, but every master reports a final failure', () => {
+test('only the root master prints counts, but every master reports failed items', () => {
   const { progress, written } = watch('lines');
   progress.onEvent({ ...JOINED, rank: 1 });
   progress.onEvent({ kind: 'quiescent', elapsedMs: 5 });
@@ -368,13 +368,13 @@ test('a master that has failed before it read the ledger prints no counts', () =
   assert.match(text, /^flockstep: failed \(.*, exit 65\)\n/);
 });
 
-test('counters of an empty job do not divide by zero', () => {
+test('the progress line for an empty job does not divide by zero', () => {
   assert.match(
     formatCounterLine({ ...COUNTERS, items: 0, done: 0, failed: 0 }, 0),
     /^\[-{20}\] 0\/0 items/,
   );
 });
 
-test('words are quoted for a shell', () => {
+test('shellWords quotes arguments for a shell', () => {
   assert.equal(shellWords(['a', 'b c', "d'e", '']), `a 'b c' 'd'\\''e' ''`);
 });

@@ -318,7 +318,7 @@ for (const [what, facts, expected] of SITUATIONS)
     }
   });
 
-test('a dead master: since when, and when its items come back', (t) => {
+test('flockstep why shows how long a master has been silent and when its items will be reassigned', (t) => {
   const masters = [master(0), master(1, { ...silent, process: 'absent', held: 3 })];
   const [cause] = causesOf(seen({ masters }));
   assert.ok(cause !== undefined);
@@ -327,7 +327,7 @@ test('a dead master: since when, and when its items come back', (t) => {
   golden(t, text);
 });
 
-test('a killed job names the process that is gone', (t) => {
+test('flockstep why names the missing process of a killed job', (t) => {
   const [cause] = causesOf(seen({ masters: [master(0, { ...silent, process: 'absent' })] }));
   assert.ok(cause !== undefined);
   const { text } = describeCause(cause, PLACE);
@@ -341,7 +341,7 @@ const textsOf = (more: Partial<JobDiagnosis>): string =>
     .flatMap((cause) => Object.values(describeCause(cause, PLACE)))
     .join('\n');
 
-test('after exit status 70 the cause comes first, and then the commands to run', () => {
+test('after exit status 70, flockstep why prints the cause before the suggested commands', () => {
   assert.match(
     textsOf(BROKEN_LOCK),
     /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nHave the lock .* repaired.*\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\nWhen it passes, start.*\n  flockstep inspect \/e\/1.2.json$/,
@@ -355,12 +355,12 @@ test('after exit status 70 the cause comes first, and then the commands to run',
   assert.match(textsOf({ ...BROKEN_LOCK, abort: stop }), /\nRun the same command again/);
 });
 
-test('items that --touch left need a run without it', () => {
+test('flockstep why suggests rerunning without --touch if --touch left items unfinished', () => {
   const abort = { rank: 0, code: 'E_INTERRUPTED', text: 'stopped after --touch with 2 items left' };
   assert.match(textsOf({ masters: FAILED, abort }), /\nRun the same command without --touch\.$/);
 });
 
-test('locks by names are advised only for a kernel lock that is local or missing', () => {
+test('--lock names is suggested only if kernel locks are host-local or unavailable', () => {
   const advises = (text: string, lock: 'flock' | 'names'): boolean =>
     textsOf({
       ...BROKEN_LOCK,
@@ -374,7 +374,7 @@ test('locks by names are advised only for a kernel lock that is local or missing
   );
 });
 
-test('without open items, a run has failed if its lock has, or if it never had an item', () => {
+test('an aborted run with nothing left to do counts as failed only if its lock failed or it had no items', () => {
   const finished = items({ pending: 0, leased: 0, done: 10 });
   const none = { ...finished, items: 0, done: 0 };
   const codes = ['E_CONTROL', 'E_NOT_QUALIFIED', 'E_MEMBER_LOST'];
@@ -386,7 +386,7 @@ test('without open items, a run has failed if its lock has, or if it never had a
   assert.match(textsOf({ masters: FAILED, items: none, abort }), /\nRun the same command again\.$/);
 });
 
-test('a slow client is named alone only if another one is quick', () => {
+test('flockstep why singles out a slow client only if another client is fast', () => {
   const one = textsOf({
     masters: THREE,
     delays: delaysOf([1, 100, 900], [1, 90, 800], [1, 90, 110]),
@@ -397,7 +397,7 @@ test('a slow client is named alone only if another one is quick', () => {
   assert.match(all, /Master 0 on alpha measures this.*\n.* of gamma, beta, alpha\.$/);
 });
 
-test('the time left follows from the rate', (t) => {
+test('flockstep why estimates the remaining time from the completion rate', (t) => {
   const [cause] = causesOf(seen({ recent: { ended: 3, ms: 60_000 } }));
   assert.ok(cause !== undefined);
   const { text } = describeCause(cause, PLACE);
@@ -405,7 +405,7 @@ test('the time left follows from the rate', (t) => {
   golden(t, text);
 });
 
-test('a command that is advised finds the job from where `why` was asked', (t) => {
+test('commands suggested by flockstep why use the job path that the user typed', (t) => {
   const items = { ...ENDED, done: 9, failed: 1 };
   const masters = [master(0, { isAlive: false, lifecycle: 'left' })];
   const [cause] = causesOf(seen({ items, masters }));
@@ -415,7 +415,7 @@ test('a command that is advised finds the job from where `why` was asked', (t) =
   golden(t, remedy);
 });
 
-test('a new job has no rate yet, and a job without progress is reported', (t) => {
+test('flockstep why distinguishes a newly started job from one that is making no progress', (t) => {
   const textOf = (ms: number): string => {
     const [cause] = causesOf(seen({ recent: { ended: 0, ms } }));
     assert.ok(cause !== undefined);
@@ -427,13 +427,13 @@ test('a new job has no rate yet, and a job without progress is reported', (t) =>
   golden(t, textOf(120_000));
 });
 
-test('a burst of results after a proof gives no rate', () => {
+test('no completion rate is estimated from a brief burst of results', () => {
   const [cause] = causesOf(seen({ recent: { ended: 4, ms: 900 } }));
   assert.ok(cause?.kind === 'goes-well');
   assert.deepEqual([cause.perMinute, cause.leftMs], [null, null]);
 });
 
-test('a submitted job is not advised to start a master by hand', (t) => {
+test('flockstep why does not suggest starting a master manually for a submitted job', (t) => {
   const causes = (['goes-well', 'refused-hosts', 'lost-hosts'] as const).map((cause) => ({
     cause,
     text: '',
@@ -458,7 +458,7 @@ test('a submitted job is not advised to start a master by hand', (t) => {
   golden(t, why.causes.map(({ remedy }) => remedy).join('\n'));
 });
 
-test('a retired job is not reported as continuing', () => {
+test('flockstep why explains that rerunning a retired job starts a new job', () => {
   const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
   assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /starts a new job/);
 });

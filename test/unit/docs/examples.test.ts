@@ -11,7 +11,7 @@ const scripts = readdirSync(examples, { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.sh'))
   .toSorted();
 
-test('there are scripts for each launcher', () => {
+test('example scripts exist for Slurm, PBS and ssh', () => {
   for (const launcher of ['slurm', 'pbs', 'ssh'])
     assert.ok(
       scripts.some((name) => name.startsWith(`${launcher}/`)),
@@ -21,7 +21,7 @@ test('there are scripts for each launcher', () => {
 
 for (const name of scripts) {
   const path = join(examples, name);
-  test(`${name} is executable and has the syntax of its shell`, () => {
+  test(`${name} is executable and has valid shell syntax`, () => {
     accessSync(path, constants.X_OK);
     const [, shell] = /^#!\/bin\/(bash|sh)\n/.exec(readFileSync(path, 'utf8')) ?? [];
     assert.ok(shell !== undefined, 'the first line names a shell');
@@ -29,11 +29,15 @@ for (const name of scripts) {
   });
 }
 
-test('shellcheck finds nothing', { skip: missingPrograms({ shellcheck: 'shellcheck' }) }, () => {
-  const paths = scripts.map((name) => join(examples, name));
-  try {
-    execFileSync('shellcheck', paths, { encoding: 'utf8' });
-  } catch (error) {
-    assert.fail(String((error as { stdout?: unknown }).stdout));
-  }
-});
+test(
+  'the example scripts pass shellcheck',
+  { skip: missingPrograms({ shellcheck: 'shellcheck' }) },
+  () => {
+    const paths = scripts.map((name) => join(examples, name));
+    try {
+      execFileSync('shellcheck', paths, { encoding: 'utf8' });
+    } catch (error) {
+      assert.fail(String((error as { stdout?: unknown }).stdout));
+    }
+  },
+);

@@ -127,7 +127,7 @@ const REASONS_TO_RERUN: Record<string, Change> = {
   },
 };
 
-test('an unchanged call keeps its failure or its result', async (t) => {
+test('an unchanged Python call reuses its stored result or failure', async (t) => {
   assert.deepEqual(await chooseAfter(t, 'failed', {}), { ...KEPT, doubt: 'failure' });
   for (const flags of [{}, { rerun: 'changed' }, { rerun: 'failed' }] as const)
     assert.deepEqual(await chooseAfter(t, 'done', { flags }), KEPT);
@@ -150,7 +150,7 @@ for (const [reason, change] of Object.entries(CHANGES))
     assert.deepEqual(await chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
   });
 
-test('edited code runs after a failure, and after a success only with --rerun changed', async (t) => {
+test('editing a function reruns failed calls, but reruns successful calls only with --rerun changed', async (t) => {
   const call = { version: OTHER_VERSION };
   assert.deepEqual(await chooseAfter(t, 'failed', { call }), {
     item: callKeyOf(CALL.identity, OTHER_VERSION, 0),
@@ -161,7 +161,7 @@ test('edited code runs after a failure, and after a success only with --rerun ch
   });
 });
 
-test('a call never gets the outcome of another', async (t) => {
+test('a Python call never reuses the outcome of a different call', async (t) => {
   const identity = 'b'.repeat(32);
   assert.deepEqual(await chooseAfter(t, 'done', { call: { identity } }), {
     item: callKeyOf(identity, CALL.version, 0),

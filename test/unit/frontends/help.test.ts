@@ -26,7 +26,7 @@ const fits = (text: string, what: string): void => {
   assert.ok(longest.length <= COLUMNS, `${what} has ${longest.length} columns: ${longest}`);
 };
 
-test('help of flockstep and of each command fits a terminal', () => {
+test("the main help and every command's help fit an 80x24 terminal", () => {
   fits(helpFor({ command: null, isWhole: false }, undefined), 'flockstep --help');
   for (const command of COMMANDS) {
     const text = helpFor({ command, isWhole: false }, undefined);
@@ -74,7 +74,7 @@ const helpOf = (line: string): string => {
   return helpFor(request, undefined);
 };
 
-test('the subjects that short help names have each option once', () => {
+test('each option appears under exactly one help subject', () => {
   const optionsIn = (text: string): string[] => text.match(/^ {2}(?:-\w, )?--[\w-]+/gm) ?? [];
   for (const name of ['run', 'explore', 'master', 'submit', 'agent']) {
     const short = helpOf(`${name} --help`);
@@ -86,7 +86,7 @@ test('the subjects that short help names have each option once', () => {
   }
 });
 
-test('help names the options that the environment cannot give', () => {
+test('help lists the options that cannot be set through environment variables', () => {
   assert.match(helpOf('run --help --all'), /Each option except [^(]*--export/);
   assert.match(helpOf('results --help --all'), /Each option is also read/);
 });
@@ -133,7 +133,7 @@ test('a report that ends with a usage error refers to the help of its command', 
   assert.match(textReport(report, CONTEXT), /`flockstep --help`/);
 });
 
-test('the end of a run and the error of each exit status fit a terminal', () => {
+test('the final report and every error message fit an 80x24 terminal', () => {
   const long = 'a directory with a long name/'.repeat(9);
   const failedItems = Array.from({ length: 100 }, (_, index) => ({
     item: String(index).padStart(64, 'f'),

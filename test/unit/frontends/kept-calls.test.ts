@@ -28,7 +28,7 @@ const shardWith = (selections: readonly number[]): ShardState => {
 const repeated = (count: number, selection: number): number[] =>
   Array<number>(count).fill(selection);
 
-test('a set of done calls selects exactly those, whichever runs have named them last', () => {
+test('an encoded set of reused calls selects exactly those calls, whichever run last selected them', () => {
   const selections = [1, 1, 2, 2, 2, 5, 5, PRESENT];
   const states = [shardWith(selections)];
   const all = keysOf(0, selections.length);
@@ -43,7 +43,7 @@ test('a set of done calls selects exactly those, whichever runs have named them 
   }
 });
 
-test('a call of an old run does not make the set list what that run has left behind', () => {
+test('the set of reused calls stays compact when it includes one call from an older run', () => {
   const states = [shardWith([...repeated(500, 1), ...repeated(500, 2)])];
   const keys = new Set(keysOf(499, 999));
   assert.deepEqual(encodeReusedSet(states, keys, keys), {
@@ -52,7 +52,7 @@ test('a call of an old run does not make the set list what that run has left beh
   });
 });
 
-test('a call that the script has not made stays outside, also if it ends after the request', () => {
+test('the set of reused calls excludes an unrelated call that finishes after the set is encoded', () => {
   const state = shardWith(repeated(10, 1));
   state.items.set(keyOf(10), { ...doneState(1, ''), phase: 'committing', selection: 1 });
   const keys = new Set(keysOf(0, 10));
@@ -61,7 +61,7 @@ test('a call that the script has not made stays outside, also if it ends after t
   assert.deepEqual([...unselectedIn([state], set)], [...keys]);
 });
 
-test('done calls are due after a pause if their set is short, and otherwise much later', (t) => {
+test('reused calls are stored after a short delay if they encode compactly, and after a long delay otherwise', (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const states = [shardWith(repeated(3_000, 1))];
   const lengths: number[] = [];
@@ -86,7 +86,7 @@ test('done calls are due after a pause if their set is short, and otherwise much
   assert.deepEqual(lengths, [1_500, 1]);
 });
 
-test('the calls of a small job are listed, so that it needs no capability', () => {
+test('a small job lists reused calls individually instead of using the compact encoding', () => {
   const states = [shardWith(repeated(99, 1))];
   assert.equal(new ReusedCalls(() => states, assert.fail).keep(keyOf(0)), false);
 });

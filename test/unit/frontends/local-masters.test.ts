@@ -40,20 +40,20 @@ const ended = (
 });
 const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' }, null);
 
-test('the run uses the report of root', () => {
+test("run uses the root master's report", () => {
   const run = runOf(ended(0, null), ended(0, null));
   assert.deepEqual(combinedReport(run), run.ends[0]?.report);
   assert.deepEqual(remarks(run, combinedReport(run)), []);
 });
 
-test('the printed exit status is the run’s, with the cause of whoever had it', () => {
+test("the combined report uses the run's exit status and the error of the master that caused it", () => {
   const run = runOf(ended(75, 'E_MEMBER_LOST'), ended(70, 'E_CONTROL', 'broken'));
   const combined = combinedReport(run);
   assert.deepEqual([combined?.exitCode, combined?.error?.code], [70, 'E_CONTROL']);
   assert.deepEqual(combined?.error?.message, 'broken');
 });
 
-test('a master that is killed at the very end is reported, and the run is not done', () => {
+test('a master killed at the very end is reported, and the run exits with status 75', () => {
   const run = runOf(ended(0, null), killed);
   const combined = combinedReport(run);
   assert.deepEqual([run.exitCode, combined?.exitCode], [75, 75]);
@@ -71,7 +71,7 @@ test('a cause that all masters share is reported once', () => {
   assert.deepEqual(remarks(other, combinedReport(other)), ['[master 1] y? [E_STORE]']);
 });
 
-test('a master that ends by the signal it was sent was interrupted, not lost', () => {
+test('a master that exits on a forwarded signal counts as interrupted rather than lost', () => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     const { rank: _, ...asked } = endOf(0, { status: null, signal, asked: signal }, null);
     const run = runOf(asked, asked);

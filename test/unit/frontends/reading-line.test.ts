@@ -14,7 +14,7 @@ const scene = (columns = 80) => {
   return { clock, written, line };
 };
 
-test('nothing is shown for a quick reading, a small job, or the polls of a waiting command', () => {
+test('the loading indicator stays hidden for fast reads, small jobs and polling', () => {
   const [quick, small] = [scene(), scene()];
   quick.line.onRead(SNAPSHOT, 100 * MIB);
   small.clock.nowMs = 60_000;
@@ -25,7 +25,7 @@ test('nothing is shown for a quick reading, a small job, or the polls of a waiti
   assert.deepEqual([...quick.written, ...small.written], []);
 });
 
-test('a long reading redraws one line that fits the terminal, and erases it', () => {
+test('a slow job load shows a one-line progress indicator and erases it afterwards', () => {
   const { clock, written, line } = scene(46);
   clock.nowMs = 2000;
   line.onRead(SNAPSHOT, 100 * MIB);

@@ -14,7 +14,7 @@ const answerTo = (cause: string, records = RANKS): unknown[] => {
   return [exitCode, ...causes.map((each) => each.cause)];
 };
 
-test('masters that poll each other are no deadlock, and their other faults are kept', () => {
+test('flockstep why does not mistake polling MPI masters for a deadlock, but reports their other problems', () => {
   assert.deepEqual(answerTo('deadlock'), [0, 'working-group']);
   assert.deepEqual(answerTo('held-up-group'), [1, 'held-up-group', 'working-group']);
   assert.deepEqual(answerTo('deadlock', []), [1, 'deadlock']);

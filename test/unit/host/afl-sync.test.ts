@@ -50,7 +50,7 @@ const logOf = (
   pathOf: ({ name }) => Promise.resolve(sync.path(`.kept/${name}`)),
 });
 
-test('only files that afl-fuzz can use get numbers, and each exporter gives the same', async (t) => {
+test('only inputs that afl-fuzz can use are exported, with consistent numbering across exporters', async (t) => {
   const sync = directory(t);
   const context = logOf(sync, [
     [['a'], ['empty', { bytes: 0 }], ['b', { rank: 1 }], ['reserve', { rank: 2 }]],
@@ -74,7 +74,7 @@ test('only files that afl-fuzz can use get numbers, and each exporter gives the 
   assert.equal(sync.list(`${OWN}/queue`).length, 4);
 });
 
-test('an exporter waits for a file that it cannot see, and changes nothing if it wakes late', async (t) => {
+test("the AFL exporter waits for a file to become visible and does not duplicate another exporter's work", async (t) => {
   const sync = directory(t);
   const context = logOf(sync, [[['a'], ['b'], ['c']]]);
   let isSeen = false;
@@ -130,7 +130,7 @@ test('the importer warns once if no fuzzer appears', async (t) => {
   }
 });
 
-test('the importer offers whole finds of others, crashes first, and no copies', async (t) => {
+test('the AFL importer imports only complete files, takes crashes first and skips synced copies', async (t) => {
   const sync = directory(t);
   for (const [name, text] of Object.entries({
     'one/queue/id:000000,orig:seed': 'seed',
@@ -160,7 +160,7 @@ test('the importer offers whole finds of others, crashes first, and no copies', 
   assert.deepEqual((await rounds(3)).toSorted(), ['filled', 'later']);
 });
 
-test('a crash by SIGKILL is measured, but counts only if it repeats', async (t) => {
+test('an imported SIGKILL crash counts as a finding only if it reproduces', async (t) => {
   const sync = directory(t);
   sync.write('one/crashes/id:000000,sig:09', 'killed');
   sync.write('one/crashes/id:000001,sig:11', 'crashed');
@@ -178,7 +178,7 @@ test('a crash by SIGKILL is measured, but counts only if it repeats', async (t) 
   assert.deepEqual(new Set(signals), new Set(['SIGSEGV', undefined]));
 });
 
-test('a new importer offers only what is new, also in a queue that was renumbered', async (t) => {
+test('a restarted AFL importer skips imported files, even if the queue was renumbered', async (t) => {
   const sync = directory(t);
   sync.write('one/queue/id:000000,op:havoc', 'old');
   sync.write('one/crashes/id:000000,sig:06', 'crash');
@@ -190,7 +190,7 @@ test('a new importer offers only what is new, also in a queue that was renumbere
   assert.deepEqual(await importing(sync)(3), ['new']);
 });
 
-test('of a queue and its copy for resuming, afl-fuzz is left with a whole one', async (t) => {
+test('after an interrupted resume, afl-fuzz gets whichever of queue and _resume is complete', async (t) => {
   const sync = directory(t);
   const cases = { linking: ['a', 'abc'], deleting: ['abc', 'c'], renamed: ['', 'abc'] };
   for (const [name, [queue = '', resume = '']] of Object.entries(cases)) {
@@ -205,7 +205,7 @@ test('of a queue and its copy for resuming, afl-fuzz is left with a whole one', 
   }
 });
 
-test('an instance without a queue begins anew, and its crashes are moved aside', async (t) => {
+test('a fuzzer instance without a queue starts afresh, and its crashes are moved aside', async (t) => {
   const sync = directory(t);
   assert.equal(await prepareInstance(sync.path('one')), false);
   sync.write('one/crashes/id:000000', 'crash');
@@ -221,7 +221,7 @@ const viewOf = (view: number, names: string) => ({
     .map((incarnation) => ({ incarnation, host: incarnation < 'd' ? 'x' : 'y' })),
 });
 
-test('masters take the lowest seats, each its own, and those of lost masters', async (t) => {
+test('each master claims the lowest free fuzzer slot, including slots of dead masters', async (t) => {
   const { root } = directory(t);
   const take = (name: string, view: ReturnType<typeof viewOf>, limit?: number) =>
     new Seats(root, name).take(view, limit);

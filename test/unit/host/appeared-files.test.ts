@@ -6,7 +6,7 @@ import { appearedText } from '../../../src/runner/changes/appeared-inputs.ts';
 
 const INPUTS = ['a.txt', 'a_2.txt', 'day/b.txt'].map((name) => ({ name }));
 
-test('a new file gets the declaration that derives it from its input', () => {
+test("the suggested --makes pattern derives a new file's name from its input", () => {
   const expected = {
     'a_out.txt': '{.}_out.txt',
     'a_2_out.txt': '{.}_out.txt',
@@ -27,7 +27,7 @@ test('a new file gets the declaration that derives it from its input', () => {
   assert.equal(listing.appearedIn(INPUTS.slice(1)), null);
 });
 
-test('with -I, the warning has no braces', () => {
+test('with -I, the new-file warning suggests no brace placeholders', () => {
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
   assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the command line$/);
 });

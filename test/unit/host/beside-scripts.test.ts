@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { listFilesBesideScripts } from '../../../src/host/workers/command/neighbours.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('backups and kept copies are not among the files that a script may read', async (t) => {
+test('editor backups and .yours copies are not treated as possible script dependencies', async (t) => {
   const directory = temporaryDirectory(t);
   for (const name of ['run.sh', 'sum.txt', 'sum.txt~', 'sum.txt.yours', 'sum.txt.yours2'])
     writeFileSync(join(directory, name), '');

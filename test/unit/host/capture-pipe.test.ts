@@ -5,7 +5,7 @@ import { test, type TestContext } from 'node:test';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { createCapturePipes } from '../../../src/host/workers/command/capture-pipe.ts';
 
-test('the hang-up of a command does not close the pipe of the next one', async (context) => {
+test('EOF from one command does not close the output pipe when the next command reuses it', async (context) => {
   const [other, pipe] = createCapturePipes(2);
   assert.ok(other !== undefined && pipe !== undefined);
   for (const each of [other, pipe]) {
@@ -56,7 +56,7 @@ const spacedPipe = async (context: TestContext) => {
   return { pipe, write, delivered: () => text };
 };
 
-test('lines that keep coming are read together, and the end of the command loses none', async (context) => {
+test('continuous output is read in batches, and no lines are lost when the command exits', async (context) => {
   const { pipe, write, delivered } = await spacedPipe(context);
   context.mock.timers.tick(10);
   assert.equal(delivered(), 'held\n');
@@ -65,13 +65,13 @@ test('lines that keep coming are read together, and the end of the command loses
   assert.equal(delivered(), 'last\n');
 });
 
-test('a line after a silent gap is read at once', async (context) => {
+test('output that follows a quiet period is read immediately', async (context) => {
   const { write } = await spacedPipe(context);
   for (let gaps = 0; gaps < 2; gaps++) context.mock.timers.tick(100);
   assert.equal(await write('next\n'), 'next\n');
 });
 
-test('the next command is spaced from its first line, unless the last one stopped that', async (context) => {
+test('output batching carries over to the next command unless the previous one disabled it', async (context) => {
   const { pipe, write } = await spacedPipe(context);
   assert.equal(pipe.finish(), 'clean');
   pipe.listen();
@@ -82,7 +82,7 @@ test('the next command is spaced from its first line, unless the last one stoppe
   for (const line of ['a\n', 'b\n']) assert.equal(await write(line), line);
 });
 
-test('a writer that may have filled the pipe during a gap meets no further gap', async (context) => {
+test('output batching stops once a command may have filled its pipe', async (context) => {
   const { write, delivered } = await spacedPipe(context);
   const much = 'x'.repeat(30_000);
   assert.equal(await write(much), '');
@@ -91,7 +91,7 @@ test('a writer that may have filled the pipe during a gap meets no further gap',
   for (let line = 0; line < 40; line++) assert.equal(await write('line\n'), 'line\n');
 });
 
-test('a pipe that stops spacing delivers the lines of its gap at once', async (context) => {
+test('disabling output batching delivers pending lines immediately', async (context) => {
   const { pipe, write, delivered } = await spacedPipe(context);
   pipe.stopSpacing();
   assert.equal(delivered(), 'held\n');

@@ -37,7 +37,7 @@ const prepare = (context: TestContext) => {
 
 const left = (): string[] => FILES.filter((name) => fs.existsSync(name));
 
-test('it moves the paths of one item, and a link instead of its target', async (context) => {
+test("--clean moves an item's paths aside, moving symlinks rather than their targets", async (context) => {
   const clean = prepare(context);
   fs.symlinkSync('../../data', 'out/a/link');
   fs.symlinkSync('../data', 'out/c');
@@ -49,7 +49,7 @@ test('it moves the paths of one item, and a link instead of its target', async (
   assert.deepEqual(left(), FILES.slice(1));
 });
 
-test('it refuses a path that has more than the output of the item, and then removes none', async (context) => {
+test("--clean removes nothing if any path contains more than the item's own output", async (context) => {
   const clean = prepare(context);
   fs.symlinkSync('cases/a/INPUT', 'alias');
   fs.symlinkSync('../cases', 'out/via');
@@ -75,7 +75,7 @@ test('it refuses a path that has more than the output of the item, and then remo
   }
 });
 
-test('it refuses a selected input, unless the path appeared during an attempt of the job', async (context) => {
+test("--clean refuses to remove an input file unless one of the job's attempts created it", async (context) => {
   prepare(context);
   const inputs = { roots: ['data'], include: ['*.tar'], exclude: [] };
   const outputs = new DeclaredOutputs(

@@ -18,7 +18,7 @@ const asTextAndWorkbook = (text: string): (string | Uint8Array)[] => [
   workbookOf({ Runs: text.split('\n').map((line) => line.split(',')) }),
 ];
 
-test('columns with a repeated or an empty heading keep their values under names of their own', async (t) => {
+test('columns with duplicate or empty headings get unique generated names', async (t) => {
   for (const content of asTextAndWorkbook(SHEET)) {
     const { items } = await fixture(t).table(content, ['{sample}']);
     assert.equal(new Set(items.map(({ id }) => id)).size, 3);
@@ -33,13 +33,13 @@ test('columns with a repeated or an empty heading keep their values under names 
   assert.deepEqual((await fixture(t).table('a,,a\n x, y, z\n')).rows, [' x| y| z']);
 });
 
-test('a stored item does not run with a command that uses its repeated heading', async (t) => {
+test('a command that refers to a duplicated column heading is rejected for stored items', async (t) => {
   const parameters = (await fixture(t).table(SHEET)).items[0]?.parameters ?? [];
   const expand = commandExpander({ command: ['echo', '{id}'] });
   assert.ok('refusal' in expand({ path: '', id: '', out: null, parameters }));
 });
 
-test('a note beside the table belongs to its row, and changes no other item', async (t) => {
+test("a note in an unnamed column changes only its own row's item", async (t) => {
   const { table } = fixture(t);
   const plain = await table('a,b\n1,2\n3,4\n');
   for (const content of asTextAndWorkbook('a,b,\n1,2,\n3,4,check\n')) {
@@ -51,7 +51,7 @@ test('a note beside the table belongs to its row, and changes no other item', as
   }
 });
 
-test('neither a title nor a decimal comma makes a column without a name', async (t) => {
+test('a title row or a decimal comma is not mistaken for an unnamed column', async (t) => {
   const { table } = fixture(t);
   for (const title of ['Made by,Ann,', 'Run,Size,Size'])
     await assert.rejects(
@@ -62,7 +62,7 @@ test('neither a title nor a decimal comma makes a column without a name', async 
   assert.deepEqual(linesNamedIn((await table('a,b,\n1,x,\n0,5,x,\n')).refused), [3]);
 });
 
-test('a table is described again only if it has a new row or the line has a mistake', async (t) => {
+test('table notices are repeated only if there is a new row or a problem with the command', async (t) => {
   const file = join(fixture(t).root, 'f');
   const catalog = catalogInMemory();
   const names = new Set<string | null>();

@@ -28,7 +28,7 @@ const expandCommand = (
   return expansion.argv;
 };
 
-test('placeholders are replaced in every argument, also inside a longer one', () => {
+test('placeholders are expanded in every argument, including within longer strings', () => {
   const cases: [string[], string[]][] = [
     [
       ['z3', '{}'],
@@ -66,7 +66,7 @@ test('placeholders are replaced in every argument, also inside a longer one', ()
     assert.deepEqual(expandCommand(command, values), expected, command.join(' '));
 });
 
-test('replaced text is not looked at again, and has no special characters', () => {
+test('substituted values are inserted literally and not expanded again', () => {
   const odd = { path: '{id}', id: '$&{}', out: '{}$1' };
   assert.deepEqual(expandCommand(['p', '{}', '{id}', '{out}'], odd), ['p', '{id}', '$&{}', '{}$1']);
 });
@@ -87,7 +87,7 @@ const PARTS: readonly (readonly [string, string, string, string, string])[] = [
   ['a/b/', '', 'a', 'a/b/', ''],
 ];
 
-test('parts of a path are those of GNU parallel', () => {
+test('path placeholders expand as in GNU parallel', () => {
   const command = ['{/}', '{//}', '{.}', '{/.}'];
   for (const [path, ...parts] of PARTS) {
     assert.deepEqual(expandCommand(command, { ...values, path }), parts, path);
@@ -97,7 +97,7 @@ test('parts of a path are those of GNU parallel', () => {
   }
 });
 
-test('parts of a copy are those of the input’s own name', () => {
+test('for a stored copy of an input, path placeholders use the original name', () => {
   const copy = { ...values, path: '/job/inputs/f00d', name: 'sub/a.cnf' };
   for (const about of [{ stored: true }, { adopted: true }])
     assert.deepEqual(expandCommand(['{}', '{.}', '{//}'], { ...copy, ...about }), [
@@ -139,7 +139,7 @@ test('values are inserted literally, each as its own argument', () => {
     assert.deepEqual(expandCommand(command, row), expected, command.join(' '));
 });
 
-test('a command in one line is one that a shell reads as it was', () => {
+test('shellLine produces a single line that bash parses back into the original arguments', () => {
   const words = ['p', 'a b', "it's", '', '$x', "é\n\t\\'", '-o=a/b.c,d', '*'];
   const line = shellLine(['printf', '%s\\0', ...words]);
   assert.ok(!line.includes('\n'));
@@ -147,14 +147,14 @@ test('a command in one line is one that a shell reads as it was', () => {
   assert.deepEqual(stdout.split('\0').slice(0, -1), words);
 });
 
-test('which commands need an output directory, and which programs vary', () => {
+test('usesOut detects {out}, and programVaries detects a placeholder in the program name', () => {
   assert.equal(usesOut({ command: ['p', '-o{out}'] }), true);
   assert.equal(usesOut({ command: ['p', '{}', '{id}'] }), false);
   assert.equal(programVaries({ command: ['{}'] }), true);
   assert.equal(programVaries({ command: ['p', '{}'] }), false);
 });
 
-test('the environment of a command', () => {
+test("a command's environment contains the FLOCKSTEP variables and only safely named columns", () => {
   assert.deepEqual(commandEnvironment(values, 3), {
     FLOCKSTEP_ITEM: 'f00d',
     FLOCKSTEP_TOKEN: '3',
@@ -171,7 +171,7 @@ test('the environment of a command', () => {
   assert.deepEqual(Object.keys(after), ['alpha', ...before]);
 });
 
-test('an invalid command is rejected in one line', (t) => {
+test('an invalid command is rejected with a one-line error', (t) => {
   golden(t, whyNotCommand([]));
   golden(t, whyNotCommand(['']));
   golden(t, whyNotCommand(['p', 'a\0b']));

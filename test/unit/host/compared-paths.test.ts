@@ -24,7 +24,7 @@ import { verdictOn } from '../support/line.ts';
 const isRecorded = ({ exemption }: NamedPath): boolean => exemption === undefined;
 const itemOf = (value: string) => ({ id: '', path: value, parameters: [{ name: 's', value }] });
 
-test('values, arguments and plain words of a script may be paths; declared output is not', () => {
+test('values, arguments and script words are tracked as possible input paths, but --makes paths are not', () => {
   const namesOf = (source: CommandSource, more = {}): string[] | undefined =>
     fileWordsOf(
       source,
@@ -106,7 +106,7 @@ const jobOf = (context: TestContext, ...command: string[]) => {
   return { run, verdicts, last };
 };
 
-test('a common file that changes under a command is in doubt, whatever its name, until it is edited', async (t) => {
+test('a shared file that changes while a command runs is in doubt until it is edited again', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'all.log');
   edit('all.log');
   await run('a');
@@ -117,7 +117,7 @@ test('a common file that changes under a command is in doubt, whatever its name,
   assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
 });
 
-test('if a command names more paths than a record holds, later runs name the directory of the rest', async (t) => {
+test('if a command names too many paths to record, the directory of the excess is reported as unlisted', async (t) => {
   const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
   const { verdicts, last } = jobOf(t, 'x');
   edit(...names);
@@ -130,7 +130,7 @@ test('if a command names more paths than a record holds, later runs name the dir
   assert.equal(await verdicts(), 'a unlisted data');
 });
 
-test('what a command has created is output, also for a later attempt', async (t) => {
+test('a file created by a command is still treated as output in later attempts', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'common', '{}.out');
   await run('a', () => edit('a.out'), true);
   await run('b', () => edit('common', 'b.out'));
@@ -141,14 +141,14 @@ test('what a command has created is output, also for a later attempt', async (t)
   assert.equal(await verdicts(), '');
 });
 
-test('a file that only a replaced attempt has created is still output', async (t) => {
+test('a file created by a superseded attempt is still treated as output', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'common', '{}.out');
   await run('a', () => edit('common', 'a.out'));
   await run('a', () => edit('common', 'a.out'));
   assert.equal(await verdicts(), '');
 });
 
-test('an item’s own file that changes under its command is edited if another item leaves its file alone', async (t) => {
+test("an item's file that changes mid-command counts as edited if another item's command leaves its file unchanged", async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a', 'b', 'c');
   for (const name of ['a', 'b']) await run(name, () => edit(name));
@@ -160,7 +160,7 @@ test('an item’s own file that changes under its command is edited if another i
   assert.equal(await verdicts(), 'a edited a');
 });
 
-test('files of one size and time are told apart, and a copy or a removal is no change', async (t) => {
+test('swapping files with equal size and mtime counts as a change, but copying or deleting does not', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   for (const name of ['a', 'b', 'copied', 'gone']) {
     fs.writeFileSync(name, name[0] ?? '');
@@ -173,7 +173,7 @@ test('files of one size and time are told apart, and a copy or a removal is no c
   assert.equal(await verdicts(), 'a edited a, b edited b');
 });
 
-test('an absent path that appears is a change; a plain word only for a failed item', async (t) => {
+test('a missing path that appears later is a change, but a bare word counts only for failed items', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'reads/{}.fq');
   await run('done');
   await run('failed', undefined, true);
@@ -182,7 +182,7 @@ test('an absent path that appears is a change; a plain word only for a failed it
 });
 
 for (const count of [0, 70])
-  test(`a case directory with ${count} more files is compared without its output, again and again`, async (t) => {
+  test(`change detection ignores output in a case directory with ${count} extra files, across reruns`, async (t) => {
     const { run, verdicts } = jobOf(t, 'sh', '-c', 'cd {} && x INPUT >log');
     const solve = (name: string) =>
       run(name, () => edit(`${name}/OUTPUT`, `${name}/log`, `${name}/1/U`));
@@ -203,7 +203,7 @@ for (const count of [0, 70])
     }
   });
 
-test('a case that was copied with a directory of output is not in doubt', async (t) => {
+test('known output inside a copied case directory is not reported as in doubt', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a/INPUT', 'copy/INPUT', 'copy/post/t', 'copy/other/t');
   await run('new', () => edit('new/x'));
@@ -212,7 +212,7 @@ test('a case that was copied with a directory of output is not in doubt', async 
   assert.equal(await verdicts(), 'copy doubted copy/other/t');
 });
 
-test('items that share a directory do not outdate each other', async (t) => {
+test('items that share a directory do not make each other outdated', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{//}', 'db', 'empty', 'results');
   edit('case/INPUT', 'db/x', 'results/README');
   fs.mkdirSync('empty');
@@ -227,7 +227,7 @@ test('items that share a directory do not outdate each other', async (t) => {
   );
 });
 
-test('a directory with too many names is said to be unlisted', async (t) => {
+test('a directory with too many entries is reported as unlisted', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'db');
   fs.mkdirSync('db');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');
@@ -235,7 +235,7 @@ test('a directory with too many names is said to be unlisted', async (t) => {
   assert.equal(await verdicts(), 'a unlisted db');
 });
 
-test('a directory that all items name is looked up once, however many other paths they name', async (t) => {
+test('a directory named by all items is examined only once', async (t) => {
   const { run, last } = jobOf(t, 'x', 'db');
   edit('db/x');
   const { mock } = t.mock.method(FileFinder.prototype, 'exists');
@@ -248,7 +248,7 @@ test('a directory that all items name is looked up once, however many other path
   for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
 });
 
-test('a write to a common directory casts no doubt on the attempts of a later revision', () => {
+test('a write to a shared directory does not put results of a newer command revision in doubt', () => {
   const rule = new PathRule();
   const read = { name: 'db', directory: {} };
   rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
@@ -258,7 +258,7 @@ test('a write to a common directory casts no doubt on the attempts of a later re
   );
 });
 
-test('a common file stays in doubt while a command without a record may have written it', () => {
+test('a shared file stays in doubt while an unfinished command may have written it', () => {
   const log = { name: 'log', during: 'changed', file: { bytes: 1, modifiedNs: '1' } } as const;
   const verdicts = [true, false].map((isUnfinished) => {
     const rule = new PathRule(() => isUnfinished);
@@ -268,7 +268,7 @@ test('a common file stays in doubt while a command without a record may have wri
   assert.deepEqual(verdicts, ['doubted', 'edited']);
 });
 
-test('a declaration ends a doubt however either path is spelled', () => {
+test('declaring a path with --makes clears its in-doubt state, whether it is relative or absolute', () => {
   const { absolute } = new PathComparison().port;
   const paths = ['log', resolve('log'), 'other'].map((name) => ({
     name,
@@ -280,7 +280,7 @@ test('a declaration ends a doubt however either path is spelled', () => {
   );
 });
 
-test('a file that has become a directory has changed', async (t) => {
+test('replacing a file with a directory counts as a change', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'ref');
   edit('ref');
   await run('a');
@@ -289,7 +289,7 @@ test('a file that has become a directory has changed', async (t) => {
   assert.equal(await verdicts(), 'a edited ref');
 });
 
-test('quick commands share the looks at a common file, and look anew after an edit', async (t) => {
+test('concurrent short commands share one check of a common file, which is repeated after it expires', async (t) => {
   jobOf(t, 'x');
   edit('ref');
   const { mock } = t.mock.method(FileFinder.prototype, 'exists');
@@ -306,7 +306,7 @@ test('quick commands share the looks at a common file, and look anew after an ed
   assert.deepEqual(await Promise.all([run(), run()]), [version, version]);
 });
 
-test('the named files of earlier releases keep their meaning', async (t) => {
+test('file records stored by older releases still detect changes', async (t) => {
   const { last, verdicts } = jobOf(t, 'x');
   edit('read', 'made', 'value', 'rewritten');
   const stamp = (name: string, written?: true) => {
@@ -326,7 +326,7 @@ test('the named files of earlier releases keep their meaning', async (t) => {
   );
 });
 
-test('a digest of an earlier release that covers a checkpoint of JupyterLab still fits', (t) => {
+test('a directory digest from an older release still matches if it included JupyterLab checkpoints', (t) => {
   jobOf(t, 'x');
   fs.writeFileSync('x', '');
   fs.utimesSync('x', 1, 1);

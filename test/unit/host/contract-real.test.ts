@@ -46,7 +46,7 @@ const onTemporaryDirectory =
 portsContract('real', onTemporaryDirectory({ syncRegisters: false, watched: true }));
 portsContract('real, synced', onTemporaryDirectory({ syncRegisters: true, watched: false }));
 portsContract(
-  'real, locks by a process',
+  'real file system, with locks held by a helper process',
   onTemporaryDirectory({
     syncRegisters: false,
     watched: true,

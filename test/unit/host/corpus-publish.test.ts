@@ -90,7 +90,7 @@ const onlyStaged = async (corpus: RealCorpus, token: number, contents: Contents)
   return { record, digest: sha256(record), files };
 };
 
-test('two jobs with one output directory leave the stages of each other alone', async (t) => {
+test("two jobs in one output directory do not touch each other's staging directories", async (t) => {
   const { master } = setUp(t);
   const [corpus, other] = [master(), master({ epoch: 'f'.repeat(64) })];
   const { digest } = await sealed(corpus, 1, { a: 'one' });
@@ -111,7 +111,7 @@ for (const [release, ending] of [
     return old;
   };
 
-  test(`a stage of ${release} is discarded with the next attempt`, async (t) => {
+  test(`a staging directory from ${release} is discarded along with the next attempt`, async (t) => {
     const scene = setUp(t);
     await scene.master().stage(ITEM, 1);
     const old = moveBack(scene);
@@ -119,7 +119,7 @@ for (const [release, ending] of [
     assert.ok(!existsSync(old));
   });
 
-  test(`a stage of ${release} is published after its upgrade`, async (t) => {
+  test(`a staging directory from ${release} can be published after it is upgraded`, async (t) => {
     const scene = setUp(t);
     const { master, at } = scene;
     const { digest, files } = await onlyStaged(master(), 1, { a: 'one' });
@@ -133,7 +133,7 @@ for (const [release, ending] of [
   });
 }
 
-test('an attempt from stage to result', async (t) => {
+test("an attempt's staged files are sealed and published as a result", async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const { record, digest, files, out } = await sealed(corpus, 7, { b: 'two', 'a/x': 'one' });
@@ -166,7 +166,7 @@ test('an attempt from stage to result', async (t) => {
   assert.deepEqual(late, { unseen: `content ${other}` }, 'it may show later');
 });
 
-test('a result without files and without a stage directory', async (t) => {
+test('a result with no files is published without a staging directory', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const record = recordOf(1, []);
@@ -177,7 +177,7 @@ test('a result without files and without a stage directory', async (t) => {
   assert.deepEqual(readdirSync(join(at.result, '..')), [`${ITEM}.json`], 'no temporary left');
 });
 
-test('every crash point in the publication of staged contents is replayed by another master', async (t) => {
+test('another master completes publication after a crash at any step', async (t) => {
   for (const crash of ['after seal', 'one content', 'all contents', 'record linked'] as const) {
     const { master, at, output } = setUp(t);
     const { record, digest, files } = await onlyStaged(master(), 3, { x: 'one', y: 'two' });
@@ -199,7 +199,7 @@ test('every crash point in the publication of staged contents is replayed by ano
   }
 });
 
-test('another master publishes a sealed result without its {out}, or without its stored file', async (t) => {
+test('another master can publish a sealed result from either {out} or the stored copy', async (t) => {
   for (const lost of ['{out}', 'stored file']) {
     const { master, at } = setUp(t);
     const { digest, out } = await sealed(master(), 1, { x: 'one' });
@@ -285,7 +285,7 @@ for (const where of ['sealed', 'published'] as const)
     });
   }
 
-test('an older token never replaces the result of a newer one, which replaces it', async (t) => {
+test('a result with a newer lease token replaces an older result, but never the reverse', async (t) => {
   for (let round = 0; round < 2; round++) {
     const { master, at } = setUp(t);
     const first = master();
@@ -300,7 +300,7 @@ test('an older token never replaces the result of a newer one, which replaces it
   }
 });
 
-test('two masters replay the same result: published for both', async (t) => {
+test('masters that publish the same result concurrently all succeed', async (t) => {
   const { master } = setUp(t);
   const { digest } = await sealed(master(), 1, { x: 'one', y: 'one', z: 'two' });
   const outcomes = await Promise.all(
@@ -309,7 +309,7 @@ test('two masters replay the same result: published for both', async (t) => {
   assert.deepEqual(outcomes, ['published', 'published', 'published']);
 });
 
-test('a file that cannot be published is rejected by name', async (t) => {
+test('an output file that cannot be published is rejected with an error that names it', async (t) => {
   const { master } = setUp(t);
   const inventoryOf = async (fill: (out: string) => void, more: Partial<CorpusOptions>) => {
     const corpus = master(more);
@@ -337,7 +337,7 @@ test('a file that cannot be published is rejected by name', async (t) => {
   assert.equal('files' in accepted && accepted.files.length, 4);
 });
 
-test('a staged file that changes after the inventory cannot be sealed @mutants', async (t) => {
+test('sealing a result fails if an output file changed after it was listed @mutants', async (t) => {
   const { master } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
@@ -351,7 +351,7 @@ test('a staged file that changes after the inventory cannot be sealed @mutants',
   await assert.rejects(sealing, { code: 'E_STORE', message: /changed/ });
 });
 
-test('a staged file that changes while an earlier one is stored cannot be sealed', async (t) => {
+test('sealing a result fails if one output file changes while another is being stored', async (t) => {
   const { master, at } = setUp(t);
   const { link } = RealOutputFiles.prototype;
   t.mock.method(
@@ -366,7 +366,7 @@ test('a staged file that changes while an earlier one is stored cannot be sealed
   assert.ok(!existsSync(at.file('z')));
 });
 
-test('a hard link to somebody else’s file is published as a copy', async (t) => {
+test('a hard link to a file outside {out} is published as a copy', async (t) => {
   const { root, master, at } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
@@ -382,7 +382,7 @@ test('a hard link to somebody else’s file is published as a copy', async (t) =
   assert.ok(readdirSync(join(at.file('text'), '..')).every((name) => !name.startsWith('.')));
 });
 
-test('a symbolic link planted at any of our names is refused, and its target untouched', async (t) => {
+test('publishing rejects a symlink at any internal path and leaves its target untouched', async (t) => {
   const plants: [string, (s: ReturnType<typeof setUp>, victim: string) => void][] = [
     [
       'result',
@@ -432,7 +432,7 @@ test('a symbolic link planted at any of our names is refused, and its target unt
 });
 
 for (const damaged of ['eno', 'one more'])
-  test(`a stored file that has become "${damaged}" is replaced, and its other names keep it`, async (t) => {
+  test(`a stored file corrupted to "${damaged}" is replaced without modifying its other hard links`, async (t) => {
     for (const isReplay of [false, true]) {
       const { root, master, at } = setUp(t);
       const corpus = master();
@@ -446,7 +446,7 @@ for (const damaged of ['eno', 'one more'])
     }
   });
 
-test('the master of an attempt reads a file once, and another master reads it again', async (t) => {
+test('an output file is hashed once, and again only if another master publishes it', async (t) => {
   const { mock } = t.mock.method(RealOutputFiles.prototype, 'hash');
   for (const isReplay of [false, true]) {
     mock.resetCalls();
@@ -459,7 +459,7 @@ test('the master of an attempt reads a file once, and another master reads it ag
   }
 });
 
-test('a small file is read while it is open for its sync', async (t) => {
+test('a small output file is hashed during its sync, without being reopened', async (t) => {
   const { mock } = t.mock.method(RealOutputFiles.prototype, 'hash');
   const { files } = await sealed(setUp(t).master(), 1, { x: 'one' });
   assert.deepEqual([files[0]?.sha256, mock.callCount()], [sha256('one'), 0]);
@@ -475,7 +475,7 @@ test('no master publishes a staged file that has changed after the seal', async 
   assert.ok(!existsSync(at.file('one')));
 });
 
-test('discarding follows no link that has replaced {out}, and removes what came late', async (t) => {
+test('discarding an attempt removes late-created files and does not follow a symlink at {out}', async (t) => {
   const { root, master } = setUp(t);
   const corpus = master();
   const { out } = await sealed(corpus, 1, { x: 'one' });
@@ -486,7 +486,7 @@ test('discarding follows no link that has replaced {out}, and removes what came 
   assert.deepEqual([existsSync(dirname(out)), existsSync(join(root, 'moved/x'))], [false, true]);
 });
 
-test('discarding an attempt takes the earlier ones of its item with it, and no later one', async (t) => {
+test("discarding an attempt also removes the item's earlier attempts, but not later ones", async (t) => {
   const { master } = setUp(t);
   const corpus = master();
   const outs = [];
@@ -497,7 +497,7 @@ test('discarding an attempt takes the earlier ones of its item with it, and no l
   assert.deepEqual(outs.map(existsSync), [false, false, false, true, true]);
 });
 
-test('a new stage is empty, whatever was at its path', async (t) => {
+test('a new staging directory is empty even if its path already existed', async (t) => {
   const { root, master } = setUp(t);
   const corpus = master();
   const stage = (): Promise<string> => corpus.stage(ITEM, 1);
@@ -513,7 +513,7 @@ test('a new stage is empty, whatever was at its path', async (t) => {
   assert.equal(readFileSync(join(root, 'kept'), 'utf8'), 'kept');
 });
 
-test('a removed stage is not intact after its command has made {out} again, and a later one is', async (t) => {
+test('a deleted staging directory is detected even if the command recreates {out}', async (t) => {
   const { master, output } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
@@ -524,7 +524,7 @@ test('a removed stage is not intact after its command has made {out} again, and 
   assert.deepEqual(await Promise.all(intact), [false, true]);
 });
 
-test('a removal is noticed as soon as it has passed one attempt, also if that is busy @mutants', async (t) => {
+test('a partly deleted staging directory is detected even while its command keeps writing @mutants', async (t) => {
   const corpus = setUp(t).master();
   const items = [ITEM, sha256('keeps writing'), sha256('replaces its {out}')];
   const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
@@ -538,7 +538,7 @@ test('a removal is noticed as soon as it has passed one attempt, also if that is
   assert.deepEqual(await Promise.all(intact), [false, false, true]);
 });
 
-test('a link into {out} is stored with the path that readers derive from the record', async (t) => {
+test('a symlink into {out} is stored with a target that readers can derive from the result record', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);

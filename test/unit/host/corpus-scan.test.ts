@@ -49,7 +49,7 @@ const names = (entries: readonly Found[]): (string | null)[] =>
   entries.map((entry) => (entry.kind === 'input' ? entry.input.name : entry.name));
 const one = { rank: 0, size: 1 };
 
-test('a directory: by relative name, recursively, sorted, hidden names left out', async (t) => {
+test('a directory scan returns sorted relative names recursively and skips hidden files', async (t) => {
   const { inputs, corpus } = setUp(t);
   mkdirSync(join(inputs, 'b', 'deep'), { recursive: true });
   mkdirSync(join(inputs, '.hidden'));
@@ -63,7 +63,7 @@ test('a directory: by relative name, recursively, sorted, hidden names left out'
   assert.equal(first.input.bytes, 12);
 });
 
-test('odd entries are refused with their reason, and stop nothing', async (t) => {
+test('FIFOs, dangling links and oversized files are rejected with a reason, and the scan continues', async (t) => {
   const { inputs, corpus } = setUp(t);
   writeFileSync(join(inputs, 'good'), 'good');
   writeFileSync(join(inputs, 'large'), 'x'.repeat(101));
@@ -99,7 +99,7 @@ test('an unreadable file is refused', async (t) => {
   assert.ok(entry?.kind === 'refused' && entry.reason === 'unreadable');
 });
 
-test('coordination and output directory inside the input directory are left out', async (t) => {
+test('the input scan skips the coordination and output directories', async (t) => {
   const { root, inputs, corpus } = setUp(t);
   writeFileSync(join(inputs, 'a'), 'a');
   writeFileSync(join(root, 'output', 'result'), 'r');
@@ -108,13 +108,13 @@ test('coordination and output directory inside the input directory are left out'
   assert.deepEqual(names(entries), ['inputs/a']);
 });
 
-test('a missing input directory is one clear line', async (t) => {
+test('a missing input directory produces a one-line error', async (t) => {
   const { root, corpus } = setUp(t);
   const scan = corpus({ kind: 'directory', path: join(root, 'absent') }).scan(one);
   await assert.rejects(collect(scan), goldenError(t, 'E_DIRECTORY'));
 });
 
-test('a list: read by rank 0, named as listed; what others may not see is stored', async (t) => {
+test('files from an input list keep their listed names and are copied if other hosts may not see them', async (t) => {
   const { root, inputs, directory, corpus } = setUp(t, otherFileSystem);
   writeFileSync(join(inputs, 'one'), 'same');
   writeFileSync(join(inputs, 'two'), 'same');
@@ -146,7 +146,7 @@ test('a list: read by rank 0, named as listed; what others may not see is stored
   }
 });
 
-test('standard input is a list relative to the working directory', async (t) => {
+test('an input list can be read from stdin', async (t) => {
   const { inputs, corpus } = setUp(t);
   writeFileSync(join(inputs, 'one'), 'one');
   const text = Buffer.from(`${inputs}/one`);
@@ -163,7 +163,7 @@ test('standard input is a list relative to the working directory', async (t) => 
   assert.deepEqual(entries, [{ kind: 'input', input }]);
 });
 
-test('a stored content that is damaged is named and refused, until a scan replaces it', async (t) => {
+test('a damaged stored input is reported as an error until the next scan repairs it', async (t) => {
   const { inputs, directory, corpus } = setUp(t, otherFileSystem);
   writeFileSync(join(inputs, 'one'), 'one');
   writeFileSync(join(inputs, 'list'), 'one\n');
@@ -196,7 +196,7 @@ test('a changed input is reported with its new content, and a removed one as mis
   golden(t, gone.missing);
 });
 
-test('a large content is hashed as a stream', async (t) => {
+test('a large input file is hashed correctly as a stream', async (t) => {
   const { inputs, corpus } = setUp(t);
   const large = Buffer.alloc(3_000_001, 'flockstep');
   writeFileSync(join(inputs, 'large'), large);
@@ -208,7 +208,7 @@ test('a large content is hashed as a stream', async (t) => {
   );
 });
 
-test('a file that several inputs spell differently is found once', async (t) => {
+test('a file reachable through several input paths is listed once', async (t) => {
   const { root, inputs, corpus } = setUp(t);
   const [link, list] = [join(root, 'link'), join(root, 'list')];
   writeFileSync(join(inputs, 'one'), '1');

@@ -69,13 +69,13 @@ for (const [input, byBuilds] of Object.entries(EXPECTED))
         assert.equal(brief(classifyCrash(recorded(`${build} ${input}`))), expected, build);
     });
 
-test('two calls of abort in one function are two bugs, and a frame has its file', () => {
+test('two abort calls in one function are separate bugs, located by file and line', () => {
   const [first, second] = [classifyCrash(recorded('gdb a')), classifyCrash(recorded('gdb b'))];
   assert.ok(!isSameBug(first, second));
   assert.deepEqual(first.frames[0], { function: 'check', file: '/src/app.c', line: 26 });
 });
 
-test('a stripped program has offsets, without those of the sanitizer and of _start', () => {
+test('frames of a stripped program use offsets and exclude the sanitizer and _start', () => {
   const { frames } = classifyCrash(recorded('clang-stripped p'));
   // The same program before it was stripped has the same addresses within a page.
   const named = /0x[\da-f]+([\da-f]{3}) in print_freed/.exec(recorded('clang-asan p').report)?.[1];
@@ -84,7 +84,7 @@ test('a stripped program has offsets, without those of the sanitizer and of _sta
   assert.match(ofCheck, / app.c:43( clang-ubsan-stripped\+0x\w+){2}$/);
 });
 
-test('the order of the two accesses does not choose the bug of a race', () => {
+test('a data race is classified the same regardless of the order of its two accesses', () => {
   const { report, ...rest } = recorded('clang-tsan w');
   const [heading = '', ...lines] = report.slice(report.indexOf('WARNING')).split('\n');
   const [first, second, ...others] = lines.join('\n').split('\n\n');
@@ -92,7 +92,7 @@ test('the order of the two accesses does not choose the bug of a race', () => {
   assert.deepEqual(classifyCrash({ ...rest, report: swapped }), classifyCrash({ ...rest, report }));
 });
 
-test('without a stack, a message gives its place, and a signal has no frames', () => {
+test('without a stack trace, the crash location comes from the error message, if any', () => {
   const without = (name: string, pattern: RegExp): string => {
     const { report, messages, ending } = recorded(name);
     const [short = '', shorter = ''] = [report, messages].map((text) => text.replace(pattern, ''));
@@ -115,7 +115,7 @@ const stackOf = (...frames: string[]): CrashEvidence => ({
   ending: 'SIGSEGV',
 });
 
-test('a full stack is one bug, whichever function is on top', () => {
+test('a stack overflow is the same bug regardless of which function is on top', () => {
   const [ping, pong, leaf] = ['in ping /a.c:1', 'in pong /a.c:2', 'in leaf /a.c:3'];
   const turns = Array.from({ length: 10 }, () => [ping, pong]).flat();
   for (const top of [[], [pong], [leaf], [leaf, leaf, pong]]) {
@@ -124,7 +124,7 @@ test('a full stack is one bug, whichever function is on top', () => {
   }
 });
 
-test("the user's code may have the names of libraries, and paths with spaces", () => {
+test('user frames are recognized despite library-like names or spaces in paths', () => {
   const cause = classifyCrash(
     stackOf(
       'in void (anonymous namespace)::f<void ()>(int) (/my app/ld-new+0x1)',
@@ -136,7 +136,7 @@ test("the user's code may have the names of libraries, and paths with spaces", (
   assert.equal(cause.frames[1]?.file, '/my src/a (1).cc');
 });
 
-test('frames of the driver, of installed libraries and after a lost frame do not count', () => {
+test('classification ignores frames in the fuzz driver, in system libraries and after an unknown frame', () => {
   const [user, main] = ['in LLVMFuzzerTestOneInput /src/a.c:1', 'in main (/app+0x9)'];
   const expected = 'SIGSEGV LLVMFuzzerTestOneInput:1';
   assert.equal(brief(classifyCrash(stackOf('(/usr/lib/libz.so.1+0x5)', user, main))), expected);
@@ -144,7 +144,7 @@ test('frames of the driver, of installed libraries and after a lost frame do not
   assert.equal(brief(classifyCrash(stackOf(lost, 'in f /a.c:1', lost, main))), 'SIGSEGV f:1');
 });
 
-test('the spellings of one function give one name', () => {
+test('mangled, templated and cloned variants of a function normalize to one name', () => {
   const spellings = {
     parse: ['parse.cold', 'parse.isra.0', 'parse(int) [clone .part.0]', 'int parse<a<b>>(a<b>&&)'],
     'a::B::name': ['a::B<int>::name[abi:cxx11]() const &', 'std::string const& a::B<x y>::name()'],
@@ -163,13 +163,13 @@ test('the spellings of one function give one name', () => {
     for (const spelling of all) assert.equal(plainName(spelling), name, spelling);
 });
 
-test('what the program prints does not replace the report', () => {
+test("the target's own output does not override the real crash report", () => {
   const other = recorded('clang-asan u').report + recorded('gdb c').messages;
   const evidence = recorded('gdb n0');
   assert.deepEqual(classifyCrash({ ...evidence, messages: other }), classifyCrash(evidence));
 });
 
-test('texts fit the schema, and a stored report is short and printable', () => {
+test('crash fields and stored reports are truncated and stripped of control characters', () => {
   const long = `\0\x1b${'x'.repeat(3000)}`;
   const { report: stack } = stackOf(`in f${long} /${long}:5`);
   const report = `==1==ERROR: AddressSanitizer: ${'y'.repeat(300)}\n${stack}${'z\n'.repeat(1e5)}end`;
@@ -183,7 +183,7 @@ test('texts fit the schema, and a stored report is short and printable', () => {
   assert.doesNotMatch(text, /(?!\n)\p{Cc}/u);
 });
 
-test('the last line gives a place if it reports a failed check of the program', () => {
+test('the crash location is taken from the last output line if it reports a failed check', () => {
   const causeAfter = (messages: string): string =>
     brief(classifyCrash({ ...stackOf('in parse (/app+0x1)'), messages, ending: 'SIGABRT' }));
   const expected = {
@@ -213,7 +213,7 @@ test('the last line gives a place if it reports a failed check of the program', 
   );
 });
 
-test('a helper that throws does not merge the checks of its caller', () => {
+test('an exception from a throw helper is attributed to the calling line', () => {
   const thrownBy = (helper: string): string => {
     const report = `#0 0x1 in ${helper}(char const*) /src/a.cc:3\n#1 0x2 in parse(char) /src/a.cc:9\n`;
     const messages = "terminate called after throwing an instance of 'Bad'\n";

@@ -32,7 +32,7 @@ const examine = async (files: MeasuredFile[], eachMs: number): Promise<string[]>
   return order;
 };
 
-test('a flood needs both 30 s and 100 examined crashes of one bug', async () => {
+test('duplicate crashes are skipped only after 30 s and 100 examined crashes of the same bug', async () => {
   const counts = [];
   for (const eachMs of [10, 200, 5_000]) counts.push((await examine(flood(500), eachMs)).length);
   assert.deepEqual(counts, [500, 150, 100]);
@@ -41,7 +41,7 @@ test('a flood needs both 30 s and 100 examined crashes of one bug', async () => 
   assert.equal(files.filter(({ examination }) => examination === 'unexamined').length, 1);
 });
 
-test('a flood hides no crash that differs in edges or signal, or is suspected', async () => {
+test('during a flood of duplicates, suspected crashes and those with different edges or signals are still examined', async () => {
   const late = { finding: ABORT, bytes: 99 };
   const others = [
     fileOf('lacks a common edge', [1, 3], late),
@@ -58,7 +58,7 @@ test('a flood hides no crash that differs in edges or signal, or is suspected', 
   );
 });
 
-test('a suspected file is a finding only if it crashes, and a hang is not run again', async () => {
+test('a suspected crash is a finding only if it reproduces, and hangs are not rerun', async () => {
   const files = [
     fileOf('crashes', [1], { suspected: ABORT }),
     fileOf('well', [1], { suspected: ABORT }),

@@ -14,7 +14,7 @@ const find = (
   about: { listing?: string; isAmd?: boolean } = {},
 ) => devicesIn(environment, { listing: () => about.listing ?? '', isAmd: about.isAmd ?? false });
 
-test('devices from the environment are assigned through the same variables', () => {
+test('GPUs are assigned to commands through the environment variables that listed them', () => {
   const devices = find({ CUDA_VISIBLE_DEVICES: '2,3,5', GPU_DEVICE_ORDINAL: '2,3,5' });
   assert.deepEqual(devices?.ids, [':2', ':3', ':5']);
   assert.deepEqual(devices?.environment([0, 2]), {
@@ -30,7 +30,7 @@ test('devices from the environment are assigned through the same variables', () 
   });
 });
 
-test('what AMD hides at its lowest layer is not counted by those above', () => {
+test('on AMD GPUs, CUDA_VISIBLE_DEVICES is numbered relative to ROCR_VISIBLE_DEVICES', () => {
   const only = find({ ROCR_VISIBLE_DEVICES: '4,5' });
   assert.deepEqual(only?.environment([1]), {
     CUDA_VISIBLE_DEVICES: '0',
@@ -47,19 +47,19 @@ test('what AMD hides at its lowest layer is not counted by those above', () => {
   });
 });
 
-test('the driver is asked where nothing is named; parts of a device stand for it', () => {
+test('without GPU variables, devices come from the driver, and MIG instances replace their parent GPU', () => {
   const devices = find({}, { listing: LISTING });
   assert.deepEqual(devices?.ids, ['MIG-bbbb-1', 'MIG-bbbb-2', 'GPU-aaaa-2']);
   assert.deepEqual(devices?.environment([2]), { CUDA_VISIBLE_DEVICES: 'GPU-aaaa-2' });
 });
 
-test('a grant of no devices overrides the devices that the driver lists', () => {
+test("an empty GPU list in the environment overrides the driver's device list", () => {
   for (const text of ['', '-1', 'NoDevFiles'])
     assert.equal(find({ CUDA_VISIBLE_DEVICES: text }, { listing: LISTING }), null, text);
   assert.equal(find({}), null);
 });
 
-test('the same number is another device in another job, and in a task that has its own', () => {
+test('GPU indices are scoped to the Slurm job, or to the task if GPUs are allocated per task', () => {
   const idOf = (environment: Record<string, string>) =>
     find({ CUDA_VISIBLE_DEVICES: '0', ...environment })?.ids[0];
   assert.notEqual(idOf({ SLURM_JOB_ID: '1' }), idOf({ SLURM_JOB_ID: '2' }));
@@ -70,7 +70,7 @@ test('the same number is another device in another job, and in a task that has i
   assert.notEqual(task('0', own), task('1', own));
 });
 
-test('the elements of an LSF array have devices of their own', () => {
+test('GPU indices are scoped to each element of an LSF job array', () => {
   const idOf = (index: Record<string, string>) =>
     find({ CUDA_VISIBLE_DEVICES: '0', LSB_JOBID: '8', ...index })?.ids[0];
   assert.notEqual(idOf({ LSB_JOBINDEX: '1' }), idOf({ LSB_JOBINDEX: '2' }));

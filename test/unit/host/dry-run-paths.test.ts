@@ -9,7 +9,7 @@ import { bytesReadBy } from '../../support/bytes-read.ts';
 import { failsWith } from '../../support/fs.ts';
 import { fixture, put } from '../support/inputs.ts';
 
-test('a file that a command left has its path before it is published', async () => {
+test('a dry run shows the final path of a generated input that is not yet published', async () => {
   const [id, output] = ['a'.repeat(64), '/nonexistent/out'];
   const corpus = previewCorpus({ epoch: '', directory: `${output}/.flockstep`, output, input: [] });
   const values = await commandValuesOf(
@@ -20,7 +20,7 @@ test('a file that a command left has its path before it is published', async () 
   assert.equal(values?.path, `${output}/files/aa/${id}`);
 });
 
-test('a list on standard input is refused at the limit, not after its end', async () => {
+test('an overlong line on stdin is rejected without reading the rest of the stream', async () => {
   const stream = Readable.from(Array.from<Buffer>({ length: 100 }).fill(Buffer.alloc(65_536, 'a')));
   const output = '/nonexistent/out';
   await assert.rejects(

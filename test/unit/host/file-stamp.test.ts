@@ -7,7 +7,7 @@ import { matchesStamp } from '../../../src/base/records/items/stamp.ts';
 const base = statSync(import.meta.filename, { bigint: true });
 const status = (fields: Partial<BigIntStats>): BigIntStats => ({ ...base, ...fields });
 
-test('neighbouring large inode numbers are different files', () => {
+test('adjacent 64-bit inode numbers are treated as different files', () => {
   for (const ino of [144115205255725057n, -(2n ** 63n)]) {
     assert.ok(isSameFile(status({ ino }), status({ ino })));
     assert.ok(!isSameFile(status({ ino }), status({ ino: ino + 1n })));
@@ -15,7 +15,7 @@ test('neighbouring large inode numbers are different files', () => {
   }
 });
 
-test('a new status change time is a change, unless a link or a mode explains it', () => {
+test('a new ctime counts as a change unless the link count or mode also changed', () => {
   const ctimeNs = base.ctimeNs + 1n;
   assert.ok(!isUnchanged(base, status({ ctimeNs })));
   assert.ok(isUnchanged(base, status({ ctimeNs, nlink: base.nlink + 1n })));
@@ -23,7 +23,7 @@ test('a new status change time is a change, unless a link or a mode explains it'
   assert.ok(!isUnchanged(base, status({ ctimeNs, mode: 0n, mtimeNs: 1n })));
 });
 
-test('a stored stamp survives a copy that cuts its time, and nothing else', () => {
+test('a stored size and mtime still match a copy with a truncated mtime, but no other difference', () => {
   const stored = { bytes: 3, modifiedNs: '7123456789' };
   for (const modifiedNs of ['7123456789', '7123456700', '7123456000', '7000000000']) {
     assert.ok(matchesStamp(stored, { bytes: 3, modifiedNs }), modifiedNs);

@@ -15,7 +15,7 @@ import {
 const LONG_TIMEOUT_MS = 60_000;
 
 describe('local probes', () => {
-  it('hold on an ordinary directory, and leave nothing', async (test) => {
+  it('local probes pass on an ordinary directory and leave no files behind', async (test) => {
     const root = temporaryDirectory(test);
     await probe({
       stateRoot: `${root}/deep/state`,
@@ -26,14 +26,14 @@ describe('local probes', () => {
     assert.deepEqual(readdirSync(`${root}/output`), []);
   });
 
-  it('run twice at once on the same roots', async (test) => {
+  it('local probes can run concurrently in the same directories', async (test) => {
     const root = temporaryDirectory(test);
     const options = { stateRoot: root, publicationRoot: root, timeoutMs: LONG_TIMEOUT_MS };
     await Promise.all([probe(options), probe(options)]);
     assert.deepEqual(readdirSync(root), []);
   });
 
-  it('refuse a root that is a symbolic link', async (test) => {
+  it('local probes reject a directory that is a symbolic link', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/real`);
     symlinkSync('real', `${root}/link`);
@@ -43,7 +43,7 @@ describe('local probes', () => {
     );
   });
 
-  it('become text for the peers', async (test) => {
+  it('runLocalProbes returns failures as text to send to other masters', async (test) => {
     const root = temporaryDirectory(test);
     const locks = new LockProcess({ root: `${root}/state`, callTimeoutMs: LONG_TIMEOUT_MS });
     test.after(() => locks.close());
@@ -60,8 +60,8 @@ describe('local probes', () => {
   });
 });
 
-describe('a root', () => {
-  it('counts links, keeps times and has free space', (test) => {
+describe('file system measurements', () => {
+  it('measures the link count, mtime resolution and free space', (test) => {
     const root = temporaryDirectory(test);
     const file = `${root}/file`;
     writeFileSync(file, '');
@@ -71,7 +71,7 @@ describe('a root', () => {
     assert.ok(bytesFree > 0 && bytesFree <= bytesTotal);
   });
 
-  it('knows a directory by device and inode', async (test) => {
+  it('directoryIdentity returns the device and inode', async (test) => {
     const root = temporaryDirectory(test);
     const status = statSync(root, { bigint: true });
     const expected = { device: `${status.dev}`, inode: `${status.ino}` };

@@ -27,7 +27,7 @@ const CAPACITY = 4096;
 const openFresh = async (test: TestContext): Promise<RealDirectory> =>
   openCoordinationDirectory(join(temporaryDirectory(test), 'd'), { create: true });
 
-it('a file does not count as created in a directory that was retired', async (test) => {
+it('createOnce fails in a retired directory that is still reachable through a stale name', async (test) => {
   const directory = await openFresh(test);
   await directory.makeDirectory('shard/segment');
   const create = (name: string) =>
@@ -40,8 +40,8 @@ it('a file does not count as created in a directory that was retired', async (te
   await assert.rejects(create('1'), /ENOENT/);
 });
 
-describe('changes that are made at once', () => {
-  it('leave the thread free where a call may wait for a server', async (test) => {
+describe('concurrent file operations', () => {
+  it('concurrent file creation does not block the event loop on a remote file system', async (test) => {
     // A directory that is not a job's counts as one on a server.
     const root = temporaryDirectory(test);
     const blocks = async (overlaps: boolean): Promise<boolean> => {
@@ -70,13 +70,13 @@ describe('shared paths', () => {
         assert.throws(call, failsWith('E_INVARIANT', /shared path/), JSON.stringify(path));
   });
 
-  it('takes names that merely begin with dots', (test) => {
+  it('accepts file names that begin with dots', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     assert.equal(directory.hostPath('..a/.b/c..'), `${root}/..a/.b/c..`);
   });
 
-  it('refuses bad paths in asynchronous calls before it does anything', async (test) => {
+  it('asynchronous calls reject invalid paths before touching the file system', async (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     for (const call of [
@@ -91,7 +91,7 @@ describe('shared paths', () => {
 });
 
 describe('readFresh', () => {
-  it('returns bytes that a later read does not change', (test) => {
+  it('readFresh returns a buffer that later reads do not overwrite', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     writeFileSync(`${root}/one`, 'first');
@@ -101,7 +101,7 @@ describe('readFresh', () => {
     assert.equal(Buffer.from(first).toString(), 'first');
   });
 
-  it('refuses what is too large, by one byte', (test) => {
+  it('readFresh rejects a file one byte over the size limit', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     writeFileSync(`${root}/f`, '12345');
@@ -111,7 +111,7 @@ describe('readFresh', () => {
     assert.throws(() => directory.readFresh('f', 1000), failsWith('E_RECORD', /larger/));
   });
 
-  it('refuses symbolic links, directories and FIFOs without hanging', (test) => {
+  it('readFresh rejects symbolic links, directories and FIFOs without hanging', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     writeFileSync(`${root}/target`, 'secret');
@@ -129,7 +129,7 @@ describe('register file', () => {
   const openForOtherClients = async (test: TestContext): Promise<RealDirectory> =>
     new RealDirectory((await openFresh(test)).root, { syncRegisters: true });
 
-  it('alternates slots and changes its length with every write', async (test) => {
+  it('each register write alternates between two slots and changes the file length', async (test) => {
     const directory = await openForOtherClients(test);
     const register = directory.createRegister('registers/one.json', CAPACITY);
     const path = directory.hostPath('registers/one.json');
@@ -152,7 +152,7 @@ describe('register file', () => {
     assert.throws(() => register.write(lines[0]!, 71), failsWith('E_INVARIANT', /closed/));
   });
 
-  it('keeps writing its own file when the name has gone', async (test) => {
+  it('a register stays writable after its file is unlinked', async (test) => {
     const directory = await openFresh(test);
     const register = directory.createRegister('registers/one.json', CAPACITY);
     linkSync(directory.hostPath('registers/one.json'), directory.hostPath('registers/kept'));
@@ -162,7 +162,7 @@ describe('register file', () => {
     register.close();
   });
 
-  it('refuses a name that is taken, a planted link and a bad line', async (test) => {
+  it('a register rejects an existing file, a symlink and invalid writes', async (test) => {
     const directory = await openFresh(test);
     writeFileSync(directory.hostPath('registers/taken'), 'x');
     writeFileSync(directory.hostPath('victim'), '');
@@ -188,7 +188,7 @@ describe('register file', () => {
     register.close();
   });
 
-  it('takes over an empty file of its own name: a creation whose reply was lost', async (test) => {
+  it('createRegister reuses an empty file left by a create call whose reply was lost', async (test) => {
     const directory = await openForOtherClients(test);
     writeFileSync(directory.hostPath('registers/one'), '');
     const register = directory.createRegister('registers/one', CAPACITY);
@@ -199,7 +199,7 @@ describe('register file', () => {
 });
 
 describe('createOnce', () => {
-  it('creates once, tells the loser what stands there, and leaves no temporary file', async (test) => {
+  it('createOnce returns the existing content to a second writer and leaves no temporary file', async (test) => {
     const directory = await openFresh(test);
     const path = 'views/1.json';
     assert.deepEqual(await directory.createOnce(path, bytesOf('mine\n')), { outcome: 'created' });
@@ -212,14 +212,14 @@ describe('createOnce', () => {
     assert.deepEqual(directory.listFresh('tmp'), []);
   });
 
-  it('works without durability and in a directory whose tmp was swept away', async (test) => {
+  it('non-durable createOnce works even if the tmp directory was removed', async (test) => {
     const directory = await openFresh(test);
     execFileSync('rmdir', [directory.hostPath('tmp')]);
     const outcome = await directory.createOnce('views/1', bytesOf('a'), { durable: false });
     assert.equal(outcome.outcome, 'created');
   });
 
-  it('writes another temporary file if its first one is removed before it has its name', async (test) => {
+  it('createOnce and replace retry if their temporary file is deleted mid-write', async (test) => {
     const directory = await openFresh(test);
     const temporary = directory.hostPath('tmp');
     const sweep = (): number =>
@@ -235,7 +235,7 @@ describe('createOnce', () => {
     assert.equal(readFileSync(directory.hostPath('views/1.json'), 'utf8'), 'b\n');
   });
 
-  it('says ENOENT when the parent is missing, and leaves nothing', async (test) => {
+  it('createOnce fails with ENOENT and cleans up if the parent directory is missing', async (test) => {
     const directory = await openFresh(test);
     await assert.rejects(
       directory.createOnce('absent/1', bytesOf('a')),
@@ -244,7 +244,7 @@ describe('createOnce', () => {
     assert.deepEqual(directory.listFresh('tmp'), []);
   });
 
-  it('refuses a planted symbolic link and never writes through it', async (test) => {
+  it('createOnce rejects a symbolic link and never writes through it', async (test) => {
     const directory = await openFresh(test);
     const victim = directory.hostPath('victim');
     writeFileSync(victim, 'victim');
@@ -259,7 +259,7 @@ describe('createOnce', () => {
     assert.equal(existsSync(directory.hostPath('unborn')), false);
   });
 
-  it('waits for a half-written foreign file to be finished', async (test) => {
+  it('createOnce waits for another writer to finish a partially written file', async (test) => {
     const directory = await openFresh(test);
     const path = directory.hostPath('views/1');
     writeFileSync(path, '');
@@ -274,14 +274,14 @@ describe('createOnce', () => {
     assert.equal(outcome.outcome === 'exists' && Buffer.from(outcome.bytes).toString(), 'theirs\n');
   });
 
-  it('hands a file that stays half written to the caller as it is', async (test) => {
+  it('createOnce returns the partial content if another writer never finishes', async (test) => {
     const directory = await openFresh(test);
     writeFileSync(directory.hostPath('views/1'), 'torn');
     const outcome = await directory.createOnce('views/1', bytesOf('ours\n'));
     assert.equal(outcome.outcome === 'exists' && Buffer.from(outcome.bytes).toString(), 'torn');
   });
 
-  it('refuses a foreign file beyond its bound', async (test) => {
+  it('createOnce rejects an existing file larger than maxBytes', async (test) => {
     const directory = await openFresh(test);
     writeFileSync(directory.hostPath('views/1'), 'x'.repeat(100));
     await assert.rejects(
@@ -290,7 +290,7 @@ describe('createOnce', () => {
     );
   });
 
-  it('keeps many concurrent publications of one process apart', async (test) => {
+  it('concurrent createOnce calls in one process have exactly one winner per name', async (test) => {
     const directory = await openFresh(test);
     const outcomes = await Promise.all(
       Array.from({ length: 200 }, (_, index) =>
@@ -310,14 +310,14 @@ describe('createOnce', () => {
 const RACES = 200;
 
 describe('createOnce between processes', () => {
-  it(`has exactly one winner for each of ${RACES} names`, async (test) => {
+  it(`exactly one process wins createOnce for each of ${RACES} names`, async (test) => {
     const directory = await openFresh(test);
     await assertOneWinnerEach(directory, RACES);
   });
 });
 
 describe('directories, removal and appending', () => {
-  it('creates missing parents, tolerates a concurrent creator, and follows no link', async (test) => {
+  it('makeDirectory creates missing parents, tolerates concurrent calls and does not follow symlinks', async (test) => {
     const directory = await openFresh(test);
     await Promise.all([
       directory.makeDirectory('epochs/a/b/c'),
@@ -342,7 +342,7 @@ describe('directories, removal and appending', () => {
     );
   });
 
-  it('syncs a directory once for callers that need it at the same time', async (test) => {
+  it('concurrent makeDirectory calls share one directory sync', async (test) => {
     const directory = await openFresh(test);
     const opens = [test.mock.method(fs, 'openSync'), test.mock.method(fs, 'open')];
     syncBuiltinESMExports();
@@ -353,7 +353,7 @@ describe('directories, removal and appending', () => {
     assert.equal(opened.filter((path) => path === directory.hostPath('mark')).length, 1);
   });
 
-  it('removes a name if it is there', async (test) => {
+  it('remove deletes a file and ignores a missing one', async (test) => {
     const directory = await openFresh(test);
     await directory.createOnce('views/1', bytesOf('a'));
     await directory.remove('views/1');
@@ -362,7 +362,7 @@ describe('directories, removal and appending', () => {
     await assert.rejects(directory.remove('views'), failsWith('E_STORE', /EISDIR|EPERM/));
   });
 
-  it('appends in the order of the calls, many at once, and not through a link', async (test) => {
+  it('concurrent appends preserve call order and do not follow symlinks', async (test) => {
     const directory = await openFresh(test);
     const expected = Array.from({ length: 500 }, (_, index) => `line ${index}\n`);
     await Promise.all(expected.map((line) => directory.append('epochs/log', bytesOf(line))));
@@ -380,7 +380,7 @@ describe('directories, removal and appending', () => {
     assert.equal(readFileSync(directory.hostPath('victim'), 'utf8'), '');
   });
 
-  it('goes on appending after a failed append', async (test) => {
+  it('append still works after a failed append', async (test) => {
     const directory = await openFresh(test);
     const failed = directory.append('epochs/later/log', bytesOf('lost\n'));
     await assert.rejects(failed, failsWith('E_STORE', /ENOENT/));

@@ -26,7 +26,7 @@ const lockProcess = (test: TestContext, root: string): LockProcess => {
 };
 
 describe('the native addon', () => {
-  it('is reported as E_NATIVE when it cannot be loaded, with what lets npm 12 build it', (test) => {
+  it('a native addon that fails to load raises E_NATIVE with npm 12 rebuild instructions', (test) => {
     assert.throws(
       () =>
         loadFlock(() => {
@@ -41,7 +41,7 @@ describe('the native addon', () => {
 });
 
 describe('lock files', () => {
-  it('exclude within a process by descriptor, and free themselves by closing', async (test) => {
+  it('a lock excludes other descriptors in the same process and is released on close', async (test) => {
     const locks = new FileLocks(temporaryDirectory(test));
     const first = await locks.open('a.lock', { create: true });
     const second = await locks.open('a.lock', { create: false });
@@ -55,7 +55,7 @@ describe('lock files', () => {
     await assert.rejects(second.tryExclusive(), goldenError(test, 'E_INVARIANT'));
   });
 
-  it('exclude another process until they are closed', async (test) => {
+  it('a lock excludes other processes until it is closed', async (test) => {
     const root = temporaryDirectory(test);
     const lock = await new FileLocks(root).open('a.lock', { create: true });
     await lock.tryExclusive();
@@ -65,7 +65,7 @@ describe('lock files', () => {
     assert.equal(await witness.ask(LONG_TIMEOUT_MS), 'acquired');
   });
 
-  it('of an asked process: what fails there is told as its own text', async (test) => {
+  it('a lock check in the helper process returns its failure as error text', async (test) => {
     const root = temporaryDirectory(test);
     const locks = lockProcess(test, root);
     const witness = createLockWitness(locks, 'absent.lock');
@@ -77,7 +77,7 @@ describe('lock files', () => {
     golden(test, closed.failed);
   });
 
-  it('are opened read-write, and never through a link or on what is no file', async (test) => {
+  it('lock files are opened read-write, and symlinks and directories are rejected', async (test) => {
     const root = temporaryDirectory(test);
     const locks = new FileLocks(root);
     await (await locks.open('a.lock', { create: true })).close();
@@ -94,7 +94,7 @@ describe('lock files', () => {
     await assert.rejects(locks.open('../x', { create: true }), failsWith('E_INVARIANT', /plain/));
   });
 
-  it('show their content, at most 4096 bytes', async (test) => {
+  it('reading a lock file returns at most 4096 bytes', async (test) => {
     const root = temporaryDirectory(test);
     writeFileSync(`${root}/a.lock`, 'y'.repeat(5000));
     const lock = await new FileLocks(root).open('a.lock', { create: false });
@@ -102,7 +102,7 @@ describe('lock files', () => {
     await lock.close();
   });
 
-  it('tell their identity by device and inode', async (test) => {
+  it('a lock file is identified by device and inode', async (test) => {
     const root = temporaryDirectory(test);
     const locks = new FileLocks(root);
     const lock = await locks.open('a.lock', { create: true });
@@ -117,8 +117,8 @@ describe('lock files', () => {
   });
 });
 
-describe('anchors', () => {
-  it('prepare the record once and see whether it is the same', async (test) => {
+describe('lock directory handles (anchors)', () => {
+  it('prepareLock writes the record once and reports whether later content matches', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     const anchor = await new FileLocks(root).anchor('state');
@@ -135,7 +135,7 @@ describe('anchors', () => {
     await assert.rejects(anchor.openLock('cluster.lock'), goldenError(test, 'E_INVARIANT'));
   });
 
-  it('refuse to prepare a lock that somebody holds', async (test) => {
+  it('prepareLock fails with E_IN_USE if the lock is held', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     const locks = new FileLocks(root);
@@ -152,7 +152,7 @@ describe('anchors', () => {
     await anchor.close();
   });
 
-  it('resolve leaves by their descriptor, not by their path', async (test) => {
+  it('lock files are opened relative to the directory descriptor, even after a rename', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     writeFileSync(`${root}/state/cluster.lock`, 'original');
@@ -174,7 +174,7 @@ describe('anchors', () => {
     for (const open of [lock, impostor, anchor, again]) await open.close();
   });
 
-  it('notice a leaf of equal content that is another file', async (test) => {
+  it('a lock file replaced by an identical copy has a different identity', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     const anchor = await new FileLocks(root).anchor('state');
@@ -189,7 +189,7 @@ describe('anchors', () => {
     for (const open of [lock, replaced, anchor]) await open.close();
   });
 
-  it('refuse linked directories, linked leaves and names that lead elsewhere', async (test) => {
+  it('lock directory handles reject symlinks and names that escape the directory', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     symlinkSync('state', `${root}/link`);

@@ -23,7 +23,7 @@ const mediumOf = (rereadMs: number | null, reach: typeof HERE | null = null): Me
   return medium;
 };
 
-describe('a medium', () => {
+describe('storage speed classification', () => {
   /** [re-read, members, mode]. */
   const MODES: readonly (readonly [number | null, typeof HERE | null, SyncMode])[] = [
     [null, null, 'before'],
@@ -36,11 +36,11 @@ describe('a medium', () => {
     [SLOW_MS, APART, 'before'],
   ];
   for (const [rereadMs, reach, mode] of MODES)
-    it(`read again in ${rereadMs} ms by ${JSON.stringify(reach)} is synced: ${mode}`, () => {
+    it(`a reread time of ${rereadMs} ms with readers ${JSON.stringify(reach)} selects sync mode ${mode}`, () => {
       assert.equal(mediumOf(rereadMs, reach).syncMode, mode);
     });
 
-  it('is judged by its quickest recent reads, and anew when they change', () => {
+  it('storage is classified as fast or slow by its fastest recent read', () => {
     const medium = new Medium();
     for (const ms of [SLOW_MS, 20, QUICK_MS, 5]) medium.noteRead(ms);
     assert.equal(medium.rereadMs, QUICK_MS);
@@ -50,7 +50,7 @@ describe('a medium', () => {
     assert.equal(new Medium().isQuick, false);
   });
 
-  it('is covered by a watcher only where that told of a write and nobody is elsewhere', () => {
+  it('the file watcher is trusted only after it reports a write and if all masters are local', () => {
     for (const [rereadMs, reach, watcherSeesAll] of [
       [QUICK_MS, null, true],
       [SLOW_MS, null, false],
@@ -64,7 +64,7 @@ describe('a medium', () => {
     }
   });
 
-  it('is polled with naps of its own where each look costs', () => {
+  it('the minimum polling interval grows with read latency', () => {
     assert.equal(mediumOf(null).pace().pollMinMs, 0);
     assert.equal(mediumOf(QUICK_MS).pace().pollMinMs, 0);
     assert.equal(mediumOf(2).pace().pollMinMs, 1);
@@ -72,10 +72,10 @@ describe('a medium', () => {
   });
 });
 
-describe('reach', () => {
+describe('reachOf', () => {
   const member = (rank: number, client: string, synthetic = false) => ({ rank, client, synthetic });
 
-  it('counts members by client, and takes injected clients for this one', () => {
+  it('reachOf counts local and remote members, treating synthetic clients as one client', () => {
     const members = [member(0, 'a'), member(1, 'b'), member(2, 'a')];
     assert.deepEqual(reachOf(members, 0), { here: 2, elsewhere: 1 });
     assert.deepEqual(reachOf(members, 1), { here: 1, elsewhere: 2 });
@@ -86,7 +86,7 @@ describe('reach', () => {
 });
 
 describe('a real directory', () => {
-  it('measures reads of registers, and nothing else', (test) => {
+  it('only reads of existing registers count toward the measured read latency', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     fs.mkdirSync(`${root}/registers`);
@@ -99,7 +99,7 @@ describe('a real directory', () => {
     assert.notEqual(directory.medium.rereadMs, null);
   });
 
-  it('is calibrated by a file that is there', (test) => {
+  it('calibrate measures read latency only if the file exists', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
     directory.calibrate('absent', 10);
@@ -111,14 +111,14 @@ describe('a real directory', () => {
 });
 
 describe('an opened coordination directory', () => {
-  it('has been measured before anything is built on it', async (test) => {
+  it('read latency is measured when the coordination directory is opened', async (test) => {
     const root = `${temporaryDirectory(test)}/d`;
     const { medium } = await openCoordinationDirectory(root, { create: true });
     assert.notEqual(medium.rereadMs, null);
   });
 });
 
-describe('a register synced behind its writes @mutants', () => {
+describe('background register sync @mutants', () => {
   const CAPACITY = 64;
 
   /** fsync under the test's hand: each call waits until it is let go. */
@@ -145,7 +145,7 @@ describe('a register synced behind its writes @mutants', () => {
     return { calls, numbers };
   };
 
-  it('syncs one after another, the last write always', async (test) => {
+  it('background syncs run one at a time and always cover the last write', async (test) => {
     const path = `${temporaryDirectory(test)}/register`;
     const held = heldSyncs(test);
     const register = createRegisterFile(path, { capacity: CAPACITY, syncMode: () => 'behind' });
@@ -166,7 +166,7 @@ describe('a register synced behind its writes @mutants', () => {
     assert.throws(() => fs.fstatSync(descriptor ?? -1), /EBADF/);
   });
 
-  it('reports a failed sync at the next write', async (test) => {
+  it('a failed background sync is reported on the next write', async (test) => {
     const path = `${temporaryDirectory(test)}/register`;
     const held = heldSyncs(test);
     const register = createRegisterFile(path, { capacity: CAPACITY, syncMode: () => 'behind' });
@@ -177,7 +177,7 @@ describe('a register synced behind its writes @mutants', () => {
   });
 });
 
-it('P-9: only a local file system that was measured as quick stays so while its reads are slow', () => {
+it('P-9: only a local file system stays classified as fast when its reads slow down', () => {
   const isQuickAfter = (firstMs: number, isLocal: boolean): boolean => {
     const medium = new Medium(() => isLocal);
     medium.noteRead(firstMs);

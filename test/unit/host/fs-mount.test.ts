@@ -24,7 +24,7 @@ this line is of the future
 describe('mountinfo', () => {
   const entries = parseMountInfo(MOUNTINFO);
 
-  it('is parsed with its escapes, optional fields and both option lists', () => {
+  it('parseMountInfo handles escapes, optional fields and both option lists', () => {
     assert.equal(entries.length, 7);
     assert.deepEqual(entries[1], {
       id: '31',
@@ -41,14 +41,14 @@ describe('mountinfo', () => {
     assert.equal(entries[2]?.source, 'tmp\tfs');
   });
 
-  it('keeps a comma within the value of an option apart from those between options', () => {
+  it("a comma inside a mount option's value is not treated as a separator", () => {
     const { options = '' } = entries[6] ?? {};
     assert.equal(mountOptionOf(options, 'lowerdir'), '/a,b');
     assert.equal(mountOptionOf(options, 'upperdir'), '/c d');
     assert.equal(options.split(',').length, 3);
   });
 
-  it('gives the deepest mount, the upper one of two on a point, and whole names only', () => {
+  it('deepestMount matches whole path components and prefers the topmost of stacked mounts', () => {
     const typeAt = (path: string): string | undefined => deepestMount(entries, path)?.type;
     assert.equal(typeAt('/'), 'ext4');
     assert.equal(typeAt('/home/x'), 'ext4');
@@ -59,7 +59,7 @@ describe('mountinfo', () => {
     assert.equal(deepestMount([], '/'), null);
   });
 
-  it('of this host names the mount of a directory, and unknown when asked of nothing', (test) => {
+  it("mountOf finds a directory's mount and returns unknown for a missing path", (test) => {
     const path = temporaryDirectory(test);
     const mount = mountOf(path);
     assert.notEqual(mount.type, 'unknown');
@@ -70,7 +70,7 @@ describe('mountinfo', () => {
 });
 
 describe('client identity', () => {
-  it('is boot id and superblock, observed anew, the same for every directory of a mount', (test) => {
+  it('the client ID combines the boot ID and device number, and is the same throughout a mount', (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/below`);
     const identity = new RealIdentity(root).observe();
@@ -83,7 +83,7 @@ describe('client identity', () => {
     assert.notEqual(new RealIdentity('/proc').observe().client, identity.client);
   });
 
-  it('follows nothing in the environment', (test) => {
+  it('environment variables cannot change the client ID', (test) => {
     const root = temporaryDirectory(test);
     const before = new RealIdentity(root).observe();
     const names = ['FLOCKSTEP_CLIENT', 'FLOCKSTEP_HOST', 'HOSTNAME', 'FLOCKSTEP_BOOT_ID'];
@@ -98,7 +98,7 @@ describe('client identity', () => {
     assert.deepEqual(new RealIdentity(root).observe(), before);
   });
 
-  it('is refused when the directory cannot be looked at', (test) => {
+  it('determining the client ID fails if the directory is missing', (test) => {
     const root = temporaryDirectory(test);
     assert.throws(
       () => new RealIdentity(`${root}/absent`).observe(),
@@ -106,7 +106,7 @@ describe('client identity', () => {
     );
   });
 
-  it('writes device numbers as the kernel does', () => {
+  it('device numbers are formatted as in /proc/self/mountinfo', () => {
     assert.equal(deviceText(0n), '0:0');
     assert.equal(deviceText(0xfe00n), '254:0');
     assert.equal(deviceText(0x100056723489n), '4660:354185', 'beyond 8 bits each');

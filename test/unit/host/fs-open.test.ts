@@ -20,7 +20,7 @@ const MARKER = '{"schema":"flockstep-directory-v1"}\n';
 const FIXED = ['aborts', 'epochs', 'payloads', 'registers', 'roster', 'tmp', 'views'];
 
 describe('opening a coordination directory', () => {
-  it('marks an empty one, makes the fixed directories, and opens it again', async (test) => {
+  it('an empty coordination directory is initialized and can be reopened', async (test) => {
     const path = join(temporaryDirectory(test), 'd');
     mkdirSync(path, { mode: 0o755 });
     const directory = await openCoordinationDirectory(path);
@@ -30,7 +30,7 @@ describe('opening a coordination directory', () => {
     await openCoordinationDirectory(`${path}/`);
   });
 
-  it('is made when asked and only its last component is missing', async (test) => {
+  it('the create option creates a missing coordination directory but not its parents', async (test) => {
     const root = temporaryDirectory(test);
     await assert.rejects(openCoordinationDirectory(`${root}/d`), goldenError(test, 'E_DIRECTORY'));
     assert.equal(existsSync(`${root}/d`), false);
@@ -43,7 +43,7 @@ describe('opening a coordination directory', () => {
     assert.equal(existsSync(`${root}/x`), false);
   });
 
-  it('works for many masters in the same millisecond', async (test) => {
+  it('many masters can create the same coordination directory concurrently', async (test) => {
     const path = join(temporaryDirectory(test), 'd');
     await Promise.all(
       Array.from({ length: 20 }, () => openCoordinationDirectory(path, { create: true })),
@@ -52,7 +52,7 @@ describe('opening a coordination directory', () => {
     assert.deepEqual(readdirSync(path).sort(), ['flockstep.json', ...FIXED].sort());
   });
 
-  it('follows links above the last component and refuses one in it', async (test) => {
+  it('the coordination directory may have symlinked parents but cannot itself be a symlink', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/real`);
     symlinkSync('real', `${root}/link`);
@@ -96,7 +96,7 @@ describe('opening a coordination directory', () => {
     assert.deepEqual(readdirSync(path), []);
   });
 
-  it('refuses a foreign directory and leaves it alone', async (test) => {
+  it('refuses a directory that contains unrelated files, without modifying it', async (test) => {
     const path = temporaryDirectory(test);
     writeFileSync(`${path}/thesis.tex`, '');
     await assert.rejects(openCoordinationDirectory(path), goldenError(test, 'E_DIRECTORY'));
@@ -104,7 +104,7 @@ describe('opening a coordination directory', () => {
     await openOutputDirectory(path);
   });
 
-  it('completes a directory whose first master died half-way', async (test) => {
+  it('finishes initializing a directory whose first master died partway through', async (test) => {
     const path = temporaryDirectory(test);
     mkdirSync(`${path}/tmp`);
     writeFileSync(`${path}/.flockstep-marker-${'0'.repeat(32)}`, 'half');
@@ -125,14 +125,14 @@ describe('opening a coordination directory', () => {
     'null\n',
     'x'.repeat(5000),
   ] as const)
-    it(`refuses a marker ${JSON.stringify(text.slice(0, 50))}`, async (test) => {
+    it(`rejects a flockstep.json containing ${JSON.stringify(text.slice(0, 50))}`, async (test) => {
       const path = temporaryDirectory(test);
       writeFileSync(`${path}/flockstep.json`, text);
       await assert.rejects(openCoordinationDirectory(path), goldenError(test, 'E_RECORD'));
       assert.deepEqual(readdirSync(path), ['flockstep.json']);
     });
 
-  it('row 44: refuses symbolic links planted at each name that it makes', async (test) => {
+  it('row 44: rejects a symbolic link in place of flockstep.json or any standard subdirectory', async (test) => {
     for (const name of ['flockstep.json', ...FIXED]) {
       const root = temporaryDirectory(test);
       mkdirSync(`${root}/d`);
@@ -152,7 +152,7 @@ describe('opening a coordination directory', () => {
 });
 
 describe('opening an output directory', () => {
-  it('returns its absolute path and rejects unsuitable ones', async (test) => {
+  it('openOutputDirectory returns an absolute path and rejects a missing path or a file', async (test) => {
     const root = temporaryDirectory(test);
     assert.equal(await openOutputDirectory(`${root}/./out/`, { create: true }), `${root}/out`);
     assert.deepEqual(readdirSync(`${root}/out`), []);
@@ -163,8 +163,8 @@ describe('opening an output directory', () => {
   });
 });
 
-describe('opening either directory', () => {
-  it('names a link or a file, and leaves it alone', async (test) => {
+describe('opening a coordination or output directory', () => {
+  it('a symlink or file in place of the directory is reported and left untouched', async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/real`);
     symlinkSync('real', `${root}/link`);

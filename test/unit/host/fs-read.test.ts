@@ -21,7 +21,7 @@ test('the cached value is returned only while the file is unchanged', (context) 
   assert.equal(Buffer.from(known).toString(), 'first', 'nobody else writes into it');
 });
 
-test('sizes around the internal buffer and the limit are read whole or refused', (context) => {
+test('readRegularFile reads files near its buffer size in full and rejects those over the limit', (context) => {
   const path = join(temporaryDirectory(context), 'file');
   const page = 64 * 1024;
   for (const bytes of [page - 1, page, page + 1, 3 * page]) {

@@ -9,7 +9,7 @@ import { supportsDirectReads, writeRequestBytesOf } from '../../../src/host/fs/m
 import { createRegisterFile } from '../../../src/host/fs/registers/register.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('short frames leave nothing of a long one before them', (context) => {
+test('a short register frame fully overwrites a previous longer frame', (context) => {
   const [path, capacity] = [join(temporaryDirectory(context), 'register'), 3 * 4096];
   const register = createRegisterFile(path, { capacity, syncMode: () => 'none' });
   context.after(() => register.close());
@@ -66,19 +66,19 @@ const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync
   }
 };
 
-test('in a burst, one write stores a frame and changes the length @mutants', (context) => {
+test('in a burst, a single write call both stores a frame and changes the file length @mutants', (context) => {
   assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 3, syncs: 64 });
 });
 
-test('a register that exceeds one request is truncated after every frame', (context) => {
+test('a register larger than one NFS write request is truncated after every frame', (context) => {
   assert.deepEqual(writeBurst(context, 2 * CAPACITY), { writes: 64, truncations: 64, syncs: 64 });
 });
 
-test('a burst continues with truncations if the tail does not fit on the disk', (context) => {
+test('burst writes fall back to truncation if the disk is too full to extend the file', (context) => {
   assert.deepEqual(writeBurst(context, 65_536, 1), { writes: 65, truncations: 64, syncs: 65 });
 });
 
-test('only NFS has single-request reads and writes, and NFSv4 needs Linux 5', () => {
+test('single-request I/O is enabled only on NFS, and direct NFSv4 reads require Linux 5', () => {
   const mounts = ['nfs', 'nfs4', 'cifs'].map((type) => ({
     ...UNKNOWN_MOUNT,
     type,

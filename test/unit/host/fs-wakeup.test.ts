@@ -28,7 +28,7 @@ const openWakeup = (
   return wakeup;
 };
 
-it('P-306: the writes of followed registers are counted, and only they end a wait', async (test) => {
+it('P-306: only writes to watched registers are counted and wake a waiter', async (test) => {
   const directory = temporaryDirectory(test);
   const write = (incarnation: string): void =>
     writeFileSync(`${directory}/${incarnation}.json`, 'x');
@@ -53,8 +53,8 @@ it('P-306: the writes of followed registers are counted, and only they end a wai
   while (wakeup.otherWakeups() === 0) assert.ok(await ends(wakeup.idle(clock.now() + FOREVER_MS)));
 });
 
-describe('napping', () => {
-  it('grows, and stays bounded', () => {
+describe('polling intervals', () => {
+  it('the polling interval grows up to a maximum', () => {
     for (const [isWatched, mostMs] of [
       [false, 5],
       [true, 25],
@@ -65,13 +65,13 @@ describe('napping', () => {
     }
   });
 
-  it('without a watcher a wait ends after a nap, long before its deadline', async (test) => {
+  it('without a file watcher, a wait returns after one polling interval', async (test) => {
     const wakeup = openWakeup(test, null);
     assert.equal(wakeup.watching, false);
     assert.ok(await ends(wakeup.wait(clock.now() + FOREVER_MS, NAPPING)));
   });
 
-  it('leaves a server alone for part of the time where each look asks one', async (test) => {
+  it('waits respect the minimum polling interval of a remote file system', async (test) => {
     const pollMinMs = 4;
     const pace = () => ({ watcherSeesAll: false, pollMinMs });
     const wakeup = new DirectoryWakeup({ clock, watched: null, pace });
@@ -81,7 +81,7 @@ describe('napping', () => {
     assert.ok(clock.now() - started >= 12 * (pollMinMs - 1));
   });
 
-  it('naps long only while the watcher is known to see whoever is waited for', async (test) => {
+  it('long polling intervals are used only while the file watcher sees all writers', async (test) => {
     let watcherSeesAll = false;
     const root = temporaryDirectory(test);
     const pace = () => ({ watcherSeesAll, pollMinMs: 0 });
@@ -99,7 +99,7 @@ describe('napping', () => {
     );
   });
 
-  it('is over at once when the deadline has passed', async (test) => {
+  it('a wait returns immediately if its deadline has passed', async (test) => {
     const wakeup = openWakeup(test, null);
     const timers = test.mock.method(globalThis, 'setTimeout');
     await wakeup.wait(clock.now() - 1, NAPPING);
@@ -107,7 +107,7 @@ describe('napping', () => {
     assert.equal(timers.mock.callCount(), 0);
   });
 
-  it('ends by its deadline, give or take a timer tick', async (test) => {
+  it('a short wait lasts until its deadline, within one timer tick', async (test) => {
     const wakeup = openWakeup(test, null);
     const until = clock.now() + 0.9;
     await wakeup.wait(until, NAPPING);
@@ -115,8 +115,8 @@ describe('napping', () => {
   });
 });
 
-describe('nudges', () => {
-  it('of a watched directory end a wait and an idle', async (test) => {
+describe('wakeups', () => {
+  it('a write in the watched directory wakes both wait() and idle()', async (test) => {
     const root = temporaryDirectory(test);
     const pace = () => ({ watcherSeesAll: true, pollMinMs: FOREVER_MS });
     const wakeup = new DirectoryWakeup({ clock, watched: root, pace });
@@ -129,7 +129,7 @@ describe('nudges', () => {
     assert.ok(await ends(Promise.all(waiters)));
   });
 
-  it('by hand end every waiter, or the next one', async (test) => {
+  it('nudge() wakes all current waiters, or the next waiter if there are none', async (test) => {
     const wakeup = openWakeup(test, null);
     const waiters = [1, 2, 3].map(() => wakeup.idle(clock.now() + FOREVER_MS));
     assert.equal(await ends(Promise.race(waiters), 30), false);
@@ -139,7 +139,7 @@ describe('nudges', () => {
     assert.ok(await ends(wakeup.idle(clock.now() + FOREVER_MS)), 'the next waiter');
   });
 
-  it('of a watched directory wait until one who is calm has rested, by hand they do not', async (test) => {
+  it('file events respect the minimum sleep of idle(), but nudge() wakes it immediately', async (test) => {
     const directory = temporaryDirectory(test);
     const wakeup = openWakeup(test, directory);
     assert.ok(wakeup.watching, 'the directory has an inotify watch');
@@ -162,7 +162,7 @@ describe('nudges', () => {
     await resting;
   });
 
-  it('are not remembered beyond one wait', async (test) => {
+  it('repeated nudge() calls wake only the next wait', async (test) => {
     const wakeup = openWakeup(test, null);
     wakeup.nudge();
     wakeup.nudge();
@@ -172,7 +172,7 @@ describe('nudges', () => {
     assert.ok(clock.now() >= until - 1.5, 'the second idle lasted');
   });
 
-  it('do not come from names that are our own', async (test) => {
+  it("a master's writes to its own files do not wake it", async (test) => {
     const root = temporaryDirectory(test);
     const wakeup = openWakeup(test, root, (name) => name === 'own');
     assert.ok(wakeup.watching, 'the directory has an inotify watch');
@@ -188,13 +188,13 @@ describe('nudges', () => {
     await idle;
   });
 
-  it('are done without where the directory cannot be watched', async (test) => {
+  it('waits fall back to polling if the directory cannot be watched', async (test) => {
     const wakeup = openWakeup(test, `${temporaryDirectory(test)}/absent`);
     assert.equal(wakeup.watching, false);
     assert.ok(await ends(wakeup.wait(clock.now() + FOREVER_MS, NAPPING)));
   });
 
-  it('are not needed to end a wait after the watched directory is removed', async (test) => {
+  it('waits still return after the watched directory is removed', async (test) => {
     const root = `${temporaryDirectory(test)}/registers`;
     mkdirSync(root);
     const wakeup = openWakeup(test, root);
@@ -204,7 +204,7 @@ describe('nudges', () => {
       assert.ok(await ends(wakeup.wait(clock.now() + FOREVER_MS, attempt)));
   });
 
-  it('of closing end all waits, also later ones', async (test) => {
+  it('close() wakes all current and future waiters', async (test) => {
     const wakeup = openWakeup(test, temporaryDirectory(test));
     const idle = wakeup.idle(clock.now() + FOREVER_MS);
     wakeup.close();
@@ -226,7 +226,7 @@ describe('clock and randomness', () => {
     await sleep;
   });
 
-  it('is monotonic, and wall time is the time of day', () => {
+  it('now() is monotonic, and wall() returns the time of day', () => {
     let prior = clock.now();
     for (let count = 0; count < 1000; count++) {
       const now = clock.now();
@@ -236,7 +236,7 @@ describe('clock and randomness', () => {
     assert.ok(Math.abs(clock.wall() - Date.now()) < 60_000);
   });
 
-  it('draws hex of the asked length, never twice the same', () => {
+  it('random hex strings have the requested length and differ between calls', () => {
     assert.match(realRandom.hex(16), /^[0-9a-f]{32}$/);
     assert.notEqual(realRandom.hex(16), realRandom.hex(16));
   });

@@ -7,7 +7,7 @@ import { toWireError } from '../../../src/host/fs/locks/lock-messages.ts';
 import { returnAllMovedFiles } from '../../../src/host/workers/target-directory.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('a bug while an input is read does not refuse the input as unreadable', async (t) => {
+test('a programming error while reading an input is thrown rather than reported as an unreadable file', async (t) => {
   const path = `${temporaryDirectory(t)}/input`;
   writeFileSync(path, 'text');
   const failingWith = (error: Error) =>
@@ -27,7 +27,7 @@ test('a bug in the lock process is not reported as a failed lock', () => {
   assert.equal(toWireError(new Error('a failure')).code, 'E_LOCK');
 });
 
-test('the scratch directory of a master that was killed while it made it can be cleared', (t) => {
+test('a half-created scratch directory left by a killed master can be cleaned up', (t) => {
   const scratch = temporaryDirectory(t);
   writeFileSync(`${scratch}/.flockstep-target-made`, '');
   assert.doesNotThrow(() => returnAllMovedFiles(scratch));

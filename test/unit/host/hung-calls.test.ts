@@ -14,18 +14,18 @@ const secondsUntilHung = (runningBytes: number, hostAt: (second: number) => Host
   return wait.waitedMs / 1000;
 };
 
-test('no master is killed before the others consider it lost, or because its machine is busy', () => {
+test('the deadline for a hung file call exceeds the member TTL and is at least 20 s', () => {
   assert.equal(callDeadlineMs(30_000), 32_000);
   assert.equal(callDeadlineMs(2_000), 20_000);
 });
 
-test('a call gets a further second for each MiB that the running calls move', () => {
+test('the deadline for a hung file call grows by one second per MiB in flight', () => {
   const idle = (): HostLoad => ({ unwrittenBytes: 0, waitsForIo: false });
   assert.equal(secondsUntilHung(0, idle), 20);
   assert.equal(secondsUntilHung(100 * MIB, idle), 120);
 });
 
-test("the host's unwritten data excuses only the time in which a thread waits for I/O", () => {
+test('dirty pages extend the deadline for a hung file call only while a thread is waiting for I/O', () => {
   const draining = (second: number): number => Math.max(0, 100 - 2 * second) * MIB;
   const until = (ioSeconds: number): number =>
     secondsUntilHung(0, (at) => ({ unwrittenBytes: draining(at), waitsForIo: at < ioSeconds }));

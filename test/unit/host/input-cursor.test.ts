@@ -15,7 +15,7 @@ const put = (root: string, name: string, text = name): void => {
   writeFileSync(join(root, name), text);
 };
 
-test('a file is taken once it looked the same twice, and never again', async (t) => {
+test('a watched file is picked up once, after it is unchanged across two polls', async (t) => {
   const root = temporaryDirectory(t);
   const cursor = new InputCursor(root, () => true);
   put(root, 'a');
@@ -33,7 +33,7 @@ test('a file is taken once it looked the same twice, and never again', async (t)
   assert.deepEqual(await look(cursor), ['c']);
 });
 
-test('an unchanged tree is not listed again, and a change is found', async (t) => {
+test('watching does not relist unchanged directories but still finds new files', async (t) => {
   const root = temporaryDirectory(t);
   for (let index = 0; index < 20; index++) put(root, `d${index}/f`);
   const cursor = new InputCursor(root, () => true);
@@ -47,7 +47,7 @@ test('an unchanged tree is not listed again, and a change is found', async (t) =
   assert.ok(cursor.listings - before <= 4, `${cursor.listings - before} listings`);
 });
 
-test('an AFL++ instance: its queue alone, by ascending numbers, also when it starts anew', async (t) => {
+test('only the queue of a watched AFL++ instance is read, in ID order, even after a fuzzer restart', async (t) => {
   const root = temporaryDirectory(t);
   for (const name of ['fuzzer_stats', 'queue/.state/x', 'queue/.cur_input', 'crashes/README.txt'])
     put(root, `out/${name}`);
@@ -68,7 +68,7 @@ test('an AFL++ instance: its queue alone, by ascending numbers, also when it sta
   assert.deepEqual(await look(cursor), ['out/queue/id:000000,orig:again']);
 });
 
-test('shares are disjoint and cover all; another share begins anew; forgotten is new again', async (t) => {
+test('each watched file is assigned to exactly one master, and a change in masters triggers a rescan', async (t) => {
   const root = temporaryDirectory(t);
   const names = Array.from({ length: 40 }, (_, index) => `f${String(index).padStart(2, '0')}`);
   for (const name of names) put(root, name);

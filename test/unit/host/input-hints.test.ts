@@ -35,7 +35,7 @@ const hintOf = async (hints: InputHints, change: (round: number) => void): Promi
   return !hung.aborted;
 };
 
-test('a new file, here or below, ends the wait', async (context) => {
+test('a new file anywhere under the input directory wakes the watcher', async (context) => {
   const { root, hints } = await open(context);
   const made = (place: string) => (round: number) =>
     writeFileSync(join(root, place, `new-${round}`), 'x');
@@ -45,7 +45,7 @@ test('a new file, here or below, ends the wait', async (context) => {
   assert.ok(await hintOf(hints, made('later')), 'in a directory that came later');
 });
 
-test('excluded files give no hint, but a timeout or an abort still ends the wait', async (context) => {
+test('excluded files do not wake the watcher, but a timeout or abort does', async (context) => {
   const { root, hints } = await open(context, (path) => !path.endsWith('/own'));
   assert.ok(await hintOf(hints, (round) => writeFileSync(join(root, `new-${round}`), 'x')));
   const beganAt = performance.now();
@@ -59,7 +59,7 @@ test('excluded files give no hint, but a timeout or an abort still ends the wait
   await aborted;
 });
 
-test('the watcher closes above its limit of names, and waiting still works', async (context) => {
+test('the file watcher shuts down above 4096 names and falls back to timed waits', async (context) => {
   const { hints } = await open(context);
   await hints.note(4_096);
   assert.equal(hints.isOpen, true);

@@ -60,7 +60,7 @@ const jobOn = (t: TestContext, isNamed = true) => {
   return { ...place, run, path: (name: string) => join(place.inputs, name) };
 };
 
-test('files and their twins are read once, and again only on request', async (t) => {
+test('input files, including duplicates, are hashed once unless a rehash or rerun is requested', async (t) => {
   const { run, path } = jobOn(t);
   for (const name of ['a', 'twin']) sparse(path(name), 2 * MIB, 'same');
   assert.deepEqual(await run({ isStopped: true }), { ran: '', mib: 4 });
@@ -71,7 +71,7 @@ test('files and their twins are read once, and again only on request', async (t)
   assert.deepEqual(await run(), { ran: '', mib: 0 });
 });
 
-test('an edit, and a replacement with the same size and modification time, are noticed', async (t) => {
+test('an edited or replaced input is detected even if its size and mtime are unchanged', async (t) => {
   const { run, path, root } = jobOn(t);
   const put = (target: string, content: string): void => {
     sparse(target, 2 * MIB, content);
@@ -89,7 +89,7 @@ test('an edit, and a replacement with the same size and modification time, are n
   assert.deepEqual(await run(), { ran: '', mib: 0 });
 });
 
-test('a very large file stays done when a copy cuts its time to seconds', async (t) => {
+test('a very large input is not rerun when a copy truncates its mtime to whole seconds', async (t) => {
   const { run, path } = jobOn(t);
   const runAt = async (seconds: number, bytes = 2 * MIB): Promise<string> => {
     sparse(path('a'), bytes);
@@ -122,7 +122,7 @@ test('an opened input counts as changed after cp -p, but not after chmod', async
   assert.equal(await master.hasChanged(opened), true);
 });
 
-test('a file that changes before its turn is opened as changed', async (t) => {
+test('an input edited between the scan and its attempt is reported as changed', async (t) => {
   const { inputs, corpus } = fixture(t);
   for (const more of [{}, { hashedBytesMax: MIB }]) {
     sparse(join(inputs, 'a'), 2 * MIB, 'first');
@@ -134,7 +134,7 @@ test('a file that changes before its turn is opened as changed', async (t) => {
   }
 });
 
-test('another file with the same size and time is read, before an attempt and in a later run', async (t) => {
+test('an input with the same size and mtime but a different inode is rehashed', async (t) => {
   const { inputs, corpus } = fixture(t);
   sparse(join(inputs, 'a'), 2 * MIB);
   const master = corpus();
@@ -155,7 +155,7 @@ test('another file with the same size and time is read, before an attempt and in
   assert.equal(taken(await scan(master))[0]?.id, found.id);
 });
 
-test('the time of a small file that has just changed is not recorded', async (t) => {
+test('the mtime of a small, just-modified input is not recorded', async (t) => {
   const { inputs, corpus } = fixture(t);
   let nowMs = performance.now();
   t.mock.method(performance, 'now', () => nowMs);
@@ -166,7 +166,7 @@ test('the time of a small file that has just changed is not recorded', async (t)
   assert.notEqual(taken(await scan(master))[0]?.modifiedNs, undefined);
 });
 
-test('an older job is read once more, and its very large files do not run again', async (t) => {
+test('inputs of a job from an older release are rehashed once without rerunning very large files', async (t) => {
   const { run, path } = jobOn(t);
   sparse(path('a'), 2 * MIB);
   assert.equal((await run({ isOld: true })).ran, 'a');
@@ -174,7 +174,7 @@ test('an older job is read once more, and its very large files do not run again'
   assert.deepEqual(await run({ hashedBytesMax: MIB }), { ran: '', mib: 0 });
 });
 
-test('once per content, a duplicate does not overwrite the time of the first file', async (t) => {
+test("with --once-per-content, a duplicate does not overwrite the original file's recorded mtime", async (t) => {
   const { run, path } = jobOn(t, false);
   sparse(path('b'), 2 * MIB, 'same');
   assert.deepEqual(await run({ hashedBytesMax: MIB }), { ran: 'b', mib: 2 });
@@ -183,7 +183,7 @@ test('once per content, a duplicate does not overwrite the time of the first fil
   assert.deepEqual(await run(), { ran: '', mib: 2 });
 });
 
-test('a file above 256 MiB is identified by size and time, and refused only on request', async (t) => {
+test('an input over 256 MiB is identified by size and mtime, and rejected only if a size limit is set', async (t) => {
   const { run, path, corpus } = jobOn(t);
   for (const name of ['a', 'b']) sparse(path(name), 256 * MIB + 1);
   assert.deepEqual(await run(), { ran: 'a,b', mib: 0 });
@@ -205,7 +205,7 @@ test('an unhashed item is hashed when a command needs its digest', async (t) => 
   assert.equal('changed' in opened && opened.changed.id, hashed?.id);
 });
 
-test('the masters divide the large files of a list, and each is passed on at once', async (t) => {
+test('masters split the hashing of large listed files and register each one immediately', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   const names = ['a', 'b', 'c', 'd', 'e', 'small'];
   for (const name of names) sparse(join(inputs, name), name === 'small' ? 9 : 16 * MIB);
@@ -228,7 +228,7 @@ test('the masters divide the large files of a list, and each is passed on at onc
   assert.deepEqual([namesOf(joined)[0], joined.length], ['in/small', names.length]);
 });
 
-test('a stop ends a long read, and does not blame the input', async (t) => {
+test('a stop aborts a long read without marking the input as bad', async (t) => {
   const { inputs, corpus } = fixture(t);
   sparse(join(inputs, 'a'), 2 ** 36);
   const master = corpus(undefined, { needsDigest: true });
@@ -236,7 +236,7 @@ test('a stop ends a long read, and does not blame the input', async (t) => {
   assert.ok('unseen' in (await master.open({ id: '0'.repeat(64), name: 'a', adopted: false })));
 });
 
-test('a time is reliable one tick after it, by the clock of its own device', (t) => {
+test("a file timestamp is trusted only after its own file system's clock has advanced past it", (t) => {
   const { root } = fixture(t);
   const { dev: device, ctimeNs } = statSync(root, { bigint: true });
   const second = 1_000_000_000n;

@@ -30,21 +30,21 @@ const jobIn = (context: TestContext, directories: readonly string[]) => {
   return { at, make, run, origin };
 };
 
-test('a file keeps its origin when directories inside or around its root are named', (t) => {
+test('a file keeps its identity when a parent or subdirectory is given as the input', (t) => {
   const { run, origin } = jobIn(t, ['data/in/sub']);
   assert.equal(origin(run(['data/in']), 'data/in/sub/x'), 'in/sub/x');
   for (const names of [['data/in/sub'], ['data'], ['@'], ['data/in/sub', 'data/in']])
     assert.equal(origin(run(names), 'data/in/sub/x'), 'in/sub/x', names.join());
 });
 
-test('directories of one name are different roots while both exist', (t) => {
+test('two existing input directories with the same base name are kept distinct', (t) => {
   const { run, origin } = jobIn(t, ['a/in', 'b/in']);
   run(['a/in']);
   const match = run(['b/in']);
   assert.deepEqual([origin(match, 'a/in/x'), origin(match, 'b/in/x')], ['in/x', 'in~2/x']);
 });
 
-test('a copied job, and a job whose output alone has moved, keep their roots', (t) => {
+test('inputs keep their identity when the job is copied or its output directory is moved', (t) => {
   const { at, run, origin } = jobIn(t, ['p/in', 'p/out']);
   run(['p/in'], { output: 'p/out' });
   cpSync(at('p'), at('q'), { recursive: true });
@@ -53,7 +53,7 @@ test('a copied job, and a job whose output alone has moved, keep their roots', (
   assert.deepEqual([origin(moved, 'q/in/x'), moved.moves], ['in/x', []]);
 });
 
-test('directories that moved together are paired by their names', (t) => {
+test('input directories moved together are matched to the originals by name', (t) => {
   const { at, run, origin } = jobIn(t, ['s1/left', 's1/right']);
   run(['s1/left', 's1/right']);
   renameSync(at('s1'), at('s2'));
@@ -64,7 +64,7 @@ test('directories that moved together are paired by their names', (t) => {
   );
 });
 
-test('a batch that was removed long ago is not taken for a new one', (t) => {
+test('a new input directory is not mistaken for a move of one that the previous run did not use', (t) => {
   const { at, run, origin } = jobIn(t, ['b1', 'b2', 'b3']);
   run(['b1']);
   run(['b2']);
@@ -72,7 +72,7 @@ test('a batch that was removed long ago is not taken for a new one', (t) => {
   assert.equal(origin(run(['b3']), 'b3/x'), 'b3/x');
 });
 
-test('a new directory at the place of one that moved away shares no origin with it', (t) => {
+test('a new directory at the old path of a moved input directory gets a separate identity', (t) => {
   const { at, make, run, origin } = jobIn(t, ['work/b1']);
   run(['@work']);
   run(['work/b1']);
@@ -87,7 +87,7 @@ test('a new directory at the place of one that moved away shares no origin with 
   }
 });
 
-test('a master with a copy on its own host shares the root, and records nothing', (t) => {
+test("a joiner's host-local copy of the input directory maps to the existing input root", (t) => {
   const { at, run, origin } = jobIn(t, ['node1/in', 'node2/in']);
   const { roots } = run(['node1/in']);
   rmSync(at('node1'), { recursive: true });
@@ -96,7 +96,7 @@ test('a master with a copy on its own host shares the root, and records nothing'
   assert.equal(joined.roots, roots);
 });
 
-test('the base of a list stays where it is when the output below it moves', (t) => {
+test('listed files keep their identity when the output directory moves', (t) => {
   const { run, origin } = jobIn(t, ['p/in', 'p/other', 'p/archive/out']);
   run(['@p'], { output: 'p/out' });
   for (const names of [[], ['p/in']])

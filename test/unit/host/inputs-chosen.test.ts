@@ -30,7 +30,7 @@ const CHOICES: readonly [include: string[], exclude: string[], left: string][] =
   [['*.cnf'], ['hard/**'], 'a.cnf old/hard/f.cnf'],
 ];
 
-test('patterns: without a slash of the last part of a name, with one of the path below', async (t) => {
+test('--include and --exclude match the base name, or the relative path if the pattern has a slash', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   for (const [include, exclude, left] of CHOICES) {
@@ -43,7 +43,7 @@ test('patterns: without a slash of the last part of a name, with one of the path
   }
 });
 
-test('patterns hold for each of several directories, and for no list', async (t) => {
+test('--include applies to every input directory but not to input lists', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, TREE);
   put(root, { 'more/hard/g.cnf': '7', 'more/g.txt': '8', 'x.txt': '9', list: 'x.txt\n' });
@@ -53,7 +53,7 @@ test('patterns hold for each of several directories, and for no list', async (t)
   assert.deepEqual(namesOf(await scan(corpus(sources, { filter }))), names);
 });
 
-test('an excluded directory is not looked into', async (t) => {
+test('an excluded directory is not traversed', async (t) => {
   const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
   const filter = { include: [], exclude: ['old', 'hard', 'nothing'] };
@@ -76,7 +76,7 @@ test('a pattern without matches is reported, and a job left without inputs does 
   assert.deepEqual(await scan(none, { ...ALL, known }), [], 'what the job has goes on');
 });
 
-test('patterns choose among watched files too', async (t) => {
+test('--include and --exclude also apply to watched files', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   const ending = new AbortController();

@@ -26,7 +26,7 @@ const NOBODY = 65_534;
 const numbered = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`f${index}`, `${index}`]));
 
-test('what any master sees is found, also when another one’s listing lacks a name', async (t) => {
+test("a file missing from one master's listing does not cause other inputs to be skipped", async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, numbered(40));
   const first = namesOf(await scan(corpus(), { rank: 0, size: 2 }));
@@ -40,7 +40,7 @@ test('what any master sees is found, also when another one’s listing lacks a n
   );
 });
 
-test('a second look asks once for each name, and reads only what is wanted', async (t) => {
+test('a rescan checks each name once and reads only the requested files', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { ...numbered(20), 'deep/er': 'x', large: 'x'.repeat(101), '.hidden': 'x' });
   const master = corpus(undefined, { itemBytesMax: 100 });
@@ -58,7 +58,7 @@ test('a second look asks once for each name, and reads only what is wanted', asy
   assert.deepEqual(asked.toSorted(), wanted.toSorted());
 });
 
-test('a file that both scans refuse is reported by one master', async (t) => {
+test('a file rejected by both the scan and the rescan is reported only once across masters', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, Object.fromEntries(Object.keys(numbered(12)).map((name) => [name, 'x'.repeat(101)])));
   const reported = [];
@@ -70,7 +70,7 @@ test('a file that both scans refuse is reported by one master', async (t) => {
   assert.equal(reported.length, 12);
 });
 
-test('lists are their reader’s: a second look of the others does not read them', async (t) => {
+test('only the root master reads an input list, and rescans do not reread it', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   put(root, { list: 'in/a\nin/gone\n' });
@@ -81,7 +81,7 @@ test('lists are their reader’s: a second look of the others does not read them
     assert.deepEqual(await scan(master, { ...ALL, only: (name) => name !== 'in/a' }), []);
 });
 
-test('files that go, come or are replaced during a scan take no other one with them', async (t) => {
+test('adding, removing or replacing files during a scan does not affect the other inputs', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { ...numbered(30), 'gone/x': 'x', 'z/last': 'z' });
   symlinkSync('nowhere', join(inputs, 'dangling'));
@@ -125,7 +125,7 @@ test('a missing input does not resolve to a file of the same name in the working
   );
 });
 
-test('listed names tell items apart', async (t) => {
+test('listed files with the same content and base name are distinguished by path', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { 'caseA/config.ini': 'same', 'caseB/config.ini': 'same', 'ü/x': 'x' });
   const list = ['caseA/config.ini', `${inputs}/caseB/config.ini`, './ü/../ü//x'].join('\n');
@@ -134,7 +134,7 @@ test('listed names tell items apart', async (t) => {
   assert.deepEqual(namesOf(entries), ['caseA/config.ini', `${inputs}/caseB/config.ini`, 'ü/x']);
 });
 
-test('several inputs: all of them, each file once, under names that hold for the next run', async (t) => {
+test('overlapping inputs yield each file once, under a name that later runs can open', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { 'in/x': '1', 'b/x': '2', 'b/c/y': '3', 'l/list': 'only\n../b/x\n', 'l/only': '4' });
   const inputs = ['in', 'b/', 'b/c', './in', 'l/list'].map((name) => `${root}/${name}`);
@@ -149,7 +149,7 @@ test('several inputs: all of them, each file once, under names that hold for the
   assert.deepEqual(namesOf(await scan(corpus([`${root}/in`]))), ['x'], 'one is as ever');
 });
 
-test('relative inputs: names begin as typed', async (t) => {
+test('with several relative inputs, item names are prefixed with the path as typed', async (t) => {
   const { root } = fixture(t);
   put(root, { 'in/x': '1', 'b/x': '2' });
   const before = process.cwd();
@@ -162,7 +162,7 @@ test('relative inputs: names begin as typed', async (t) => {
   );
 });
 
-test('what other jobs wrote is left out, whatever it is called, and that is said once', async (t) => {
+test("the input scan skips other jobs' directories, whatever their names, with a single notice", async (t) => {
   const { inputs, corpus, remarks } = fixture(t);
   const item = 'ab'.repeat(32);
   put(inputs, {
@@ -204,7 +204,7 @@ const asNobody = async <T>(owned: string, work: () => Promise<T>): Promise<T> =>
   }
 };
 
-test('a closed directory and one too deep to open are refused, the rest is found', async (t) => {
+test('unreadable or overly deep directories are rejected, and the remaining inputs are still found', async (t) => {
   const { root, inputs, corpus, remarks } = fixture(t);
   put(inputs, { a: 'a', 'shut/x': 'x', '.git/x': '', '.env': '', 'sub/.x': '' });
   const half = `/${'d'.repeat(200)}`.repeat(11);
@@ -229,7 +229,7 @@ test('a closed directory and one too deep to open are refused, the rest is found
   assert.deepEqual(remarks, ['hidden files and directories left out: 3']);
 });
 
-test('names that are not UTF-8 are stored and run, and are told apart', async (t) => {
+test('files with non-UTF-8 names become distinct, readable inputs', async (t) => {
   const { inputs, corpus } = fixture(t);
   const odd = (...parts: (string | number)[]): Buffer =>
     Buffer.concat(
@@ -261,7 +261,7 @@ test('names that are not UTF-8 are stored and run, and are told apart', async (t
   assert.deepEqual(namesOf(listed), ['in/é\\xff', 'in/d\\xe9/x']);
 });
 
-test('input that is not a list of paths is rejected in one short line', async (t) => {
+test('an input file that is not a list of paths is rejected with a short one-line error', async (t) => {
   const { root, corpus } = fixture(t);
   const long = 'x'.repeat(70_000);
   put(root, { long, late: `in\n${long}\n`, 'in/a': 'a' });
@@ -275,14 +275,14 @@ test('input that is not a list of paths is rejected in one short line', async (t
   assert.deepEqual(await scan(corpus('/dev/null')), [], 'an empty list');
 });
 
-test('a file that is listed again and again is read once', async (t) => {
+test('a file listed many times becomes a single input', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   put(root, { list: `in/a\n./in/a\n${inputs}/a\n`.repeat(30_000) });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in/a']);
 });
 
-test('a watched file is taken as it was found; it may be written anew', async (t) => {
+test('a watched fuzzer queue file keeps its original content even if it is rewritten later', async (t) => {
   const { inputs, corpus } = fixture(t);
   const name = 'fuzzer/queue/id:000007,src:000001';
   put(inputs, { [name]: 'before', 'fuzzer/fuzzer_stats': '', plain: 'before' });
@@ -309,7 +309,7 @@ test('a watched file is taken as it was found; it may be written anew', async (t
   }
 });
 
-test('a chain of links is followed, and a loop of links is refused as one', async (t) => {
+test('symlink chains are followed, and symlink loops are reported', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { file: 'text' });
   symlinkSync('file', join(inputs, 'link'));

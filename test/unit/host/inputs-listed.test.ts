@@ -57,7 +57,7 @@ test('a line does not include its terminator', () => {
   assert.deepEqual(reported('a\n\0b\0'), ['1 a\n', '2 b']);
 });
 
-test('names of one letter that end with NUL are no UTF-16', async (t) => {
+test('a NUL-separated list of one-character names is not mistaken for UTF-16', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { 1: 'one', 2: 'two', 3: 'three', list: '1\x002\x003\0' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['1', '2', '3']);
@@ -72,13 +72,13 @@ test('with --null, names may contain any character and the text is not validated
   assert.deepEqual(namesOf(await scan(master)), names);
 });
 
-test('a name is taken literally if that file exists', async (t) => {
+test('trailing whitespace in a listed name is preserved if a file with that exact name exists', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { a: 'short', 'a ': 'long', 'Icon\r': 'mac', list: 'a \nIcon\r\na\n' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['a ', 'Icon\r', 'a']);
 });
 
-test('a line that names nothing is one message with its place and its cause; the rest runs', async (t) => {
+test('a listed path that does not exist is reported with its line number and a hint, and the rest still run', async (t) => {
   const wrong: Readonly<Record<string, RegExp>> = {
     path: /a header/,
     '"in/a"': /quotes/,
@@ -107,7 +107,7 @@ test('a line that names nothing is one message with its place and its cause; the
   }
 });
 
-test('a path is found beside the list, else from the working directory, else told with both', async (t) => {
+test('a listed path is resolved relative to the list, then to the working directory', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { 'lists/beside': '1', 'i/a': '2', both: 'far', 'lists/both': 'near' });
   put(root, { 'lists/l': 'beside\ni/a\nboth\ngone\n' });
@@ -146,7 +146,7 @@ test('a listed file is opened in place, and a master that cannot see it leaves i
   assert.ok('changed' in changed && changed.changed.name === 'in/x.gz');
 });
 
-test('a listed directory is an item by its origin, whatever programs write into it', async (t) => {
+test('a listed directory is identified by its path, not its contents', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { 'cases/a/config': 'same', 'cases/b/config': 'same', list: 'cases/a/\ncases/b\n' });
   const master = corpus(join(root, 'list'));
@@ -169,7 +169,7 @@ test('a listed directory is an item by its origin, whatever programs write into 
   assert.ok('missing' in (await master.open(item)));
 });
 
-test('a listed directory in which a job works is no input', async (t) => {
+test("a job's output directory is skipped if it appears in an input list", async (t) => {
   const { root, corpus, remarks } = fixture(t);
   put(root, { list: 'in\nout\nolder\n', 'older/.flockstep-stage/x': '' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in']);
@@ -179,7 +179,7 @@ test('a listed directory in which a job works is no input', async (t) => {
   );
 });
 
-test('a copy ends in the name of its input, even if that is not valid text', async (t) => {
+test("a stored copy keeps the input's base name, with invalid UTF-8 escaped", async (t) => {
   const { root, corpus } = fixture(t);
   const odd = Buffer.concat([Buffer.from(`${root}/in/x`), Buffer.from([0xff]), Buffer.from('.gz')]);
   writeFileSync(odd, 'odd');
@@ -193,7 +193,7 @@ test('a copy ends in the name of its input, even if that is not valid text', asy
 const places = (entries: Awaited<ReturnType<typeof scan>>): string[] =>
   taken(entries).map(({ name, parameters }) => `${parameters?.[0]?.value} ${name}`);
 
-test('each input has its place: by name in directories, then by line in lists', async (t) => {
+test('inputs are numbered by name within directories, then by line within lists', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, { b: 'b', a: 'a', 'c/d': 'd' });
   put(root, { z: 'z', y: 'y', list: 'z\ngone\ny\nz\n' });
@@ -208,7 +208,7 @@ test('each input has its place: by name in directories, then by line in lists', 
   assert.deepEqual(shared.toSorted(), ['1 a', '2 b', '3 c/d'], 'whoever looks');
 });
 
-test('inputs that come later have places behind those that a job had', async (t) => {
+test("new inputs are numbered after the job's existing items", async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { a: 'a', b: 'b', c: 'c', d: 'd' });
   const known = { count: 2, has: (name: string) => name === 'b' || name === 'd' };

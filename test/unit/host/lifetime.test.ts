@@ -10,7 +10,7 @@ const LONG_MS = 120_000;
 const timers = (): number =>
   process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length;
 
-test('until the end a sleep returns after its time or on its signal', async () => {
+test('before shutdown, a sleep returns when it times out or is aborted', async () => {
   const clock = new Lifetime().clock(new RealClock());
   const before = timers();
   const abort = new AbortController();
@@ -22,7 +22,7 @@ test('until the end a sleep returns after its time or on its signal', async () =
   await aborted;
 });
 
-test('after the end a sleep holds no timer, and returns only on its own signal', async () => {
+test('after shutdown, a sleep holds no timer and returns only if aborted', async () => {
   const lifetime = new Lifetime();
   const clock = lifetime.clock(new RealClock());
   const before = timers();
@@ -40,7 +40,7 @@ test('after the end a sleep holds no timer, and returns only on its own signal',
   assert.deepEqual(returned, ['with a signal']);
 });
 
-test('after the end a loop around the closed wake-up does not spin', async () => {
+test('after shutdown, a wait loop blocks instead of spinning', async () => {
   const lifetime = new Lifetime();
   const clock = new RealClock();
   const wakeup = lifetime.wakeup(new DirectoryWakeup({ clock, watched: null }));

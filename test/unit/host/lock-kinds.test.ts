@@ -7,7 +7,7 @@ import { LOCK_KINDS } from '../../../src/base/records/lock-kinds.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 for (const kind of LOCK_KINDS)
-  test(`P-7: a lock of the kind ${kind} belongs to its descriptor`, async (context) => {
+  test(`P-7: a ${kind} lock is owned by its file descriptor, not by the process`, async (context) => {
     const root = temporaryDirectory(context);
     const here = new FileLocks(root);
     const elsewhere = new LockProcess({ root, callTimeoutMs: 60_000 });

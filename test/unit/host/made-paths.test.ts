@@ -21,7 +21,7 @@ const failureOf = async (
   return 'failure' in found ? found.failure : '';
 };
 
-test('an old file, an empty --workdir and a match of * do not count as made @mutants', async (t) => {
+test('a pre-existing file, an empty --workdir or a wildcard match does not satisfy --makes @mutants', async (t) => {
   put(enterNewDirectory(t), { 'made/a': 'half' });
   assert.match(await failureOf({ makes: ['made/{}'] }), /did not make made\/a .* pass --clean/);
   const makeWorkdir = () => mkdirSync('runs/a/w', { recursive: true });
@@ -35,7 +35,7 @@ test('an old file, an empty --workdir and a match of * do not count as made @mut
   );
 });
 
-test('an item is lost once its declared file is edited @mutants', async (t) => {
+test('an item needs rerunning after its --makes file is edited @mutants', async (t) => {
   enterNewDirectory(t);
   const line = new Line({ command: ['touch', '{}.txt'], makes: ['{}.txt'] });
   await line.run(['a', 'b']);
@@ -43,7 +43,7 @@ test('an item is lost once its declared file is edited @mutants', async (t) => {
   assert.deepEqual((await line.judge()).toRun, ['b']);
 });
 
-test('a declared path below the input directory is no input, even when its source is gone', async (t) => {
+test('a --makes path inside the input directory is not an input, even if its source was deleted', async (t) => {
   const { inputs, corpus } = fixture(t);
   const declared = { makes: ['{.}', `${inputs}/sums/{rel}.sum`], inputPrefixes: [] };
   const found = async (): Promise<string[]> => namesOf(await scan(corpus(inputs, { declared })));
@@ -53,7 +53,7 @@ test('a declared path below the input directory is no input, even when its sourc
   assert.deepEqual(await found(), ['a.gz', 'sub/b.gz']);
 });
 
-test('a file to which all items append is output, and an edit of a common input is a change', async (t) => {
+test('editing a shared input makes results outdated, but editing a shared append-only output does not', async (t) => {
   put(enterNewDirectory(t), { reference: 'old' });
   const line = new Line({ command: ['sh', '-c', 'echo {1} | tee -a ran >>{2}; cat {3}'] });
   const first = ['a all reference', 'b all reference'];
@@ -67,7 +67,7 @@ test('a file to which all items append is output, and an edit of a common input 
   assert.deepEqual((await line.judge()).toRun, []);
 });
 
-test('an edit in a directory that the script enters outdates exactly that case, again and again', async (t) => {
+test('each edit in a directory that the script enters with cd makes only that item outdated', async (t) => {
   enterNewDirectory(t);
   put('.', { prog: '#!/bin/sh\ndate +%N >OUTPUT\n', 'cases/a/INPUT': 'a', 'cases/b/INPUT': 'b' });
   chmodSync('prog', 0o755);

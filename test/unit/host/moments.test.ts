@@ -13,7 +13,7 @@ const failing = (code: string, times: number) => {
   return { looks, step };
 };
 
-test('an input that a busy server did not give at once is read, a closed one is told at once', async () => {
+test('reading an input retries on ESTALE but fails immediately on EACCES', async () => {
   const busy = failing('ESTALE', 2);
   assert.equal(await retryInputRead(busy.step), 'read');
   assert.equal(busy.looks.count, 3);

@@ -33,7 +33,7 @@ const filesWithValues = (t: TestContext, versionsOf: (origin: string) => KnownVe
   return { file, corpus, scan };
 };
 
-test('an unchanged file is read only while one of its items is not done', async (t) => {
+test('an unchanged file combined with ::: values is reread only while one of its items is unfinished', async (t) => {
   const done = new Map<string | undefined, string | undefined>();
   const { scan } = filesWithValues(t, (origin) => {
     const id = done.get(origin);
@@ -53,7 +53,7 @@ test('an unchanged file is read only while one of its items is not done', async 
   );
 });
 
-test('root finds all items, and a second scan only those that it asks for', async (t) => {
+test('only the root master scans file and value combinations, and a rescan returns only those requested', async (t) => {
   const { scan } = filesWithValues(t, () => []);
   const names = async (share: Partial<ScanShare>) => (await scan(share)).map(({ name }) => name);
   assert.deepEqual(await names({ rank: 0, size: 2 }), ['f x', 'f y']);
@@ -61,7 +61,7 @@ test('root finds all items, and a second scan only those that it asks for', asyn
   assert.deepEqual(await names({ only: (name) => name === 'f y' }), ['f y']);
 });
 
-test('a file that is edited before its turn becomes the item that the next scan finds', async (t) => {
+test('a file edited before its attempt gets the same new item key that a rescan would assign', async (t) => {
   const { file, corpus, scan } = filesWithValues(t, () => []);
   const [, before] = await scan();
   assert.ok(before !== undefined);

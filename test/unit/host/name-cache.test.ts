@@ -15,7 +15,7 @@ const LOOKS = {
 };
 
 for (const [name, look] of Object.entries(LOOKS))
-  test(`${name} opens each directory on the way to a file once in a run, also behind links @mutants`, async (context) => {
+  test(`${name} opens each parent directory of a file once per run, following symlinks @mutants`, async (context) => {
     const root = temporaryDirectory(context);
     for (const folder of ['disk/reads', 'raw'])
       fs.mkdirSync(`${root}/${folder}`, { recursive: true });

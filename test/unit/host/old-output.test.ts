@@ -52,7 +52,7 @@ const writing = (files: Record<string, string>) => () => put('out', files);
 const names = (): string[] =>
   fs.readdirSync('out', { recursive: true, encoding: 'utf8' }).toSorted();
 
-test('a master that wakes after a takeover leaves the finished result', async (t) => {
+test("a suspended master that lost its lease does not remove the new holder's output on waking", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/old': '' }));
   let holdsLease = true;
@@ -67,7 +67,7 @@ test('a master that wakes after a takeover leaves the finished result', async (t
   assert.deepEqual(names(), ['a', 'a/finished']);
 });
 
-test('a master that wakes after a takeover does not record later edits as its output', async (t) => {
+test("a master that lost its lease does not record the user's later edits as job output", async (t) => {
   enterNewDirectory(t);
   await attempt('a', async () => {
     await attempt('a', writing({ 'a/finished': '' }));
@@ -77,21 +77,21 @@ test('a master that wakes after a takeover does not record later edits as its ou
   assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
-test('old output stays if the command is not going to start', async (t) => {
+test('old output is not removed if the command will not start', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));
   assert.equal(await begin('a', { isWanted: async () => false }), null);
   assert.deepEqual(names(), ['a']);
 });
 
-test('a value may name the output of its item, also with a declared path below it', async (t) => {
+test("an item's value can be its own --makes path, even with a second path nested inside", async (t) => {
   enterNewDirectory(t);
   for (const text of ['half', 'whole'])
     await attempt('out/a', writing({ 'a/log': text }), { makes: ['{}', '{}/log'] });
   assert.deepEqual(names(), ['a', 'a/log']);
 });
 
-test('a file that a command brings in with another time is kept, unless it brings it in again', async (t) => {
+test('--clean backs up a pre-existing file that a command brought into its output, unless the rerun restores it', async (t) => {
   put(enterNewDirectory(t), {
     'raw/a': 'the only copy',
     'raw/b': 'a template',
@@ -109,7 +109,7 @@ test('a file that a command brings in with another time is kept, unless it bring
   assert.deepEqual(names(), ['a.yours', 'b', 'b/raw', 'c.yours']);
 });
 
-test('an edit of a large file is kept although its size, time and beginning are the same', async (t) => {
+test('an edited large output is backed up even if its size, mtime and first bytes are unchanged', async (t) => {
   enterNewDirectory(t);
   const start = 'x'.repeat(100_000);
   await attempt('a', writing({ a: `${start}teh` }));
@@ -118,7 +118,7 @@ test('an edit of a large file is kept although its size, time and beginning are 
   assert.deepEqual(names(), ['a.yours']);
 });
 
-test('a file that a command only touches stays the user’s', async (t) => {
+test("a user's file is still backed up if a command has only touched it", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': '' }));
   put('out', { 'a/notes': 'mine' });
@@ -127,7 +127,7 @@ test('a file that a command only touches stays the user’s', async (t) => {
   assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
-test('only a path that is older than the job is overwritten without a copy', async (t) => {
+test('a --makes path is overwritten without a backup only if it predates the job', async (t) => {
   put(enterNewDirectory(t), { 'out/old': 'of another job', draft: 'moved in later' });
   awaitTick();
   put('.', { [`.flockstep/${layout.job('job')}`]: '' });
@@ -141,7 +141,7 @@ test('only a path that is older than the job is overwritten without a copy', asy
   );
 });
 
-test('--clean keeps an input that a command has edited in place without a copy', async (t) => {
+test('--clean backs up a pre-existing input that a command edited in place', async (t) => {
   put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
   awaitTick();
   put('.', { [`.flockstep/${layout.job('job')}`]: '' });
@@ -156,7 +156,7 @@ test('--clean keeps an input that a command has edited in place without a copy',
 });
 
 for (const cleans of [true, false])
-  test(`only its owner can reach a copy, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
+  test(`a .yours backup is accessible only to its owner, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
     enterNewDirectory(t);
     const modes = () =>
       ['', '/sub', '/sub/notes'].map((name) => fs.statSync(`out/.a.yours${name}`).mode & 0o777);
@@ -172,7 +172,7 @@ for (const cleans of [true, false])
     assert.equal(modes()[0], 0o700);
   });
 
-test('the command does not start if a file cannot be saved', async (t) => {
+test("the command does not start if a user's file cannot be backed up", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': '' }));
   put('out', { 'a/notes': 'mine' });
@@ -187,7 +187,7 @@ test('the command does not start if a file cannot be saved', async (t) => {
   assert.deepEqual(names(), ['a', 'a/log', 'a/notes']);
 });
 
-test('a file is saved where chmod is rejected, and each replacement is reported', async (t) => {
+test('backups work on a file system that rejects chmod, and each overwrite is reported', async (t) => {
   enterNewDirectory(t);
   const reject = () => Promise.reject(Object.assign(new Error('not permitted'), { code: 'EPERM' }));
   for (const name of ['copyFile', 'chmod'] as const) t.mock.method(fs.promises, name, reject);
@@ -206,7 +206,7 @@ test('a file is saved where chmod is rejected, and each replacement is reported'
   assert.equal(fs.statSync('out/a.yours').mode & 0o777, 0o600);
 });
 
-test('a command that restores a shortened file is not suspected of appending', async (t) => {
+test('rewriting a truncated output file does not trigger the append warning', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'one two' }));
   put('out', { a: 'one' });
@@ -216,14 +216,14 @@ test('a command that restores a shortened file is not suspected of appending', a
   assert.deepEqual(Object.keys(await prepared.findMade(false)), ['made']);
 });
 
-test('a replaced report is no more accessible than the old one', async (t) => {
+test("replacing a report preserves the old file's restrictive permissions", async (t) => {
   enterNewDirectory(t);
   fs.writeFileSync('report', '', { mode: 0o600 });
   await replaceRestricted('./report', Buffer.from('new'));
   assert.equal(fs.statSync('report').mode & 0o777, 0o600);
 });
 
-test('a file that is too large to copy is named, and --clean keeps it', async (t) => {
+test("a user's file too large to back up produces a warning, but --clean still preserves it", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': '' }));
   put('out', { 'a/large': '' });
@@ -235,7 +235,7 @@ test('a file that is too large to copy is named, and --clean keeps it', async (t
   assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
 });
 
-test('the end of the job keeps what a killed attempt has saved, if no item declares its path', async (t) => {
+test('backups left by a killed attempt are moved to .yours when the job ends', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': 'first' }));
   put('out', { 'a/log': 'corrected' });
@@ -247,7 +247,7 @@ test('the end of the job keeps what a killed attempt has saved, if no item decla
   assert.equal(warnings.length, 1);
 });
 
-test('a record of version 0.3.0 is a list while it matches, and its saved edits are kept', async (t) => {
+test("output records from version 0.3.0 still distinguish job output from the user's edits", async (t) => {
   put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
   put('out', { 'a/log': 'result', 'b/log': 'result', 'c/log': 'half' });
   const records = recordsOf('job');
@@ -278,7 +278,7 @@ test('a record of version 0.3.0 is a list while it matches, and its saved edits 
   ]);
 });
 
-test('a damaged record shows nothing to be the job’s own', async (t) => {
+test("if the output record is damaged, all existing output is backed up as the user's", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));
   fs.truncateSync(
@@ -289,7 +289,7 @@ test('a damaged record shows nothing to be the job’s own', async (t) => {
   assert.deepEqual(names(), ['a.yours']);
 });
 
-test('an edited file is copied also behind the user’s link', async (t) => {
+test('an edited output is backed up even if its path is a user-created symlink', async (t) => {
   put(enterNewDirectory(t), { 'out/b': '', elsewhere: '' });
   fs.symlinkSync('../elsewhere', 'out/a');
   await attempt('a', writing({ a: 'result' }), { cleans: false });
@@ -298,7 +298,7 @@ test('an edited file is copied also behind the user’s link', async (t) => {
   assert.equal(fs.readFileSync('out/a.yours', 'utf8'), 'proofread');
 });
 
-test('an edit is kept behind a link that the command made, and behind a link in a directory', async (t) => {
+test('edits are backed up through command-created symlinks and symlinks inside an output directory', async (t) => {
   enterNewDirectory(t);
   const write = (text: string) => () => {
     put('scratch', { page: text, table: text });
@@ -317,7 +317,7 @@ test('an edit is kept behind a link that the command made, and behind a link in 
   );
 });
 
-test('output that a command renames stays the job’s', async (t) => {
+test("output renamed by a command is not mistaken for a user's file", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': 'first' }));
   for (const text of ['second', 'third', 'fourth']) {
@@ -331,13 +331,13 @@ test('output that a command renames stays the job’s', async (t) => {
   assert.deepEqual(names(), ['a', 'a/log', 'a/log.old']);
 });
 
-test('a kept copy is no input', async (t) => {
+test('.yours backups are not treated as inputs', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { a: '1', 'a.yours': '2', 'b.yours2/c': '3', 'd.yourself': '4' });
   assert.deepEqual(namesOf(await scan(corpus(inputs))), ['a', 'd.yourself']);
 });
 
-test('a kept copy is no change of the directory that holds it', async (t) => {
+test('creating a .yours backup does not count as a change to its directory', async (t) => {
   put(enterNewDirectory(t), { 'data/table': '' });
   const line = new Line({ command: ['sh', '-c', 'ls data >data/{}.txt'], makes: ['data/{}.txt'] });
   await line.run(['a', 'b']);

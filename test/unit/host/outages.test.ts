@@ -29,12 +29,12 @@ const FAILURES = {
   other: 'master 0 open failed: cluster lock record identity mismatch',
 };
 
-test('the failure texts of the release are decoded to their kinds', () => {
+test('proof failure messages from released versions are classified correctly', () => {
   for (const [kind, text] of Object.entries(FAILURES))
     assert.equal(decodeProofFailure(text).kind, kind);
 });
 
-test('P-331: only an unanswered proof is repeated, and never one with a double grant', () => {
+test('P-331: a proof is retried only if inconclusive, and never after a lock was granted twice', () => {
   const repeated = (options: object, wasStalled: boolean): string[] =>
     Object.values(FAILURES)
       .map(decodeProofFailure)
@@ -60,7 +60,7 @@ test('a killed lock process is not blamed on the mount', () => {
   assert.doesNotMatch(withLikelyCause(FAILURES['lock-process-lost'], facts), /likely cause/);
 });
 
-test('P-330: options that ask for quick failure have no outage timeout unless one is given', () => {
+test('P-330: --fail-fast and short timeouts disable the outage timeout unless it is set explicitly', () => {
   assert.equal(outageTimeoutOf(MEMBERSHIP_DEFAULTS), 1_800_000);
   assert.equal(outageTimeoutOf({ ...MEMBERSHIP_DEFAULTS, memberTtlMs: 3_600_000 }), 7_230_000);
   for (const quick of [{ failFast: true }, { memberTtlMs: 29_000 }, { clusterTimeoutMs: 29_000 }]) {
@@ -72,7 +72,7 @@ test('P-330: options that ask for quick failure have no outage timeout unless on
   }
 });
 
-test('overlapping, successive and belatedly reported slow calls are one outage', () => {
+test('overlapping, consecutive and late-reported slow calls are merged into one outage', () => {
   let nowMs = 10_000;
   const tracker = new OutageTracker(() => nowMs);
   const events: OutageEvent[] = [];

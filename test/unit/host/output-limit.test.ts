@@ -23,7 +23,7 @@ const keep = (stream: Buffer, bytesMax: number, chunkBytes = stream.length): Buf
 
 const NUMBERS = Buffer.from(Array.from({ length: 40_000 }, (_, index) => `${index}\n`).join(''));
 
-test('a stream is kept whole, or as its beginning, a marker with true counts, and its end', () => {
+test('--max-output keeps short output whole, and otherwise keeps the head, a truncation marker and the tail', () => {
   for (const bytesMax of [1, 2, 511, 513, 65_535, 65_536, 65_537, 100_000]) {
     const tailBytes = Math.min(TAIL_BYTES_MAX, Math.max(512, bytesMax));
     const wholeMax = bytesMax + tailBytes + MARKER_BYTES_MAX;
@@ -45,23 +45,23 @@ test('a stream is kept whole, or as its beginning, a marker with true counts, an
   assert.ok(cutMarker(Number.MAX_SAFE_INTEGER, TAIL_BYTES_MAX).length <= MARKER_BYTES_MAX);
 });
 
-test('text is cut between characters', () => {
+test('output is truncated at a UTF-8 character boundary', () => {
   const stream = Buffer.from('€😀'.repeat(1000));
   for (let bytesMax = 600; bytesMax < 608; bytesMax++) assert.ok(isUtf8(keep(stream, bytesMax)));
 });
 
-test('a last line that began before the kept end is marked', () => {
+test('a last line that starts before the retained tail is prefixed with an ellipsis', () => {
   const stream = Buffer.from(`first\n${'x'.repeat(5000)}\n`);
   assert.match(lastLineOfCut(keep(stream, 10)), /^…x+$/);
 });
 
-test('kept output that lacks its end has no last line', () => {
+test('truncated output without its tail has an empty last line', () => {
   const kept = keep(NUMBERS, 1000);
   assert.equal(lastLineOfCut(NUMBERS.subarray(0, 1000)), '');
   assert.equal(lastLineOfCut(kept.subarray(0, -1)), '');
 });
 
-test('a marker that the command printed itself is output like any other', () => {
+test('a truncation marker printed by the command itself is treated as ordinary output', () => {
   const own = cutMarker(5, 3);
   const stream = Buffer.concat([Buffer.from(own), NUMBERS, Buffer.from(`${own}verdict\n`)]);
   assert.equal(tailOf(keep(stream, 1000))?.length, 1000);

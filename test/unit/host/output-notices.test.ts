@@ -10,7 +10,7 @@ import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
 const noticesOf = async (line: Line): Promise<string> =>
   (await (await line.judge()).findNotCompared()).join('\n');
 
-test('output is named once it is edited or removed, also beyond the first ten items', async (t) => {
+test('edited or deleted undeclared output is reported, even beyond the first ten items', async (t) => {
   enterNewDirectory(t);
   const script =
     'echo >{}.txt; echo >{}.tmp; rm {}.tmp; mkdir -p out; : out/{}; echo {} | xargs -I@ touch out/@.bam';
@@ -22,7 +22,7 @@ test('output is named once it is edited or removed, also beyond the first ten it
   assert.match(await noticesOf(line), /last command ran: b\.txt, l\.txt: it looks like output/);
 });
 
-test('the files of a prefix are output if they are younger than the job', async (t) => {
+test('files matching a path prefix in the command count as output if they are newer than the job', async (t) => {
   put(enterNewDirectory(t), { 'reads/a.fq': '', 'out/README': '', tool: 'touch "$2.bam"' });
   const line = new Line({ command: ['sh', 'tool', 'reads/{}', 'out/{}'] });
   await line.run(['a']);
@@ -31,7 +31,7 @@ test('the files of a prefix are output if they are younger than the job', async 
   assert.match(await noticesOf(line), /last command ran: out\/a\.bam:/);
 });
 
-test('a file that several items replace gets a warning', () => {
+test('a warning is issued if several items overwrite the same file', () => {
   const sharedIn = (script: string): string | undefined => {
     const wordsOf = fileWordsOf(
       { command: ['sh', '-c', script] },
@@ -58,7 +58,7 @@ test('a file that several items replace gets a warning', () => {
     assert.equal(sharedIn(script), undefined, script);
 });
 
-test('a wildcard is named also below braces, but not in a script of sed', async (t) => {
+test('a wildcard path is reported as not compared, even with brace expansion, but a sed pattern is not', async (t) => {
   put(enterNewDirectory(t), { 'a/1.fq': '', 'b/1.fq': '' });
   const line = new Line({ command: ['bash', '-c', 'sed s/[0-9]/x/ {a,b}/*.fq; : {}'] });
   await line.run(['item']);

@@ -73,7 +73,7 @@ for (const build of BUILDS.filter((each) => plantedIn(each).length > 0))
     context.diagnostic(`${plantedIn(build).length} bugs, ${hinted} with a hint`);
   });
 
-test("a race on AFL++'s counters gets its hint", () => {
+test("a data race on AFL++'s coverage counters gets an explanatory hint", () => {
   const build = BUILDS.find(({ command }) => command.startsWith('afl-')) ?? assert.fail();
   assert.equal(findingsOf(build)[0]?.hint, HINTS.counters);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withoutPreloads } from '../../../src/host/process/preloads.ts';
 
-test('every spelling of a preload is removed from NODE_OPTIONS, and nothing else', () => {
+test('only preload options, in any syntax, are removed from NODE_OPTIONS', () => {
   const yarn = '--require "/a b/.pnp.cjs" --experimental-loader file:///a/.pnp.loader.mjs';
   for (const [given, expected] of [
     ['-r a  --require b --import=c --loader d --experimental_loader=e', ''],

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { programsOf } from '../../../src/host/workers/command/programs.ts';
 
-test('scripts and binaries count wherever the command names them; data files do not', async (t) => {
+test('scripts and binaries anywhere in the command are tracked as programs, but data files are not', async (t) => {
   const place = mkdtempSync(join(tmpdir(), 'flockstep-programs-'));
   const before = process.cwd();
   process.chdir(place);

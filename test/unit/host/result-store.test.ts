@@ -104,7 +104,7 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
   return { root, store, open, calls, appended, at, write, publish, spool, failNext };
 };
 
-test('long output of a failure is synced before it enters files/, and its names after', async (t) => {
+test("a failed attempt's long output is synced before it is linked into files/, and its directories after", async (t) => {
   const { store, calls, spool } = scene(t);
   const staged = spool(1);
   await store.publishFailure(ITEM, 1, recordOf(1, { isLong: true, reason: 'bad' }));
@@ -114,7 +114,7 @@ test('long output of a failure is synced before it enters files/, and its names 
     assert.ok(calls.slice(linked).includes(`sync ${path}`), path);
 });
 
-test('the seal syncs a content, links it and syncs its names, and no name in the stage', async (t) => {
+test("sealing syncs a file, links it into the store, then syncs only the store's directories", async (t) => {
   const { store, calls, spool } = scene(t);
   const staged = spool(1);
   await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
@@ -122,7 +122,7 @@ test('the seal syncs a content, links it and syncs its names, and no name in the
   assert.deepEqual(calls.slice(2).sort(), ['sync ', 'sync files', `sync ${dirname(STORED)}`]);
 });
 
-test('a content that is stored already is synced, and hashed once', async (t) => {
+test('a file already in the store is synced, and hashed only once', async (t) => {
   const { store, spool, write } = scene(t);
   spool(1);
   write(STORED, OUTPUT);
@@ -134,7 +134,7 @@ test('a content that is stored already is synced, and hashed once', async (t) =>
   assert.deepEqual([hashes.callCount(), synced.content], [1, undefined]);
 });
 
-test('every directory above a record that the ledger does not hold is synced', async (t) => {
+test('sealing syncs every parent directory of a result record stored outside the ledger', async (t) => {
   const { store, calls, spool } = scene(t);
   const attempt = dirname(spool(1));
   await store.seal(ITEM, 1, [], recordOf(1), false);
@@ -142,7 +142,7 @@ test('every directory above a record that the ledger does not hold is synced', a
     assert.ok(calls.includes(`sync ${path}`), path);
 });
 
-test('a stage of version 0.3.0 moves into a durable directory, and gets a durable name', async (t) => {
+test('upgrading a 0.3.0 staging directory syncs its new parent directories', async (t) => {
   const { store, calls, at, write } = scene(t);
   write(new StageLayout(EPOCH, 2).sealed(ITEM, 1), recordOf(1));
   await store.upgradeStage(ITEM, 1);
@@ -151,7 +151,7 @@ test('a stage of version 0.3.0 moves into a durable directory, and gets a durabl
   assert.deepEqual(calls.slice(2), ['sync .flockstep-stage/a']);
 });
 
-test('upgrading another stage lists each directory once, and syncs the parents again', async (t) => {
+test('upgrading a second staging directory lists each directory once and syncs the parents again', async (t) => {
   const { store, calls, write } = scene(t);
   for (const token of [1, 2]) write(new StageLayout(EPOCH, 2).sealed(ITEM, token), recordOf(token));
   await store.upgradeStage(ITEM, 1);
@@ -163,7 +163,7 @@ test('upgrading another stage lists each directory once, and syncs the parents a
   assert.ok(calls.includes('sync .flockstep-stage'));
 });
 
-test('upgrading a stage recreates a directory that was removed', async (t) => {
+test('upgrading a staging directory recreates a deleted parent directory', async (t) => {
   const { store, at, write } = scene(t);
   await store.stage(ITEM, 1);
   fs.rmSync(at('.flockstep-stage'), { recursive: true });
@@ -172,7 +172,7 @@ test('upgrading a stage recreates a directory that was removed', async (t) => {
   assert.ok(fs.existsSync(at(STAGES.sealed(ITEM, 2))));
 });
 
-test('stages that are discarded together share the search for earlier ones', async (t) => {
+test('staging directories discarded concurrently share one directory listing', async (t) => {
   const { store } = scene(t);
   const items = ['ab', 'ac', 'ad'].map((digits) => digits.repeat(32));
   const earlier = await Promise.all(items.map((item) => store.stage(item, 1)));
@@ -182,7 +182,7 @@ test('stages that are discarded together share the search for earlier ones', asy
   assert.equal(mock.calls.filter((call) => call.arguments[0] === '.flockstep-stage/a').length, 1);
 });
 
-test('a stage is intact on a mount that does not allow setting times', async (t) => {
+test('a staging directory passes its integrity check on a mount that forbids setting timestamps', async (t) => {
   const { store } = scene(t);
   const out = await store.stage(ITEM, 1);
   const refusal = Object.assign(new Error('not permitted'), { code: 'EPERM' });
@@ -190,7 +190,7 @@ test('a stage is intact on a mount that does not allow setting times', async (t)
   assert.deepEqual([await store.isStageIntact(ITEM, 1), mock.callCount()], [true, 1]);
 });
 
-test('a content that was committed while only staged has durable names before its item ends', async (t) => {
+test('publishing a committed but still staged file syncs its directories before the item finishes', async (t) => {
   const { store, calls, spool } = scene(t);
   spool(1);
   const record = recordOf(1, { isLong: true });
@@ -201,7 +201,7 @@ test('a content that was committed while only staged has durable names before it
     assert.ok(linked >= 0 && calls.slice(linked).includes(`sync ${path}`), path);
 });
 
-test('a staged file whose sync fails is lost, and the step is not one to repeat', async (t) => {
+test('a failed fsync of a staged file is reported as lost output and is not retryable', async (t) => {
   const { at, publish, spool, failNext } = scene(t);
   spool(1);
   failNext(/stdout$/);
@@ -213,7 +213,7 @@ test('a staged file whose sync fails is lost, and the step is not one to repeat'
 });
 
 for (const state of ['whole', 'unwritable', 'cut short', 'empty'] as const)
-  test(`a content that an earlier release left unsynced and ${state} becomes durable`, async (t) => {
+  test(`a stored file that an older release left unsynced and ${state} is made durable`, async (t) => {
     const { calls, at, write, publish, spool, failNext } = scene(t);
     const length = { whole: 99, unwritable: 99, 'cut short': 4, empty: 0 }[state];
     write(STORED, OUTPUT.subarray(0, length));
@@ -236,7 +236,7 @@ test('a record whose fsync has failed is written to a new file', async (t) => {
   assert.deepEqual(fs.readFileSync(at(RESULT)), Buffer.from(recordOf(1)));
 });
 
-test('a record that was cut short is replaced, a later one is not', async (t) => {
+test('publishing replaces a truncated result record but not a newer one', async (t) => {
   const { at, write, publish } = scene(t);
   for (const length of [0, 1, 200]) {
     write(RESULT, recordOf(2).subarray(0, length));
@@ -271,7 +271,7 @@ test('a directory whose sync has failed is synced by the next call', async (t) =
   assert.deepEqual(calls, ['sync results/ab']);
 });
 
-test('after a failed sync a table moves to a new file, whose name is synced', async (t) => {
+test('after a failed sync, the results table continues in a new, durably created file', async (t) => {
   const { root, store, calls, at, publish, failNext } = scene(t, 'table');
   await publish(1);
   await store.settle();
@@ -291,7 +291,7 @@ test('after a failed sync a table moves to a new file, whose name is synced', as
   assert.ok([relative(root, second), `results/${first}`].includes(latest.path));
 });
 
-test('records that are published together share a write of their table', async (t) => {
+test('results published concurrently are appended to the table in one write', async (t) => {
   const { appended, publish } = scene(t, 'table');
   // A first attempt skips one lookup, and so would not arrive with the others.
   const tokens = [2, 3, 4];
@@ -299,7 +299,7 @@ test('records that are published together share a write of their table', async (
   assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
 });
 
-test('long output is looked for in the stage of a failure, and not in that of a success @mutants', async (t) => {
+test('long output is salvaged from the staging directory only for failed attempts @mutants', async (t) => {
   const root = temporaryDirectory(t);
   const keepStream = t.mock.fn(async (): Promise<void> => undefined);
   const options = { epoch: EPOCH, results: 'files', budgets: BUDGETS, keepStream } as const;
@@ -314,7 +314,7 @@ test('long output is looked for in the stage of a failure, and not in that of a 
   assert.equal(keepStream.mock.callCount(), 2);
 });
 
-test('an item may have a line if it ran before, or if another job has left a table', async (t) => {
+test('mayHaveTableLine is true if the item ran before or another job left a results table', async (t) => {
   const { store, open, publish } = scene(t, 'table');
   const answers = (each: ResultStore) =>
     Promise.all([false, true].map((was) => each.mayHaveTableLine(was)));
@@ -325,13 +325,13 @@ test('an item may have a line if it ran before, or if another job has left a tab
   assert.deepEqual(await answers(open('f'.repeat(64), 'files')), [true, true]);
 });
 
-test('within a job the token orders attempts, whatever the clocks say', () => {
+test('attempts within a job are ordered by lease token, not by timestamp', () => {
   const first = { epoch: EPOCH, token: 1, startedAt: 9 };
   assert.ok(isLaterAttempt({ epoch: EPOCH, token: 2, startedAt: 1 }, first));
   assert.ok(!isLaterAttempt({ epoch: 'f'.repeat(64), token: 2, startedAt: 1 }, first));
 });
 
-test('syncs leave one thread of the pool free, and are at most 16', async () => {
+test('concurrent syncs leave one pool thread free and never exceed 16', async () => {
   const sizes = [4, 1, 2, 17, 128];
   assert.deepEqual(sizes.map(syncSlotsFor), [3, 1, 1, 16, 16]);
   let running = 0;
@@ -346,7 +346,7 @@ test('syncs leave one thread of the pool free, and are at most 16', async () => 
   assert.equal(most, syncSlotsFor(poolThreads));
 });
 
-test('a command that leaves many files holds up neither the event loop nor other syncs', async (t) => {
+test('storing many output files blocks neither the event loop nor other syncs', async (t) => {
   const { root, write } = scene(t);
   const count = 100;
   for (let index = 0; index < count; index++) write(`${STAGES.out(ITEM, 1)}/${index}/x`, OUTPUT);
@@ -379,7 +379,7 @@ test('a command that leaves many files holds up neither the event loop nor other
   assert.equal(mostWaiting, 32);
 });
 
-test('the target of a link, and a file whose path is not UTF-8, are synced by the seal', async (t) => {
+test('sealing a result syncs symlink targets and files with non-UTF-8 paths', async (t) => {
   const { root, store, calls } = scene(t);
   const out = await store.stage(ITEM, 1);
   const odd = Buffer.concat([Buffer.from(out), Buffer.from('/\xff', 'latin1')]);
@@ -419,7 +419,7 @@ test('the target of a link, and a file whose path is not UTF-8, are synced by th
     assert.ok(calls.includes(`sync ${dirname(outputLayout.file(file.sha256))}`), file.name);
 });
 
-test('more files than a record may list are kept as a directory, also by a repeated call', async (t) => {
+test('an {out} that exceeds --max-out-files is preserved as a directory, even if listed twice', async (t) => {
   const { root, at, write } = scene(t);
   class CrowdedFiles extends RealOutputFiles {
     override walk(path: string) {
@@ -439,7 +439,7 @@ test('more files than a record may list are kept as a directory, also by a repea
 });
 
 // The crash sweep has no job with so many files, and none that explores.
-test('an {out} with too many files has its new name synced before a record can name it', async (t) => {
+test('an {out} with too many files is durably moved before a record refers to it', async (t) => {
   const { store, calls, at } = scene(t);
   const kept = outputLayout.unlisted(ITEM, { epoch: EPOCH, token: 1 });
   t.mock.method(RealOutputFiles.prototype, 'walk', async () => null);
@@ -459,7 +459,7 @@ test('an {out} with too many files has its new name synced before a record can n
   assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync failures', `sync ${dirname(kept)}`]);
 });
 
-test('a flat file is a copy, whose name is synced', async (t) => {
+test('a file exported to corpus/ is a separate copy, and its directory is synced', async (t) => {
   const { at, store, calls, write } = scene(t);
   write(STORED, OUTPUT);
   await store.expose([{ ...STREAM, folder: 'corpus' }]);
@@ -475,7 +475,7 @@ for (const [state, script] of [
   ['becomes a pipe', 'rm "$0"; mkfifo "$0"'],
   ['becomes a directory', 'rm "$0"; mkdir "$0"'],
 ] as const)
-  test(`a staged file that ${state} before the seal is a fault of its command`, async (t) => {
+  test(`a staged file that ${state} before sealing is reported as the command's fault`, async (t) => {
     const { at, publish, spool } = scene(t);
     execFileSync('sh', ['-c', script, at(spool(1))]);
     await assert.rejects(publish(1, recordOf(1, { isLong: true })), /changed after its command/);

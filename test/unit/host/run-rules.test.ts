@@ -26,7 +26,7 @@ const verdicts = (...events: RunEvent[]): string[] =>
     is ? [name] : [],
   );
 
-test('a command has timed out or is stopped only if the signal has reached it', () => {
+test('a command counts as timed out or stopped only if the signal reached it', () => {
   assert.deepEqual(verdicts(LEADER_ENDED), []);
   assert.deepEqual(verdicts(TIMEOUT, REACHED, LEADER_ENDED), ['timedOut']);
   assert.deepEqual(verdicts(STOP, REACHED, LEADER_ENDED), ['isStopped']);
@@ -34,19 +34,19 @@ test('a command has timed out or is stopped only if the signal has reached it', 
   assert.deepEqual(verdicts(STOP, MISSED, LEADER_ENDED), []);
 });
 
-test('output that is held outside the group counts against a stop alone', () => {
+test('output held open outside the process group can mark a command as stopped, but not as timed out', () => {
   assert.deepEqual(verdicts(STOP, MISSED, LEADER_ENDED, HELD), ['isStopped']);
   assert.deepEqual(verdicts(TIMEOUT, MISSED, LEADER_ENDED, HELD), []);
   assert.deepEqual(verdicts(LEADER_ENDED, HELD), []);
   assert.deepEqual(verdicts(LEADER_ENDED, HELD, OVERDUE, STOP), ['leftoversKilled']);
 });
 
-test('a command that starts after its stop gets the signal that is due by then', () => {
+test('a command that starts after a stop gets SIGTERM, or SIGKILL if the grace period is over', () => {
   assert.equal(after(STOP, STARTED).termination?.signal, 'SIGTERM');
   assert.equal(after(STOP, GRACE_OVER, STARTED).termination?.signal, 'SIGKILL');
 });
 
-test('the first cause stays, KILL only comes forward, and an ended run never changes', () => {
+test('a command keeps its first termination cause, and its SIGKILL is never postponed', () => {
   assert.equal(after(TIMEOUT, STOP).termination?.killAtMs, 10);
   const events: RunEvent[] = [
     STARTED,

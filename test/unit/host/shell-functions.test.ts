@@ -23,19 +23,19 @@ const editedAfter = (...runs: readonly (Functions | null)[]): (readonly string[]
 
 const FIRST = { outer: 'x=$(inner); module load a', inner: 'outer', other: '1', module: '1' };
 
-test('only the functions that a command reaches count', () => {
+test('only edits to shell functions that the command calls make results outdated', () => {
   assert.deepEqual(editedAfter(FIRST, { ...FIRST, inner: 'true' }), [['function inner']]);
   assert.deepEqual(editedAfter(FIRST, { ...FIRST, other: '2', module: '2' }), [[]]);
 });
 
-test('exporting a missing function is a change, and omitting one is not', () => {
+test('newly exporting a shell function counts as a change, but no longer exporting one does not', () => {
   const outer = 'inner | sort';
   assert.deepEqual(editedAfter({}, { outer }), [['function outer']]);
   assert.deepEqual(editedAfter({ outer }, { outer, inner: 'true' }), [['function inner']]);
   assert.deepEqual(editedAfter(FIRST, {}), [[]]);
 });
 
-test('results without a record of their functions stay up to date until the next edit', () => {
+test('results with no recorded shell functions stay up to date until a function is edited', () => {
   assert.deepEqual(editedAfter(null, FIRST), [[]]);
   assert.deepEqual(editedAfter(null, {}, FIRST)[0], []);
   assert.deepEqual(editedAfter(null, FIRST, { ...FIRST, inner: 'true' })[0], ['function inner']);

@@ -46,7 +46,7 @@ const result = (worker: number, accepted = true): ShutdownEvent => ({
   accepted,
 });
 
-test('the token of worker 1 is the golden one', () => {
+test('worker shutdown tokens match the golden vectors', () => {
   const path = new URL('../../../../test/unit/vectors/golden.json', import.meta.url);
   const golden = JSON.parse(readFileSync(path, 'utf8')) as {
     shutdownToken: { seed: string; worker: number; value: string }[];
@@ -61,7 +61,7 @@ test('the token of worker 1 is the golden one', () => {
   }
 });
 
-test('STOP goes once, and only to workers that are ready', () => {
+test('STOP is sent once, and only to ready workers', () => {
   assert.deepEqual(play([1, 3], []).stops, [1, 3]);
   assert.deepEqual(play([1], [ready(1), ready(2), ready(2)]).stops, [1, 2]);
   assert.deepEqual(play([], [result(2), ack(2), { kind: 'poll' }]).stops, []);
@@ -69,7 +69,7 @@ test('STOP goes once, and only to workers that are ready', () => {
   assert.deepEqual(play([], [ready(0), ready(4)]).stops, [], 'not to a stranger');
 });
 
-test('all ACKs: clean, ended at once', () => {
+test('shutdown completes cleanly as soon as all workers acknowledge', () => {
   const { outcome, ends } = play([1, 2], [ack(1), result(3), ready(3), ack(2), ack(3)]);
   assert.deepEqual(outcome, {
     clean: true,
@@ -82,7 +82,7 @@ test('all ACKs: clean, ended at once', () => {
   assert.equal(ends, 1);
 });
 
-test('classes of acknowledgements', () => {
+test('shutdown ACKs are classified as current, unowned, malformed, missing or stale', () => {
   const { state } = play([1, 2], [ack(2)]);
   const token = shutdownToken(SEED, 1);
   const cases: [string, number, { worker: number; token: string } | null][] = [
@@ -102,7 +102,7 @@ test('classes of acknowledgements', () => {
     assert.equal(classifyAck(state, source, value), expected, `${expected} ${source}`);
 });
 
-test('only the exact ACK counts; all others are quarantined and counted', () => {
+test('invalid and duplicate shutdown ACKs are counted but otherwise ignored', () => {
   const { outcome, ends } = play(
     [1, 2],
     [
@@ -121,7 +121,7 @@ test('only the exact ACK counts; all others are quarantined and counted', () => 
   assert.equal(ends, 0);
 });
 
-test('a silent worker is pending once the grace is over, not before', () => {
+test('shutdown gives up on a silent worker only when the grace period expires', () => {
   let { state } = play([1, 2, 3], [ack(1), ack(3)], { graceMs: 100 });
   const before = stepShutdown(state, { kind: 'poll' }, 599);
   assert.deepEqual(before.effects, []);
@@ -132,7 +132,7 @@ test('a silent worker is pending once the grace is over, not before', () => {
   assert.equal(shutdownOutcome(state, 600).clean, false);
 });
 
-test('a grace of 0 is one poll', () => {
+test('with a grace period of 0, shutdown polls exactly once', () => {
   const { ends, outcome } = play([1], [{ kind: 'poll' }], { graceMs: 0 });
   assert.equal(ends, 1);
   assert.deepEqual(outcome.pending, [1, 2, 3]);
@@ -154,27 +154,27 @@ test('a finished shutdown ignores further messages', () => {
     assert.deepEqual(stepShutdown(state, event, 900), { state, effects: [] });
 });
 
-test('a communication error is not clean, even when every ACK came', () => {
+test('a communication error makes the shutdown unclean even if all workers acknowledge', () => {
   const { outcome } = play([1, 2, 3], [{ kind: 'communication-error' }, ack(1), ack(2), ack(3)]);
   assert.deepEqual(outcome.pending, []);
   assert.equal(outcome.communicationErrors, 1);
   assert.equal(outcome.clean, false);
 });
 
-test('when nobody can answer any more it ends at once, and not clean', () => {
+test('shutdown ends immediately and uncleanly if the worker host is gone', () => {
   const { outcome, ends } = play([1, 2, 3], [ack(1), ack(2), { kind: 'gone' }, ack(3)]);
   assert.equal(ends, 1);
   assert.deepEqual([outcome.clean, outcome.pending], [false, [3]]);
   assert.equal(outcome.communicationErrors, 1);
 });
 
-test('a refused result is not clean', () => {
+test('a rejected result makes the shutdown unclean', () => {
   const { state, outcome } = play([1, 2], [result(3, false), ready(3), ack(1), ack(2), ack(3)]);
   assert.equal(state.resultErrors, 1);
   assert.equal(outcome.clean, false);
 });
 
-test('no step changes the state that it was given', () => {
+test('stepShutdown does not mutate its input state', () => {
   const { state } = play([1], []);
   const frozen: ShutdownState = structuredClone(state);
   for (const event of [ack(1), ready(2), result(1), { kind: 'poll' }] as const)
@@ -182,6 +182,6 @@ test('no step changes the state that it was given', () => {
   assert.deepEqual(state, frozen);
 });
 
-test('a pool without workers ends at once', () => {
+test('a pool with no workers shuts down immediately', () => {
   assert.equal(play([], [], { workers: 0 }).ends, 1);
 });

@@ -17,7 +17,7 @@ import { sha256, temporaryDirectory } from '../../support/fs.ts';
 import { MountFixture, mountsMissing } from '../../support/mounts.ts';
 import { waitUntil } from '../../support/wait.ts';
 
-test('more hanging calls on inputs than the pool has threads leave a thread to other calls', async (context) => {
+test('hung reads of input files cannot exhaust the thread pool', async (context) => {
   const pipe = join(temporaryDirectory(context), 'pipe');
   execFileSync('mkfifo', [pipe]);
   const opens = Array.from({ length: 2 * poolThreads }, () => pooledInputCalls.open(pipe, 'r'));
@@ -31,7 +31,7 @@ test('more hanging calls on inputs than the pool has threads leave a thread to o
   }
 });
 
-test('copies of inputs never take all threads', async (context) => {
+test('copying inputs never occupies the whole thread pool', async (context) => {
   const source = join(temporaryDirectory(context), 'source');
   fs.writeFileSync(source, 'x');
   const copies = Array.from({ length: poolThreads }, (_, at) => copyInput(source, source + at));
@@ -41,7 +41,7 @@ test('copies of inputs never take all threads', async (context) => {
 });
 
 test(
-  'a listing without types does not queue a call for each name',
+  'listing a directory without entry types does not queue one stat call per file',
   { skip: mountsMissing },
   async (context) => {
     const fixture = new MountFixture(context);
@@ -59,7 +59,7 @@ test(
   },
 );
 
-test('reads overlap, and their entries keep their order', async () => {
+test('readConcurrently overlaps reads and yields results in order', async () => {
   const files = Array.from({ length: 60 }, (_, index) => index);
   let [open, most] = [0, 0];
   const read = async (file: number): Promise<number | null> => {
@@ -73,7 +73,7 @@ test('reads overlap, and their entries keep their order', async () => {
   assert.deepEqual([entries, most], [files.filter((file) => file !== 7), 24]);
 });
 
-test('attempts that copy one large file check it once, and again after a write', async (context) => {
+test('a large file copied by several attempts is verified once, and again after it is modified', async (context) => {
   const bytes = Buffer.alloc(4 << 20);
   const path = join(temporaryDirectory(context), sha256(bytes));
   fs.writeFileSync(path, bytes);
@@ -86,7 +86,7 @@ test('attempts that copy one large file check it once, and again after a write',
   assert.notEqual(await check(), null);
 });
 
-test('attempts that link one file read it once at most, and still notice a write', async (context) => {
+test('a file hard-linked by several attempts is read at most once, but modifications are still detected', async (context) => {
   const directory = temporaryDirectory(context);
   const bytes = Buffer.alloc(4 << 20);
   const path = join(directory, sha256(bytes));

@@ -58,7 +58,7 @@ const SAVES: Readonly<Record<string, (text: string) => string | Buffer>> = {
   'Windows-1252': (text) => Buffer.from(text, 'latin1'),
 };
 
-test('every layout, format and encoding gives the items of the clean table', async (t) => {
+test('a table yields the same items in every layout, format and encoding', async (t) => {
   const { table } = fixture(t);
   const clean = await table(separated(',', false)(GRID));
   assert.deepEqual(
@@ -83,7 +83,7 @@ test('every layout, format and encoding gives the items of the clean table', asy
     await expect(`JSON Lines, ${save}`, encode(objects.join('')));
 });
 
-test('any cells that a CSV writer saves are read back unchanged', async (t) => {
+test('arbitrary cell values round-trip through CSV', async (t) => {
   const { table } = fixture(t);
   const unit = fc.constantFrom('a', '1', ' ', '"', ',', ';', '\t', '\n', '\r', '#');
   const cell = fc.string({ unit, maxLength: 5 });
@@ -98,7 +98,7 @@ test('any cells that a CSV writer saves are read back unchanged', async (t) => {
   await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-test('a line that may be a row is never skipped', async (t) => {
+test('a table is rejected if finding its header would skip a possible data row', async (t) => {
   const { table } = fixture(t);
   const doubtful = [
     'file,\na.txt,\nb.txt,\nc.txt,check\nd.txt,\n',
@@ -115,7 +115,7 @@ test('a line that may be a row is never skipped', async (t) => {
   assert.deepEqual((await table('## v4\n#CHROM\tREF\nchr1\tA\n')).rows, ['chr1|A']);
 });
 
-test('the names in the command show where the header is', async (t) => {
+test('column names used in the command help locate the header row', async (t) => {
   const { table } = fixture(t);
   const commented = '# made on Monday, second try\nname,size\nA,1\n';
   assert.deepEqual((await table(commented, ['p', '{name/.}'])).rows, ['A|1']);
@@ -126,7 +126,7 @@ test('the names in the command show where the header is', async (t) => {
   await assert.rejects(late, goldenError(t, 'E_USAGE'));
 });
 
-test('a first line of values is refused, and years may be names', async (t) => {
+test('a header that looks like data is rejected, but years are accepted as column names', async (t) => {
   const { table } = fixture(t);
   const headless = [
     'a.txt,fast\nb.txt,slow\n',
@@ -146,7 +146,7 @@ test('a first line of values is refused, and years may be names', async (t) => {
   assert.deepEqual((await table('dose,10,20\nA,1,2\n', [], { header: 1 })).rows, ['A|1|2']);
 });
 
-test('a given header line ignores what is above it, and must have names', async (t) => {
+test('--header-line skips the preceding lines and must point to a line with column names', async (t) => {
   const { table } = fixture(t);
   const text = '"odd; title\r\n\r\na,b\r\n1,2\r\n3,4,5\r\n';
   const { rows, refused } = await table(text, [], { header: 3 });
@@ -166,7 +166,7 @@ test('blanks around quotes are dropped, and blanks inside them are kept', async 
   await assert.rejects(table('a, b\nx, "\ny, "\n'), goldenError(t, 'E_USAGE'));
 });
 
-test('positions in the command, and rows that may not be meant as rows, cause notices', async (t) => {
+test('positional placeholders and suspicious table rows produce notices', async (t) => {
   const { table } = fixture(t);
   const { rows, remarks } = await table('a,b\n"1\n2",3\n# 4,5\na,b\n', ['{1}', '{2/}', '{3}']);
   assert.equal(rows.length, 3);
@@ -174,14 +174,14 @@ test('positions in the command, and rows that may not be meant as rows, cause no
   golden(t, remarks.join('\n'));
 });
 
-test('any key or string of JSON is data', async (t) => {
+test('JSON Lines tables treat keys such as __proto__ and unusual strings as plain data', async (t) => {
   const { table } = fixture(t);
   const first = '{"a":"\uE000x","constructor":"y","__proto__":{"toJSON":1},"valueOf":["\uE0001"]}';
   const { rows } = await table(`${first}\n{"a":"z"}\n`);
   assert.deepEqual(rows, ['\uE000x|y|{"toJSON":1}|["\uE0001"]', 'z|||']);
 });
 
-test('the cells of a workbook read as in its CSV', async (t) => {
+test('workbook cells yield the same values as a CSV export', async (t) => {
   const { table } = fixture(t);
   const cells: (readonly [Cell, string])[] = [
     [['', '<v>1.1000000000000001</v>'], '1.1'],
@@ -210,7 +210,7 @@ test('the cells of a workbook read as in its CSV', async (t) => {
   await assert.rejects(table(uncomputed), goldenError(t, 'E_USAGE'));
 });
 
-test('a sheet is chosen by name or number, unless only one has values', async (t) => {
+test('a sheet must be selected by name or number unless only one sheet has data', async (t) => {
   const { table } = fixture(t);
   assert.deepEqual((await table(workbookOf({ Empty: [], Runs: [['a'], ['x']] }))).rows, ['x']);
   const two = workbookOf({ Runs: [['a'], ['x']], constructor: [['a'], ['y']] });
@@ -220,7 +220,7 @@ test('a sheet is chosen by name or number, unless only one has values', async (t
   await assert.rejects(table(two, [], { sheet: 'runs' }), goldenError(t, 'E_USAGE'));
 });
 
-test('other, damaged and oversized workbooks are refused in one line', async (t) => {
+test('unsupported, damaged and oversized workbooks are rejected with a one-line error', async (t) => {
   const { table } = fixture(t);
   const large = zipOf({ 'xl/workbook.xml': 'x' });
   // The directory of the archive says that the entry is not compressed and has 1 GiB.

@@ -21,7 +21,7 @@ import {
 } from '../../../src/host/fuzzing/crashes/sanitizer-options.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('quotes group words, and nothing is expanded', () => {
+test('splitWords honours quotes but performs no shell expansion', () => {
   for (const [text, words] of [
     [` a\t'b c'  "d 'e'" '' f"g h"i `, ['a', 'b c', "d 'e'", '', 'fg hi']],
     [String.raw`a\ b \'c "d\"e\\" 'f\' "\t"`, ['a b', "'c", 'd"e\\', 'f\\', '\\t']],
@@ -33,7 +33,7 @@ test('quotes group words, and nothing is expanded', () => {
     assert.deepEqual(splitWords(text), words, text);
 });
 
-test('the target is the first program behind its wrappers', () => {
+test('the target is the first program after wrappers such as timeout and env', () => {
   for (const [line, target] of Object.entries({
     'timeout -k 5 90 /bin/cat -v {}': '/bin/cat -v {}',
     '/usr/bin/env -C /bin A=b nice -n 5 cat {}': 'cat {}',
@@ -44,13 +44,13 @@ test('the target is the first program behind its wrappers', () => {
     assert.equal(withoutWrappers(line.split(' ')).join(' '), target);
 });
 
-test('a campaign in which all inputs look alike points to the arguments of the coverage build', () => {
+test('if all inputs have the same coverage, explore suggests checking the --coverage arguments', () => {
   const alike = { edges: 3, kept: 0, discarded: 9, imported: 0, crashes: 0, hangs: 0 };
   assert.match(campaignHints(alike, 1).join(' '), /look alike.*--coverage/);
   assert.deepEqual(campaignHints({ ...alike, kept: 1 }, 1), []);
 });
 
-test("an executor that never started is told from a target's own exit status", () => {
+test('an executor that failed to start is distinguished from a target that exited with an error', () => {
   for (const [exitStatus, said, listed, expected] of [
     [127, '', [], true],
     [126, 'timeout: failed to run command', [], true],
@@ -75,7 +75,7 @@ const effective = (variables: Record<string, string>): Record<string, string> =>
       .map((option) => option.split('=') as [string, string]),
   );
 
-test("no default of ours replaces the user's option in another variable", () => {
+test("default sanitizer options never override the user's, even across variables", () => {
   const ASAN_OPTIONS = 'allocator_may_return_null=0,handle_segv=1 redzone=64:detect_leaks=1';
   const options = effective(sanitizerVariables({ ASAN_OPTIONS }, 'measure'));
   for (const [name, value] of Object.entries(effective({ ASAN_OPTIONS })))
@@ -83,7 +83,7 @@ test("no default of ours replaces the user's option in another variable", () => 
   assert.equal(options['handle_sigbus'], '0');
 });
 
-test('a report is symbolised and goes to standard error, whatever the user has set', () => {
+test('sanitizer reports are symbolised and written to stderr regardless of user settings', () => {
   const UBSAN_OPTIONS = 'symbolize=0:log_path=log:handle_abort=0:print_stacktrace=0';
   const options = effective(sanitizerVariables({ UBSAN_OPTIONS }, 'report'));
   assert.deepEqual(
@@ -92,13 +92,13 @@ test('a report is symbolised and goes to standard error, whatever the user has s
   );
 });
 
-test('the variables have the texts without which afl-fuzz refuses to start', () => {
+test('the sanitizer variables include the options that afl-fuzz requires', () => {
   const variables = sanitizerVariables({ LSAN_OPTIONS: 'suppressions=known' }, 'measure');
   for (const text of Object.values(variables)) assert.match(text, /abort_on_error=1.*symbolize=0/);
   assert.match(variables['MSAN_OPTIONS'] ?? '', /exit_code=86/);
 });
 
-test('the last detect_leaks counts', () => {
+test('the last detect_leaks setting wins', () => {
   const ASAN_OPTIONS = 'detect_leaks=true';
   const cases = [{}, { ASAN_OPTIONS }, { ASAN_OPTIONS, LSAN_OPTIONS: 'detect_leaks=0' }];
   assert.deepEqual(cases.map(asksForLeaks), [false, true, false]);
@@ -109,7 +109,7 @@ test('only variables that affect crashes are stored', () => {
   assert.deepEqual(crashVariables(environment), ['AFL_PRELOAD=d', 'TSAN_OPTIONS=c=1']);
 });
 
-test("a target's directory shows the user's files, and keeps new ones", (t) => {
+test("the target's working directory mirrors the user's files and isolates newly created ones", (t) => {
   const root = temporaryDirectory(t);
   const source = `${root}/a/b`;
   const odd = Buffer.from('/\xff', 'latin1');
@@ -128,7 +128,7 @@ test("a target's directory shows the user's files, and keeps new ones", (t) => {
   assert.equal(targetDirectory(`${root}/other`, `${root}/unlistable`), '.');
 });
 
-test('a parent with too many entries keeps relative paths working', (t) => {
+test("the target's relative paths still work if a parent directory is too large to mirror", (t) => {
   const root = temporaryDirectory(t);
   fs.mkdirSync(`${root}/big/work`, { recursive: true });
   fs.writeFileSync(`${root}/big/0`, 'text');
@@ -137,7 +137,7 @@ test('a parent with too many entries keeps relative paths working', (t) => {
   assert.equal(fs.readFileSync(`${directory}/../7`, 'utf8'), 'text');
 });
 
-test('a cleared directory has the links again that the target has replaced', async (t) => {
+test("resetting the target's directory restores links that the target replaced or removed", async (t) => {
   const root = temporaryDirectory(t);
   const [scratch, source] = [temporaryDirectory(t), `${root}/work`];
   const names = ['rewritten', 'removed', 'renamed', 'replaced', '../up'];
@@ -155,7 +155,7 @@ test('a cleared directory has the links again that the target has replaced', asy
   for (const each of [directory, source]) assert.equal(fs.readdirSync(each).length, 4);
 });
 
-test("a user's file that the target has moved returns, and replaces none", (t) => {
+test("user files moved by the target are returned to the user's directory without overwriting anything", (t) => {
   const [scratch, source] = [temporaryDirectory(t), temporaryDirectory(t)];
   const moves = { a: 'current', b: 'made/b', c: 'taken' };
   fs.mkdirSync(`${source}/spool`);
@@ -181,7 +181,7 @@ test("a user's file that the target has moved returns, and replaces none", (t) =
   assert.equal(fs.readFileSync(`${directory}/current`, 'utf8'), 'a', 'the target still finds it');
 });
 
-test('a moved file that cannot return stays beside the scratch directory', (t) => {
+test('a moved user file that cannot be returned is saved next to the scratch directory', (t) => {
   const [parent, root] = [temporaryDirectory(t), temporaryDirectory(t)];
   const [scratch, source] = [`${parent}/flockstep-scratch-0123/workspace-1`, `${root}/work`];
   fs.mkdirSync(`${source}/spool`, { recursive: true });
@@ -195,7 +195,7 @@ test('a moved file that cannot return stays beside the scratch directory', (t) =
   assert.equal(fs.readFileSync(`${parent}/flockstep-moved-job`, 'utf8'), 'text');
 });
 
-test('a stored crash keeps its variables, but gets the present libraries and files that have moved', (t) => {
+test('replaying a crash uses its stored sanitizer options, but current library and suppression paths', (t) => {
   const directory = temporaryDirectory(t);
   fs.writeFileSync(`${directory}/known`, '');
   const merged = (former: string[] | undefined, ...variables: string[]) =>
@@ -216,7 +216,7 @@ test('a stored crash keeps its variables, but gets the present libraries and fil
   assert.deepEqual(merged([gone]), [`${leaks}:`]);
 });
 
-test('each build that is replaced is one warning, once the new file is there', (t) => {
+test('replacing a target binary produces one warning, after the new file appears', (t) => {
   const root = temporaryDirectory(t);
   const [app, asan] = [`${root}/app`, `${root}/asan`];
   for (const path of [app, asan]) fs.writeFileSync(path, 'old');

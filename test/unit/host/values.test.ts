@@ -45,13 +45,13 @@ test('line endings and encodings do not change the items', async (t) => {
   golden(t, remarks.join());
 });
 
-test('lines that end with NUL may hold anything else', async (t) => {
+test('NUL-terminated values may contain newlines and trailing spaces', async (t) => {
   const { lines } = fixture(t);
   assert.deepEqual((await lines('a\nb \0\0c\0', true)).rows, ['a\nb ', 'c']);
   await assert.rejects(lines('a\0b\0'), failsWith('E_USAGE', /f: .*--null/));
 });
 
-test('a line that is too long is refused by its number, and stops nothing', async (t) => {
+test('an overlong line is rejected with its line number, and the other lines are still read', async (t) => {
   const { lines } = fixture(t);
   const { rows, refused } = await lines(`a\n\n${'é'.repeat(65_528)}\n${'y'.repeat(131_055)}\n`);
   assert.deepEqual(
@@ -62,7 +62,7 @@ test('a line that is too long is refused by its number, and stops nothing', asyn
   golden(t, refused.join());
 });
 
-test('equal lines are as many items, each with a name and a place of its own', async (t) => {
+test('duplicate lines become separate items with distinct names and numbers', async (t) => {
   const { lines } = fixture(t);
   const { items } = await lines('a\na (2)\na\na\n');
   assert.deepEqual(
@@ -77,7 +77,7 @@ test('equal lines are as many items, each with a name and a place of its own', a
 const CLEAN = 'solver,alpha,note\nminisat,007,"a, b"\nkissat,1e3,2024-01-02\n';
 const CLEAN_ROWS = ['minisat|007|a, b', 'kissat|1e3|2024-01-02'];
 
-test('a separator line, and JSON with keys in any order, give the rows of the plain table', async (t) => {
+test('CSV with a sep= line and JSON Lines with reordered keys yield the same items as plain CSV', async (t) => {
   const { table } = fixture(t);
   const clean = await table(CLEAN);
   assert.deepEqual(clean.rows, CLEAN_ROWS);
@@ -99,7 +99,7 @@ test('a separator line, and JSON with keys in any order, give the rows of the pl
   }
 });
 
-test('a comma may be a decimal one, and a table may have one column', async (t) => {
+test('commas are not treated as separators in semicolon-separated or single-column tables', async (t) => {
   const { table } = fixture(t);
   assert.deepEqual((await table('a;b\n1,5;2\n2,5;3\n')).rows, ['1,5|2', '2,5|3']);
   const commas = 'x, in mm;y, in mm\n1,5;2,5\n3,5;4,5\n';
@@ -108,7 +108,7 @@ test('a comma may be a decimal one, and a table may have one column', async (t) 
   assert.deepEqual((await table('word\nfoo\nbar, baz\nqux\n')).rows, ['foo', 'bar, baz', 'qux']);
 });
 
-test('cells hold separators, quotes and line ends', async (t) => {
+test('quoted cells may contain separators, quotes and newlines', async (t) => {
   const { table } = fixture(t);
   const { rows, refused } = await table('a,b\r\n"x\r\ny, ""z""",1\r\n1,2,3\r\n');
   assert.deepEqual(rows, ['x\r\ny, "z"|1']);
@@ -116,7 +116,7 @@ test('cells hold separators, quotes and line ends', async (t) => {
   golden(t, refused.join());
 });
 
-test('titles above a table are told, or refused with their line', async (t) => {
+test('title rows above a table are skipped with a notice, or rejected if ambiguous', async (t) => {
   const { table } = fixture(t);
   const padded = await table('Sweep of March,,\n,,\na,b,c\n1,2,3\n');
   assert.deepEqual(padded.rows, ['1|2|3']);
@@ -145,7 +145,7 @@ test('an ambiguous table is rejected with its line number', async (t) => {
   await assert.rejects(table(mixed), goldenError(t, 'E_USAGE'));
 });
 
-test('the numbers of rows that programs write are the first value; gaps are told', async (t) => {
+test('an unnamed index column becomes {1}, and empty cells are reported', async (t) => {
   const { table } = fixture(t);
   const { items, remarks } = await table(',a,b\n0,5,6\n1,7,8\nTotal,12,\n');
   assert.deepEqual(items[0]?.parameters, [
@@ -158,7 +158,7 @@ test('the numbers of rows that programs write are the first value; gaps are told
   golden(t, remarks.join('\n'));
 });
 
-test('JSON keeps its numbers as they are written, and what is nested as JSON', async (t) => {
+test('JSON Lines numbers keep their original text, and nested values are passed as JSON', async (t) => {
   const { table } = fixture(t);
   const first = '{"a":1.50,"b":[1.0,"x"],"c":null,"d":true}';
   const { rows, refused } = await table(`${first}\n{"a":12345678901234567890}\n{"a":\n`);
@@ -181,7 +181,7 @@ test('columns that the command uses but the table lacks are reported', async (t)
   golden(t, remarks.slice(1).join('\n'));
 });
 
-test('a changed table has new items where a row is new, wherever it stands', async (t) => {
+test('inserting or reordering table rows does not change the IDs of existing items', async (t) => {
   const { table } = fixture(t);
   const ids = ({ items }: Seen): string[] => items.map(({ id }) => id);
   const before = ids(await table('a,b\n1,2\n3,4\n'));
@@ -200,7 +200,7 @@ const combined = (words: string): string[] => {
 };
 
 // What GNU parallel 20221122 printed for the same words.
-test('combinations come in the order of GNU parallel, linked ones go together', () => {
+test("::: combinations follow GNU parallel's order, and :::+ pairs values", () => {
   assert.deepEqual(combined('::: a b ::: 1 2'), ['a1', 'a2', 'b1', 'b2']);
   assert.deepEqual(combined('::: a b c :::+ 1 2'), ['a1', 'b2']);
   const three = ['a1x', 'a1y', 'b2x', 'b2y', 'c3x', 'c3y'];
@@ -208,7 +208,7 @@ test('combinations come in the order of GNU parallel, linked ones go together', 
   assert.equal(indexOfSourceMarker(['echo', '::', ':::::', '::::+']), 3);
 });
 
-test('sources are words and files, and a million combinations take no room', async (t) => {
+test('values can come from arguments or files, and a million combinations use little memory', async (t) => {
   const { root } = fixture(t);
   writeFileSync(join(root, 'one'), 'a b\r\n\r\nc\r\n');
   const words = ['::::', join(root, 'one'), ':::', 'x', ''];
@@ -240,7 +240,7 @@ test('sources are words and files, and a million combinations take no room', asy
   );
 });
 
-test('an empty line never shifts the pairs of linked files', async (t) => {
+test('an empty line never misaligns files linked with ::::+', async (t) => {
   const { root } = fixture(t);
   const linked = (left: string, right: string): Promise<Seen> => {
     writeFileSync(join(root, 'left'), left);
@@ -256,7 +256,7 @@ test('an empty line never shifts the pairs of linked files', async (t) => {
   golden(t, remarks.join('\n'));
 });
 
-test('a pipe is refused at the limit, long before it ends', async (t) => {
+test('piped input that exceeds the size limit is rejected without reading to the end', async (t) => {
   const file = join(fixture(t).root, 'pipe');
   execFileSync('mkfifo', [file]);
   const cases = [
@@ -277,14 +277,14 @@ test('a pipe is refused at the limit, long before it ends', async (t) => {
   }
 });
 
-test('a file has the same limit for a line as a pipe', async (t) => {
+test('files have the same line length limit as pipes', async (t) => {
   const { lines } = fixture(t);
   const line = 'x'.repeat(16 * 2 ** 20);
   assert.deepEqual((await lines(`a\r\n${line}\r\nb`)).rows, ['a', 'b']);
   await assert.rejects(lines(`a\r\n${line}x\r\nb`), goldenError(t, 'E_USAGE'));
 });
 
-test('all values of an item have a bound', async (t) => {
+test('a row is rejected if the total size of its values exceeds the limit', async (t) => {
   const { table } = fixture(t);
   const names = Array.from({ length: 17 }, (_, at) => `c${at}`).join(',');
   const long = names.replaceAll(/c\d+/g, 'x'.repeat(8000));
@@ -294,7 +294,7 @@ test('all values of an item have a bound', async (t) => {
   golden(t, refused.join());
 });
 
-test('only root reads values', async () => {
+test('only the root master reads input values', async () => {
   const sources = parseValueSources([':::', 'a']);
   const values = new Values(
     { kind: 'combinations', sources, endsWithNul: false },

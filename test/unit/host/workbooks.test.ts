@@ -57,7 +57,7 @@ const DATES_FROM_1904: readonly Dated[] = [
   [46, '1.5', '36:00:00'],
 ];
 
-test('the format of a number decides whether it is a date, a time or a duration', async (t) => {
+test("a workbook cell's number format determines whether it is a date, time or duration", async (t) => {
   const { table } = fixture(t);
   const systems = { false: DATES, 1: DATES_FROM_1904, true: DATES_FROM_1904 };
   for (const [date1904, dates] of Object.entries(systems)) {
@@ -79,7 +79,7 @@ test('the format of a number decides whether it is a date, a time or a duration'
   }
 });
 
-test('every spelling of a text in XML gives the same characters', async (t) => {
+test('workbook strings are decoded correctly from entities, CDATA, rich text and escapes', async (t) => {
   const { table } = fixture(t);
   const spellings = {
     '<t>&#128512;&#x20BB7;&amp;lt;</t>': '😀𠮷&lt;',
@@ -102,7 +102,7 @@ test('every spelling of a text in XML gives the same characters', async (t) => {
   assert.deepEqual(valuesOf(await table(book(column(others)))), ['TRUE', '14:30:00']);
 });
 
-test('prefixes, the names of parts, and the order and addresses of cells change no value', async (t) => {
+test('workbook values are unaffected by XML prefixes, part name spelling or cell order', async (t) => {
   const { table } = fixture(t);
   const plain = sheet([row(['a', 'b']), row(['x', '<c t="s"><v>0</v></c>'])]);
   const parts = Object.entries(partsOf({ S: plain }, { strings: ['<t>y</t>'] }));
@@ -123,7 +123,7 @@ test('prefixes, the names of parts, and the order and addresses of cells change 
   for (const bytes of variants) assert.deepEqual((await table(bytes)).rows, ['x|y']);
 });
 
-test('a merged cell gives its value to each of its rows, and a merged title stays a title', async (t) => {
+test("a merged cell's value is repeated in each of its rows, but a merged title is skipped", async (t) => {
   const { table } = fixture(t);
   const rows = [
     row(['Runs']),
@@ -148,7 +148,7 @@ test('a merged cell gives its value to each of its rows, and a merged title stay
   ]);
 });
 
-test('a line into which a heading is merged is no row', async (t) => {
+test('a row covered by a merged header cell is not treated as data', async (t) => {
   const { table } = fixture(t);
   const rows = [row(['sample', 'dose']), row(['', 'mg']), row(['a', '1']), row(['', '2'])];
   const found = await table(book(sheet(rows, ['A1:A2', 'A3:A4'])), ['echo', '{sample}']);
@@ -156,7 +156,7 @@ test('a line into which a heading is merged is no row', async (t) => {
   assert.match(found.remarks.join(), /merged header cell extends to line 2/);
 });
 
-test('hidden rows run with a notice, unless they are skipped', async (t) => {
+test('hidden workbook rows are included with a notice unless explicitly skipped', async (t) => {
   const { table } = fixture(t);
   const rows = [
     row(['name', 'group'], 'hidden="1"'),
@@ -203,7 +203,7 @@ test('a rejected workbook is reported with its specific cause', async (t) => {
   for (const bytes of refused) await assert.rejects(table(bytes), goldenError(t, 'E_USAGE'));
 });
 
-test('three cells take little memory, however far apart they are', (t) => {
+test('a sparse workbook uses little memory however far apart its cells are', (t) => {
   const file = join(fixture(t).root, 'sparse.xlsx');
   writeFileSync(file, book(sheet([row(['a']), row(['x']), row([text('y', 'XFD1048576')])])));
   const reader = new URL('../../../src/host/inputs/values/table.js', import.meta.url).href;

@@ -16,14 +16,14 @@ const assign = {
 };
 const ack = { schema: 'flockstep-worker-stop-ack-v1', worker: 2, token: HEX };
 
-test('a message that is exactly of its schema passes, in its own direction only', () => {
+test('a valid worker message is accepted only in its intended direction', () => {
   assert.ok(parseToHost(JSON.stringify(assign)).ok);
   assert.ok(parseFromHost(JSON.stringify(ack)).ok);
   assert.ok(!parseFromHost(JSON.stringify(assign)).ok);
   assert.ok(!parseToHost(JSON.stringify(ack)).ok);
 });
 
-test('a refusal says as far as possible whose message it was', () => {
+test('a rejected worker message reports its schema and worker number when available', () => {
   const refusals: [string, string | null, number | null][] = [
     ['', null, null],
     ['null', null, null],

@@ -6,7 +6,7 @@ import { parseValueSources } from '../../../src/base/records/items/combinations.
 import { failsWith } from '../../support/fs.ts';
 import { fixture, linesNamedIn, look } from '../support/values.ts';
 
-test('the row names of R and pandas are the first value, however they are written', async (t) => {
+test('row names written by R or pandas become the first value in every export format', async (t) => {
   const { table } = fixture(t);
   const texts = {
     'write.csv': '"","rate","kind"\n"1",0.25,"a b"\n"2",0.5,"c"\n',
@@ -29,7 +29,7 @@ test('the row names of R and pandas are the first value, however they are writte
   assert.deepEqual((await table('"x"\n"1" "say \\"a\\""\n')).rows, ['1|say "a"']);
 });
 
-test('an empty last column shifts no column of R, or the table is refused', async (t) => {
+test('an R table with an empty last column is parsed without shifting columns, or rejected if ambiguous', async (t) => {
   const { table } = fixture(t);
   const quoted = '"sample"|"note"\n"1"|"ann"|\n"2"|"bob"|\n';
   for (const separator of ['\t', ',', ' ']) {
@@ -58,7 +58,7 @@ test('a row that begins with # gets a notice, unless all rows do', async (t) => 
   assert.doesNotMatch((await table('c,n\n#f00,1\n#0f0,2\n', ['{c}'])).remarks.join(), /#/);
 });
 
-test('a surplus value is no row name if R would not have written the table so', async (t) => {
+test("an extra value is treated as a row name only if the table matches R's format", async (t) => {
   const { table } = fixture(t);
   const unclear = ['a,b\nx,1,5\ny,2,5\n', 'a\tb\nx\t1\t2\nx\t3\t4\n', 'a\tb\nx\t1\tnote\ny\t2\n'];
   for (const text of unclear)
@@ -67,7 +67,7 @@ test('a surplus value is no row name if R would not have written the table so', 
   assert.deepEqual((await table('Title\n\na\tb\n1\t2\n')).rows, ['1|2']);
 });
 
-test('beside :::, row names leave the number 1 to the first value', async (t) => {
+test('when a table is combined with :::, row names become {row} and {1} is the first ::: value', async (t) => {
   const table = { kind: 'table', file: `${fixture(t).root}/f` } as const;
   writeFileSync(table.file, '"","n"\n"low",10\n');
   const sources = parseValueSources([':::', 'x']);
@@ -95,7 +95,7 @@ const SHEET = [
   'Target,archive',
 ].join('\r\n');
 
-test('of a sample sheet, the section with the command’s columns runs', async (t) => {
+test("the sample sheet section that contains the command's columns is used", async (t) => {
   const { table } = fixture(t);
   const lanes = ['1|s1|ACGT', '2|s1|ACGT'];
   assert.deepEqual((await table(SHEET, ['{index}'])).rows, lanes);
@@ -108,7 +108,7 @@ test('of a sample sheet, the section with the command’s columns runs', async (
   await assert.rejects(table('[A]\nx,y\n[B]\nz,w\n'), failsWith('E_USAGE', /which section/));
 });
 
-test('values and names in brackets make no sample sheet of an ordinary table', async (t) => {
+test('bracketed values or headings do not cause an ordinary table to be read as a sample sheet', async (t) => {
   const { table } = fixture(t);
   for (const header of ['tag', '[x]'])
     for (const rows of [
@@ -130,7 +130,7 @@ test('rows with long values keep their names when they are reordered', async (t)
   assert.deepEqual(await namesOf(`text,seed\n${two}\n${one}\n`), names.toReversed());
 });
 
-test('a row of JSON that is nested too deep is refused by its line', async (t) => {
+test('a JSON row that is nested too deeply is rejected with its line number', async (t) => {
   const row = (depth: number): string => `{"v":${'['.repeat(depth)}${']'.repeat(depth)}}\n`;
   const { rows, refused } = await fixture(t).table(row(20_000) + row(2047));
   assert.deepEqual([rows.length, linesNamedIn(refused)], [1, [1]]);

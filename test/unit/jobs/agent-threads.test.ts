@@ -17,7 +17,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 const ON_SERVER: AgentSite = { isLocal: false, localSize: null, size: 1, limit: null };
 const limitOf = (max: number, free = max) => ({ name: 'ulimit -u', max, free });
 
-test('only an agent on a file server gets the large pool, which the members of a host share', () => {
+test("an agent gets a large thread pool only on a remote file system, divided among the host's members", () => {
   const threads = (place: Partial<AgentSite>): number => agentThreads({ ...ON_SERVER, ...place });
   assert.equal(threads({ isLocal: true }), 16);
   assert.equal(threads({ size: 256 }), 64);
@@ -27,7 +27,7 @@ test('only an agent on a file server gets the large pool, which the members of a
   assert.equal(threads({ size: 256, localSize: 64 }), 16);
 });
 
-test('the members of a host fit under an ordinary limit, whether they start together or in turn', () => {
+test("a host's agents stay within a typical process limit, whether started together or one by one", () => {
   /** With a TypeScript program. */
   const tasksOf = (place: AgentSite): number => 25 + Math.max(4, agentThreads(place));
   for (const [size, max] of [
@@ -44,7 +44,7 @@ test('the members of a host fit under an ordinary limit, whether they start toge
   }
 });
 
-test('a limit that leaves too little for an agent is named', () => {
+test('a process limit too low for an agent raises E_LIMIT and names the limit', () => {
   requireRoomForAgent(null);
   requireRoomForAgent(limitOf(100, 17));
   assert.throws(() => requireRoomForAgent(limitOf(100, 16)), {
@@ -57,7 +57,7 @@ for (const [version, line, root] of [
   [1, '8:pids:/user.slice/session.scope\n4:memory:/other', '/sys/fs/cgroup/pids'],
   [2, '0::/user.slice/session.scope', '/sys/fs/cgroup'],
 ] as const)
-  test(`pids.max counts in the ancestors of a control group of version ${version}`, (context) => {
+  test(`pids.max is read from ancestor cgroups in cgroup version ${version}`, (context) => {
     const files: Readonly<Record<string, string>> = {
       '/proc/self/cgroup': `${line}\n`,
       [`${root}/user.slice/pids.max`]: '512\n',
@@ -78,7 +78,7 @@ for (const [version, line, root] of [
     assert.equal(execFileSync('sh', ['-c', script], { cwd, encoding: 'utf8' }), 'max\n512\n');
   });
 
-test('a path is not local if a link leads it to another file system', (context) => {
+test('a path is not considered local if a symlink leads to a non-local file system', (context) => {
   const folder = temporaryDirectory(context);
   if (!['/', folder].every(isOnLocalMount)) return context.skip('needs a local disk');
   symlinkSync('.', join(folder, 'near'));

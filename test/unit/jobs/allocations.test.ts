@@ -34,7 +34,7 @@ const GIVEN: readonly (readonly [string, Table, number | null])[] = [
 ];
 
 for (const [name, environment, expected] of GIVEN)
-  test(`processors given: ${name}`, () => {
+  test(`detects the allocated CPUs: ${name}`, () => {
     const launched = placementOf(environment);
     assert.equal(allocatedCpus(environment, launched, 'beta', HOST_FILES), expected);
   });
@@ -45,7 +45,7 @@ const dividedAmong = (launched: Launched): number => {
   return launched.placement.localSize ?? 1;
 };
 
-test("a task of Cray's srun keeps its own processors, and shares the memory of its node", () => {
+test("a task under Cray's srun has its own CPUs but shares its node's memory", () => {
   const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_CPUS_ON_NODE: '8' };
   const pmi = { PMI_RANK: '1', PMI_SIZE: '2', PMI_LOCAL_SIZE: '2' };
   const tasks = { SLURM_PROCID: '1', SLURM_STEP_NUM_TASKS: '2', SLURM_STEP_TASKS_PER_NODE: '2' };
@@ -61,7 +61,7 @@ test("a task of Cray's srun keeps its own processors, and shares the memory of i
   }
 });
 
-test('the tasks of Flux count as evenly spread over the nodes', () => {
+test('Flux tasks are assumed to be spread evenly across nodes', () => {
   const among = (FLUX_JOB_SIZE: string, FLUX_JOB_NNODES: string): number =>
     dividedAmong(
       placementOf({ FLUX_JOB_ID: 'f1', FLUX_TASK_RANK: '0', FLUX_JOB_SIZE, FLUX_JOB_NNODES }),
@@ -72,7 +72,7 @@ test('the tasks of Flux count as evenly spread over the nodes', () => {
   );
 });
 
-test('the tasks of blaunch divide the slots of their host, if the run has a master for each slot', () => {
+test("blaunch tasks split their host's slots only if the run has one master per slot", () => {
   const task = { LSB_JOBID: '8', LSF_PM_TASKID: '3', LSB_DJOB_NUMPROC: '6' };
   const environment = { ...task, LSB_MCPU_HOSTS: 'alpha 2 beta 4 ' };
   const among = (flags: { join?: boolean; size?: number }): number =>
@@ -80,7 +80,7 @@ test('the tasks of blaunch divide the slots of their host, if the run has a mast
   assert.deepEqual([{}, { size: 6 }, { size: 2 }, { join: true }].map(among), [4, 4, 1, 1]);
 });
 
-test('the smallest quota of a control group and its ancestors counts, in both versions', () => {
+test('the CPU quota is the smallest among a cgroup and its ancestors, in cgroup v1 and v2', () => {
   const quota = (path: string, microseconds: number): Table => ({
     [`/sys/fs/cgroup/cpu${path}/cpu.cfs_quota_us`]: `${microseconds}\n`,
     [`/sys/fs/cgroup/cpu${path}/cpu.cfs_period_us`]: '100000\n',
@@ -94,7 +94,7 @@ test('the smallest quota of a control group and its ancestors counts, in both ve
   assert.equal(cgroupCpuQuota(reading({})), Infinity);
 });
 
-test('a memory limit is read in both versions, and "no limit" is none', () => {
+test('the memory limit is read from cgroup v1 and v2, treating unlimited as Infinity', () => {
   const limitOf = (first: string, second: string): number =>
     cgroupMemoryLimit(
       reading({
@@ -116,14 +116,14 @@ const devicesOf = (environment: Table, listed = 0) => {
   return devices;
 };
 
-test("commands get the node's device numbers only if the driver shows the whole node", () => {
+test("commands get node-wide GPU indices only if the driver lists all of the node's GPUs", () => {
   const reported = (listed: number) =>
     devicesOf({ SLURM_JOB_GPUS: '2,3' }, listed).environment([0, 1]);
   assert.deepEqual(reported(2), { CUDA_VISIBLE_DEVICES: 'GPU-0a,GPU-1a' });
   assert.deepEqual(reported(4), { CUDA_VISIBLE_DEVICES: '2,3' });
 });
 
-test('steps that each number their devices from 0 share only those that are the same', () => {
+test('Slurm steps that each number GPUs from 0 identify them by their node-wide index', () => {
   const job = { CUDA_VISIBLE_DEVICES: '0,1', SLURM_JOB_GPUS: '4,5,6' };
   const first = devicesOf({ ...job, SLURM_STEP_GPUS: '4,5' });
   const second = devicesOf({ ...job, SLURM_STEP_GPUS: '5,6' });
@@ -131,7 +131,7 @@ test('steps that each number their devices from 0 share only those that are the 
   assert.deepEqual(second.environment([1]), { CUDA_VISIBLE_DEVICES: '1' });
 });
 
-test('a task that sees only a part of the devices of its step has them to itself', () => {
+test("a task that sees only some of its Slurm step's GPUs has exclusive use of them", () => {
   const step = { SLURM_GPUS_ON_NODE: '2', SLURM_STEP_GPUS: '0,1' };
   const task = (rank: string) =>
     devicesOf({ ...step, CUDA_VISIBLE_DEVICES: '0', SLURM_PROCID: rank });
@@ -140,7 +140,7 @@ test('a task that sees only a part of the devices of its step has them to itself
   assert.equal(devicesOf({ ...step, CUDA_VISIBLE_DEVICES: '0,1' }).isOfTask, false);
 });
 
-test('the masters of a host have a worker for each device', () => {
+test('the masters on a host together start at least one worker per GPU', () => {
   const room = { processors: 16, memory: Infinity, masters: 2 };
   const workers = (devices: number, more = {}): number =>
     workersThatFit({ 'gpus-per-item': 1 }, 16, { ...room, devices, ...more }).workers;

@@ -73,7 +73,7 @@ const setUp = (context: TestContext) => {
   };
 };
 
-test('however late and in whatever pieces two logs grow, each byte comes once and in order', (t) => {
+test('following an item across two logs yields each byte once and in order, however the writes arrive', (t) => {
   const logs = {
     a: start(1) + output(1, 'é1') + output(1, ITEM, sha256('')) + end(1) + start(3) + end(3),
     b: start(2) + output(2, 'x') + output(2, '😀') + end(2),
@@ -105,7 +105,7 @@ test('however late and in whatever pieces two logs grow, each byte comes once an
   fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
-test('the attempt of a lost host is closed, and continues if the host was only stalled', (t) => {
+test('a followed attempt on a silent host is marked unfinished, and continues if the host recovers', (t) => {
   const { follower, write, claim, finish, read } = setUp(t);
   claim('a', 1);
   write('a', start(1) + output(1, 'one'));
@@ -121,7 +121,7 @@ test('the attempt of a lost host is closed, and continues if the host was only s
   assert.ok(follower.isIdle);
 });
 
-test('a cancelled command is followed for as long as it writes, and a silent log is given up', (t) => {
+test("a cancelled command's output is followed until its log goes silent", (t) => {
   const { follower, write, claim, change, read } = setUp(t);
   claim('a', 1);
   write('a', start(1));
@@ -135,7 +135,7 @@ test('a cancelled command is followed for as long as it writes, and a silent log
   assert.deepEqual([read(HOUR_MS), follower.isIdle], ['[unfinished]', true]);
 });
 
-test('a page that has not arrived yet is awaited', (t) => {
+test('the log follower waits for a zero-filled page to become visible', (t) => {
   const { path, claim, read } = setUp(t);
   const second = output(1, 'two');
   const whole = start(1) + output(1, 'one') + second + output(1, 'three');
@@ -146,7 +146,7 @@ test('a page that has not arrived yet is awaited', (t) => {
   assert.equal(read(), 'twothree');
 });
 
-test('the attempts of masters that have gone come at once, though the ledger has forgotten them', (t) => {
+test('past attempts by departed masters are shown immediately, even if the ledger no longer lists them', (t) => {
   const { follower, write, change, read } = setUp(t);
   write('z', `${start(1)}\0\0\n${output(1, 'one')}{"torn`);
   write('y', start(2) + end(2));
@@ -154,7 +154,7 @@ test('the attempts of masters that have gone come at once, though the ledger has
   assert.deepEqual([read(), follower.isIdle], ['[1]one[unfinished][2][end]', true]);
 });
 
-test('the logs of other masters are not opened', (t) => {
+test('the log follower does not open the logs of masters that never ran the item', (t) => {
   const { path, write, claim, read } = setUp(t);
   mkdirSync(path('b'));
   assert.equal(read(), '');

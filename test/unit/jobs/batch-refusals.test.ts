@@ -5,7 +5,7 @@ import { isFlockstepError } from '../../../src/base/errors/errors.ts';
 import { runProgram } from '../../../src/jobs/batch/program.ts';
 import { systemNamed } from '../../../src/jobs/batch/systems/known.ts';
 
-test('each batch system recognises its own refusals', () => {
+test('job-limit and host-denied errors are recognised for each batch system', () => {
   for (const [name, message, kind] of [
     ['Slurm', 'sbatch: QOSMaxSubmitJobPerUserLimit', 'job-limit'],
     ['Slurm', 'sbatch: Batch job submission failed: Access/permission denied', 'host-denied'],
@@ -33,7 +33,7 @@ test('a missing program is distinguished from a missing working directory', asyn
   assert.equal(await isNotInPath('/bin/true', '/no/such/directory'), false);
 });
 
-test('a program whose start fails at once is a refusal like any that cannot be started', async () => {
+test('a synchronous spawn error is reported like any other failure to start a batch program', async () => {
   // spawn throws ENOTDIR, whereas it reports ENOENT by an event.
   const options = { environment: { PATH: '/dev/null' }, timeoutMs: 60_000 };
   await assert.rejects(runProgram(['qstat'], options), {

@@ -26,12 +26,12 @@ const listed = (contents: readonly Content[]): string[] => {
   return rows.map(({ item, state, status }) => `${item} ${state ?? status}`);
 };
 
-test('the last result is listed as outdated while no later content has begun', () => {
+test("an edited input's last result is listed as outdated until a command starts on newer content", () => {
   assert.deepEqual(listed(['done', 'waiting']), ['0 outdated']);
   assert.deepEqual(listed(['done', 'done', 'waiting', 'waiting']), ['1 outdated']);
 });
 
-test('a result is superseded once any later content has begun', () => {
+test("an input's result is superseded once a command starts on any newer content", () => {
   assert.deepEqual(listed(['done', 'begun']), ['1 waiting']);
   assert.deepEqual(listed(['done', 'begun', 'waiting']), ['2 waiting']);
   assert.deepEqual(listed(['done', 'failed', 'waiting']), ['2 waiting']);

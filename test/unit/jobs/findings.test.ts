@@ -51,7 +51,7 @@ const list = (bugs: ListedBug[], unexamined = 0): string =>
     VIEW,
   );
 
-test('the list and the details say each state, and what the limits have discarded', (t) => {
+test("the findings list and details show each bug's state and the number of discarded findings", (t) => {
   const fixed: ListedBug = { ...BUG, state: 'fixed', fixedAt: 2 };
   const others: ListedBug[] = [
     { ...BUG, state: 'hang', type: 'hang', frames: [] },
@@ -64,7 +64,7 @@ test('the list and the details say each state, and what the limits have discarde
   golden(t, [list([BUG, ...others, fixed], 7), ...details].join('\n'));
 });
 
-test('rows with the same title name as many callers as tell them apart', () => {
+test('bugs with the same title are listed with just enough callers to distinguish them', () => {
   const stacks = ['get a main', 'get b one', 'get b two', 'put a main'];
   const bugs = stacks.map((stack) => ({
     ...BUG,
@@ -79,7 +79,7 @@ test('rows with the same title name as many callers as tell them apart', () => {
   ]);
 });
 
-test('open bugs that crash at one line are listed together, and named as such', () => {
+test('open bugs that crash at the same line are listed together as possible duplicates', () => {
   const bugs = [12, 40, 12].map((line, at) => ({
     ...BUG,
     id: `${at}`.repeat(16),
@@ -91,7 +91,7 @@ test('open bugs that crash at one line are listed together, and named as such', 
   ]);
 });
 
-test('the details name the lines of a bug, if it has several', () => {
+test('bug details list the source lines if there is more than one', () => {
   assert.match(
     formatBugDetails({ ...BUG, lines: [12, 40] }, VIEW),
     /^lines: +12, 40; each may be /m,
@@ -99,19 +99,19 @@ test('the details name the lines of a bug, if it has several', () => {
   assert.doesNotMatch(formatBugDetails(BUG, VIEW), /^lines:/m);
 });
 
-test('the list explains its counts only if status shows others', () => {
+test('the findings list explains its counts only if they differ from those in status', () => {
   assert.match(list([BUG]), /^count: +51 in all; status .*: 100 crashes, 50 hangs$/m);
   assert.doesNotMatch(list([{ ...BUG, count: 150 }]), /^count:/m);
 });
 
-test('a bug never has the report of an input that has joined another bug', () => {
+test('a bug never shows the report of an input that was reassigned to another bug', () => {
   const smallest = { bug: 'other', reportPath: 'theirs' };
   const pathWith = (...more: object[]): string | null =>
     reportPathOf({ id: BUG.id, smallest, inputs: [smallest, ...more] } as unknown as Bug);
   assert.deepEqual([pathWith(), pathWith({ bug: BUG.id, reportPath: 'own' })], [null, 'own']);
 });
 
-test('the paths of a build follow the output directory, unless the build has stayed', (t) => {
+test("a build's paths are relocated with a moved output directory unless the originals still exist", (t) => {
   const root = temporaryDirectory(t);
   const buildIn = (directory: string) => ({
     digest: '',
@@ -138,7 +138,7 @@ test('the paths of a build follow the output directory, unless the build has sta
   assert.deepEqual(found(), stored);
 });
 
-test('no control character of the target reaches the terminal', () => {
+test('findings never prints control characters from the target', () => {
   const text = 'a\u001b]0;title\u0007\u001b[2J\u009b2J\r\u0008\u202eb';
   const bug: ListedBug = {
     ...BUG,
@@ -153,12 +153,12 @@ test('no control character of the target reaches the terminal', () => {
   }
 });
 
-test('ids are shortened only as far as they stay distinct', () => {
+test('bug IDs are abbreviated only as far as they remain unique', () => {
   assert.equal(idCharactersOf(['0123456789abcdef', 'f123456789abcdef']), 8);
   assert.equal(idCharactersOf(['0123456789abcdef', '0123456789ffffff']), 11);
 });
 
-test('a minimised input is set aside once a later build has mended a part of its bug', (t) => {
+test('a minimised input is no longer used after a newer build partially fixes its bug', (t) => {
   const output = temporaryDirectory(t);
   const smallest = { item: 'a'.repeat(64), path: 'crashes/1', bytes: 9, fixedAt: null };
   const bugWith = (inputAt: number | null, fixedAt: number | null): Bug =>
@@ -175,7 +175,7 @@ test('a minimised input is set aside once a later build has mended a part of its
   );
 });
 
-test('removing blocks leaves no byte that could go, and asks once for each content', () =>
+test('removeBlocks produces a minimal input and tests each candidate only once', () =>
   fc.assert(
     fc.asyncProperty(fc.stringMatching(/^[abc]{0,40}$/), fc.nat(), async (text, choice) => {
       const needed = [...text].filter((_, at) => (choice >> (at % 31)) % 2 === 1);

@@ -17,7 +17,7 @@ const withReadOnlyLedger = (ports: CollectionPorts): CollectionPorts => {
   return ports;
 };
 
-test('P-140: the stage of a stalled master stays until gc can revoke its lease', () =>
+test("P-140: gc keeps a stalled master's staging directory until it can revoke the lease", () =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     putInputs(world, 1);
     const holder: Started = startMaster(world, {

@@ -72,8 +72,8 @@ const optionsFor = async (asked: Asked): Promise<string> => {
 const refuses = (asked: Asked, message: RegExp): Promise<void> =>
   assert.rejects(planOf(asked), { code: 'E_USAGE', message });
 
-describe('the request', () => {
-  it('has the time, the queue, the project and a whole node', async (t) => {
+describe('Grid Engine resource requests', () => {
+  it('requests the time limit, queue, project and a whole node', async (t) => {
     site(t, cluster(instanceOf(8)));
     assert.equal(
       await optionsFor({ timeMs: 90_000, partition: 'long', account: 'lab' }),
@@ -84,7 +84,7 @@ describe('the request', () => {
     await refuses({ least: { cpus: 9 } }, /needs 9 CPUs.*at most 8/);
   });
 
-  it('takes hosts of several sizes whole only with an exclusive resource', async (t) => {
+  it('requests whole nodes of mixed sizes only if the site has an exclusive resource', async (t) => {
     const exclusive = 'exclusive excl BOOL EXCL YES YES 0 1000\n';
     const recorded = site(t, cluster(instanceOf(4) + instanceOf(16), exclusive));
     assert.match((await planOf({})).notice ?? '', /free slots of its host, at least 4/);
@@ -96,7 +96,7 @@ describe('the request', () => {
     assert.deepEqual([notice, gridEngine.roomOf?.(options)], [undefined, { cpus: 16 }]);
   });
 
-  it('says so if no parallel environment stays on one host', async (t) => {
+  it('warns if the site has no single-host parallel environment', async (t) => {
     const none = { error: 'no parallel environment defined', status: 1 };
     site(t, cluster(instanceOf(8), '', { 'qconf -spl': none }));
     assert.match((await planOf({})).notice ?? '', /one slot instead of a whole node/);
@@ -106,7 +106,7 @@ describe('the request', () => {
     await refuses({ more: ['-pe node 2'], least: { cpus: 3 } }, /too small/);
   });
 
-  it('counts GPUs as the site does', async (t) => {
+  it("requests GPUs according to the site's resource definition", async (t) => {
     const recorded = site(t, cluster(instanceOf(8)));
     await refuses({ gpus: 1 }, /no host with a recognized GPU resource/);
     const withGpus = (definition: string): void =>
@@ -123,7 +123,7 @@ describe('the request', () => {
     await refuses({ gpus: 2, more: ['-l a100=1'] }, /fewer than 2 GPUs/);
   });
 
-  it('counts memory as the site does, and leaves Node.js its address space', async (t) => {
+  it("requests memory through the site's resource and leaves enough address space for Node.js", async (t) => {
     const recorded = site(t, cluster(instanceOf(8)));
     const least = { memoryBytes: 6 * GIB };
     assert.equal(await optionsFor({ cpus: 1, least }), '-l mem_total=6144M');
@@ -149,7 +149,7 @@ describe('the request', () => {
     await refuses({ cpus: 1, more: ['-l h_vmem=1G'] }, /address space/);
   });
 
-  it('raises the memory of the site’s sge_request, and keeps that of the user’s', async (t) => {
+  it("raises the memory default from the site's sge_request but respects the user's .sge_request", async (t) => {
     const recorded = site(
       t,
       cluster(instanceOf(8, { h_vmem: '20G' }), 'h_vmem h_vmem MEMORY <= YES YES 0 0\n'),
@@ -166,7 +166,7 @@ describe('the request', () => {
     assert.equal(await optionsFor({ cpus: 1 }), '');
   });
 
-  it('refuses options with which qsub would not queue the script once and return', async (t) => {
+  it('rejects qsub options that would block, create an array or not queue the script', async (t) => {
     const recorded = site(t, cluster(instanceOf(1)));
     for (const option of ['-sync y', '-t 1-3', '-verify', '-w v', '-b yes', '-@ file', '-now y'])
       await refuses({ more: [option] }, /is not supported/);
@@ -180,7 +180,7 @@ describe('the request', () => {
 });
 
 describe('qsub', () => {
-  it('gets a valid name, and a replacement waits only for its predecessor', () => {
+  it('qsub gets a valid job name, and a replacement batch job depends only on its predecessor', () => {
     const jobs = {
       ...JOBS,
       name: '2024-1a',
@@ -194,7 +194,7 @@ describe('qsub', () => {
     assert.match(words(false), /^qsub\|-h\|-C\|\|-a\|01010000\|-hold_jid\|3,5\|/);
   });
 
-  it('gives the id, a refusal, or an error after which a batch job may exist', async (t) => {
+  it('submit returns the job ID and distinguishes a definite qsub rejection from an uncertain failure', async (t) => {
     const recorded = site(t, {});
     const outcome = (answer: string | Answer): Promise<unknown> => {
       recorded.answer({ 'qsub *': answer });
@@ -216,8 +216,8 @@ describe('qsub', () => {
   });
 });
 
-describe('the queue', () => {
-  it('has the batch jobs of the name, with those that never start', async (t) => {
+describe('Grid Engine queue listing', () => {
+  it('lists the batch jobs with the given name and flags those that can never start', async (t) => {
     const name = '_2024-1a';
     const running = [jobOf(1, name, 'Rr'), jobOf(2, name, 'dr'), jobOf(3, 'other', 'r')];
     const waiting = [
@@ -255,7 +255,7 @@ describe('the queue', () => {
     assert.equal(recorded.calls.filter((call) => call.startsWith('qalter')).length, 3);
   });
 
-  it('is an error, and not empty, if the answer is missing, cut off or filtered', async (t) => {
+  it('missing, truncated or filtered qstat output is an error rather than an empty queue', async (t) => {
     const recorded = site(t, { 'qstat *': listOf('') });
     assert.deepEqual(await gridEngine.queue(JOBS), []);
     for (const answer of [QMASTER_DOWN, '', listOf('').replace(/<\/job_info>\n$/, '')]) {
@@ -267,7 +267,7 @@ describe('the queue', () => {
     await assert.rejects(gridEngine.queue(JOBS), /remove -q from .*sge_qstat/);
   });
 
-  it('may lack a batch job that is cancelled', async (t) => {
+  it('cancelling ignores batch jobs that no longer exist', async (t) => {
     const out = 'denied: job "999" does not exist\nnobody has deleted job 4\n';
     const recorded = site(t, { 'qdel *': { out, status: 1 } });
     await gridEngine.cancel(JOBS, ['999', '4']);
@@ -281,7 +281,7 @@ describe('in a batch job', () => {
   const begin = ({ path }: RecordedGridEngine, agoSeconds: number): void =>
     utimesSync(join(path, 'config'), 0, Date.now() / 1000 - agoSeconds);
 
-  it('the exit status requeues, unless the site forbids that or h_rt has passed', async (t) => {
+  it('requeues through exit status 99 unless the site forbids it or h_rt has expired', async (t) => {
     const recorded = site(t, { '*': QMASTER_DOWN }, 'ofJob');
     assert.equal(await gridEngine.requeue(JOBS), 99);
     recorded.write('config', 'forbid_reschedule=1\n');
@@ -302,7 +302,7 @@ describe('in a batch job', () => {
     );
   });
 
-  it('qdel is told from h_rt, also on a host that may not ask', async (t) => {
+  it('distinguishes qdel from an h_rt timeout, even on a host that cannot query the scheduler', async (t) => {
     const recorded = site(t, own('dr'), 'ofJob');
     recorded.write('trace', TRACED.kill);
     assert.equal(await gridEngine.isCancelled(JOBS), true);
@@ -315,7 +315,7 @@ describe('in a batch job', () => {
     assert.equal(await gridEngine.isCancelled(JOBS), false);
   });
 
-  it('the end is the first limit of the job or its queue, counted from its start', (t) => {
+  it("the deadline is the shortest job or queue time limit, counted from the job's start", (t) => {
     const recorded = new RecordedGridEngine(t, {});
     begin(recorded, 3600);
     const hoursLeft = (answer: string | Answer, more = {}): number | undefined => {
@@ -339,7 +339,7 @@ describe('in a batch job', () => {
     assert.equal(hoursLeft(NO_SUBMIT_HOST), undefined);
   });
 
-  it('the script requeues after a killed master a bounded number of times', (t) => {
+  it('the batch script requeues a limited number of times after its master is killed', (t) => {
     const recorded = new RecordedGridEngine(t, { 'qmod *': '' });
     const statusWith = (log: string): number | null => {
       const script = `exec >>${log}; printf unfinished; status=137\n${gridEngine.script.requeueLine(2)}\nexit $status`;
@@ -353,7 +353,7 @@ describe('in a batch job', () => {
   });
 });
 
-it('the batch system is the one whose commands come first, and Slurm before a qsub', (t) => {
+it('the batch system is detected by PATH order, but Slurm takes precedence over any qsub', (t) => {
   const { path } = site(t, {});
   const folders = {
     slurm: 'sbatch qsub qstat',

@@ -139,9 +139,9 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
 };
 
 for (const [name, [programs, text]] of Object.entries(CASES))
-  test(`why explains ${name}`, () => assert.equal(groupText(group(...programs)), text));
+  test(`flockstep why explains ${name}`, () => assert.equal(groupText(group(...programs)), text));
 
-test('a table that is cut keeps the member for which the others wait', () => {
+test('a truncated member table still shows the member that the others are waiting for', () => {
   const programs = Array.from({ length: 9 }, (_, rank) => (rank === 7 ? COMPUTES : IN_ALLREDUCE));
   assert.deepEqual(memberLines(group(...programs), 3), [
     'rank  host   program',
@@ -151,7 +151,7 @@ test('a table that is cut keeps the member for which the others wait', () => {
   ]);
 });
 
-test('an interrupted group names its members by the ranks that each of them knew', () => {
+test('members of an interrupted group are reported by their last known ranks', () => {
   const left = (rank: number, program: Program): [string, MemberState] => [
     idOf(rank),
     {
@@ -171,7 +171,7 @@ test('an interrupted group names its members by the ranks that each of them knew
   );
 });
 
-test('why does not call a member silent whose heartbeats are further apart than those of root', () => {
+test('flockstep why does not report a member as silent just for sending slower heartbeats than the root master', () => {
   const isSeen = (silentMs: number): boolean =>
     isRecentlySeen({ beatMs: 250, members: [{ silentMs }] } as Overview, 0);
   assert.deepEqual([isSeen(BEAT_MS_MAX + 1_000), isSeen(20_000)], [true, false]);

@@ -13,7 +13,7 @@ const matching = (query: string): string[] =>
     query,
   ).map(({ name }) => name);
 
-test('an exact name wins over a glob, which matches whole names or their last part', () => {
+test('--only prefers an exact name to a glob, and globs match full names or base names', () => {
   assert.deepEqual(matching('a*'), ['a*']);
   assert.deepEqual(matching('*'), NAMES);
   assert.deepEqual(matching('s[!2].f?'), ['x/s1.fq', 'y/s1.fq']);
@@ -22,7 +22,7 @@ test('an exact name wins over a glob, which matches whole names or their last pa
   assert.throws(() => matching('s1.fq'), /2 items match/);
 });
 
-test('the batch options are those that only submit has, and each takes a value', () => {
+test('BATCH_OPTIONS lists exactly the submit-only options, all of which take a value', () => {
   const flagsOf = (command: string) => COMMANDS.find(({ name }) => name === command)?.flags ?? [];
   const own = flagsOf('submit').filter((name) => !flagsOf('run').includes(name));
   assert.deepEqual(own.map((name) => `--${name}`).toSorted(), BATCH_OPTIONS.toSorted());

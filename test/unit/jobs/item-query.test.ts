@@ -11,7 +11,7 @@ const found = (names: readonly string[], query: string): string[] =>
     query,
   ).map(({ item }) => item);
 
-test('a directory is found with and without its final slash, and its exact name comes first', () => {
+test('a directory item matches with or without a trailing slash, and an exact match wins', () => {
   for (const name of ['mols/x/', 'mols/x'])
     for (const query of ['mols/x', 'mols/x/', 'x', 'x/'])
       assert.deepEqual(found([name, 'mols/xx/'], query), [name], query);

@@ -37,7 +37,7 @@ const found = (typed: string | undefined, named?: NamedDirs): (string | null)[] 
   return [dir, output];
 };
 
-test('a job is found from either of its directories, also where they stand apart', (context) => {
+test('a job can be located from its output or coordination directory, even if they are separate', (context) => {
   const folder = folderFor(context);
   const [out, within] = [folder('out'), folder('out', '.flockstep')];
   jobIn(within, out);
@@ -57,7 +57,7 @@ test('a job is found from either of its directories, also where they stand apart
     assert.throws(() => locateJob(wrong), { code: 'E_DIRECTORY' });
 });
 
-test('a job is not changed through a copy, but is after a move @mutants', (context) => {
+test('a job can be modified through a moved directory but not through a copy @mutants', (context) => {
   const folder = folderFor(context);
   const [dir, out] = [folder('job'), folder('out')];
   const [dirCopy, outCopy] = [`${dir}-copy`, `${out}-copy`];
@@ -84,7 +84,7 @@ test('a job is not changed through a copy, but is after a move @mutants', (conte
   assert.deepEqual(changed(`${dir}-moved`), [`${dir}-moved`, out], 'two jobs share an output');
 });
 
-test('the first word is the directory if a job is there, else an item', (context) => {
+test('the first argument is treated as a directory if it contains a job, and otherwise as an item', (context) => {
   const folder = folderFor(context);
   const [out, within] = [folder('flockstep-out'), folder('flockstep-out', '.flockstep')];
   jobIn(within, out);
@@ -113,7 +113,7 @@ test('the first word is the directory if a job is there, else an item', (context
   assert.throws(() => among(), goldenError(context, 'E_DIRECTORY'));
 });
 
-test('an item is found by name, its last part, values, place and id', () => {
+test('an item can be looked up by name, base name, values, number or ID', () => {
   const item = (name: string | null, more: Partial<ItemState> = {}): ItemState => ({
     phase: 'failed',
     name,

@@ -155,7 +155,7 @@ const TASKS = [
 ] as const;
 
 for (const [name, environment, launcher, rank, size, run, localSize] of TASKS)
-  test(`task: ${name}`, () => {
+  test(`reads the rank and size from a launcher's environment: ${name}`, () => {
     const answer = placementOf(environment);
     assert.equal(answer.kind, 'task');
     if (answer.kind === 'task')
@@ -176,9 +176,10 @@ const WHOLE = JSON.parse(
 }[];
 
 for (const { name, source, environment, placement } of WHOLE)
-  test(`${source}: ${name}`, () => assert.deepEqual(placementOf(environment), placement));
+  test(`reads the placement from a full environment (${source}): ${name}`, () =>
+    assert.deepEqual(placementOf(environment), placement));
 
-test('captured environments are there', () => {
+test('the fixtures include at least ten captured launcher environments', () => {
   assert.ok(WHOLE.filter(({ source }) => source.startsWith('captured')).length >= 10);
 });
 
@@ -222,7 +223,7 @@ const CONTRADICTIONS = [
 ] as const;
 
 for (const [name, environment, expected] of CONTRADICTIONS)
-  test(`contradiction: ${name}`, () => {
+  test(`rejects conflicting launcher variables: ${name}`, () => {
     const answer = placementOf(environment);
     assert.equal(answer.kind, 'refused');
     assert.equal(
@@ -232,7 +233,7 @@ for (const [name, environment, expected] of CONTRADICTIONS)
     assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });
 
-test('several families that agree are one launcher', () => {
+test('variables from several launchers are accepted if they agree', () => {
   const answer = placementOf({
     FLUX_JOB_ID: '42',
     FLUX_TASK_RANK: '1',
@@ -279,11 +280,11 @@ const NONE = [
 ] as const;
 
 for (const [name, environment, run] of NONE)
-  test(`no task: ${name}`, () => {
+  test(`detects no launcher task: ${name}`, () => {
     assert.deepEqual(placementOf(environment), { kind: 'none', run });
   });
 
-test('only step ids below 0xfffffff0 are steps of srun', () => {
+test('only Slurm step IDs below 0xfffffff0 count as srun steps', () => {
   const shell = { ...SLURM, SLURM_PROCID: '0' };
   // A shell of salloc, batch scripts of later Slurms (also as -5), and Slurm's other names.
   for (const id of ['4294967290', '4294967291', '-5', '-6', '4294967280', '4294967295', 'batch'])
@@ -341,11 +342,11 @@ const GIVEN = [
 ] as const;
 
 for (const [name, environment, expected] of GIVEN)
-  test(`processors given: ${name}`, () => {
+  test(`detects the allocated CPUs: ${name}`, () => {
     assert.equal(allocatedCpus(environment, placementOf(environment), 'beta'), expected);
   });
 
-test('the smaller of what the process may use and what it was given, and a quota', () => {
+test('available CPUs are limited by the process affinity, the allocation and the cgroup quota', () => {
   const here = (environment: Record<string, string>): number =>
     availableCpus(environment, placementOf(environment));
   const most = here({});
@@ -357,14 +358,14 @@ test('the smaller of what the process may use and what it was given, and a quota
   assert.equal(parseCpuQuota('50000 100000\n'), 1);
 });
 
-test('a slot of HTCondor limits processors and memory', () => {
+test('an HTCondor slot limits CPUs and memory', () => {
   const slot = { _CONDOR_MACHINE_AD: '.machine.ad' };
   const read = (): string => 'TotalCpus = 64.0\nCpus = 3\nDetectedMemory = 9999\nMemory = 2048\n';
   assert.equal(allocatedCpus(slot, placementOf(slot), 'beta', read), 3);
   assert.equal(memoryGiven(slot, read), 2 ** 31);
 });
 
-test('a command is no task of any launcher that a master knows, and keeps the settings of the user', () => {
+test("launcher task variables are removed from a command's environment, but user settings are kept", () => {
   const settings = {
     OMPI_MCA_btl: 'self',
     OMPI_MCA_ess_singleton_isolated: '1',
@@ -390,7 +391,7 @@ test('a command is no task of any launcher that a master knows, and keeps the se
   assert.equal(withoutLauncher({ ...step, SLURM_PTY_PORT: '1' })['SLURM_NTASKS'], '8');
 });
 
-test('the command of --notify is no task of the launcher either', async (t) => {
+test("launcher task variables are removed from the --notify command's environment", async (t) => {
   Object.assign(process.env, { PMIX_RANK: '3', OMPI_MCA_btl: 'self' });
   t.after(() => ['PMIX_RANK', 'OMPI_MCA_btl'].forEach((name) => delete process.env[name]));
   const said: string[] = [];
@@ -401,7 +402,7 @@ test('the command of --notify is no task of the launcher either', async (t) => {
   assert.match(said.join(), /rank= btl=self/);
 });
 
-test('the options that place masters or format their output do not reach a command', () => {
+test("mpirun's placement and output options are not inherited by commands", () => {
   const names = [
     'rmaps_ppr_n_pernode',
     'rmaps_base_mapping_policy',
@@ -420,7 +421,7 @@ test('the options that place masters or format their output do not reach a comma
   assert.deepEqual(withoutLauncher(options), options);
 });
 
-test('elements of a PBS array share one run id, which is a legal one', () => {
+test('the elements of a PBS array share one valid run ID', () => {
   const runOf = (id: string): string | null => {
     const answer = placementOf({ PBS_JOBID: id, PBS_ARRAY_INDEX: '4' });
     return answer.kind === 'none' ? answer.run : null;
@@ -444,7 +445,7 @@ const REFUSED = [
 ] as const;
 
 for (const [name, environment] of REFUSED)
-  test(`refused: ${name}`, (t) => {
+  test(`rejects an invalid launcher environment: ${name}`, (t) => {
     const answer = placementOf(environment);
     assert.equal(answer.kind, 'refused');
     if (answer.kind === 'refused') {
@@ -454,7 +455,7 @@ for (const [name, environment] of REFUSED)
     }
   });
 
-test('run ids from foreign text are legal, stable and kept apart', () => {
+test('run IDs derived from arbitrary launcher strings are valid, stable and distinct', () => {
   assert.equal(runIdOf(['77', '0']), '77.0');
   const ids = ['prterun-h-7@1', 'prterun-h-7-1@', 'prterun-h-7.1@', 'x'.repeat(200)].map((text) =>
     runIdOf([text]),
@@ -471,7 +472,7 @@ const placed = (environment: Record<string, string>, ...words: string[]) => {
   return [rank, size, run];
 };
 
-test('--size alone is enough where the environment is incomplete or contradicts itself', (t) => {
+test('--size overrides an incomplete or conflicting launcher environment', (t) => {
   // PRRTE sets no size.
   const prrte = { PMIX_RANK: '1', PMIX_NAMESPACE: 'prterun-7' };
   assert.throws(() => placed(prrte), goldenError(t, 'E_USAGE'));
@@ -499,7 +500,7 @@ const TORCHRUN = {
 const underTorchrun = (more: Record<string, string>) =>
   membershipOfMaster({}, memberPlacementOf({ ...TORCHRUN, ...more }));
 
-test('a member takes the place from torchrun, whatever has started that', () => {
+test('a member takes its rank and size from torchrun, even inside another launcher', () => {
   const mpirun = { OMPI_COMM_WORLD_RANK: '0', OMPI_COMM_WORLD_SIZE: '3' };
   for (const outer of [{}, SLURM, mpirun]) {
     const { rank, size } = underTorchrun(outer);
@@ -512,7 +513,7 @@ test('a member takes the place from torchrun, whatever has started that', () => 
   assert.equal(placementOf(TORCHRUN).kind, 'none', 'a master ignores it');
 });
 
-test('the processes of one torchrun have one run, also after a restart, and another launch has another', () => {
+test('each torchrun launch has its own run ID, which survives restarts', () => {
   const runOf = (more: Record<string, string>): string => underTorchrun(more).run;
   const withLogs = (path: string): string =>
     runOf({ TORCHELASTIC_ERROR_FILE: `/tmp/torchelastic_${path}/error.json` });
@@ -527,7 +528,7 @@ test('the processes of one torchrun have one run, also after a restart, and anot
   assert.equal(runOf({ ...named, SLURM_JOB_ID: '8' }), runOf(named));
 });
 
-test('the shell of srun --pty is told from the tasks that it starts', () => {
+test('distinguishes an srun --pty shell from the tasks that it starts', () => {
   const task = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '4' };
   const shell = { ...task, SLURM_PTY_PORT: '40000' };
   const ofMpirun = { ...shell, OMPI_COMM_WORLD_RANK: '0', OMPI_COMM_WORLD_SIZE: '2' };
@@ -537,7 +538,7 @@ test('the shell of srun --pty is told from the tasks that it starts', () => {
   assert.equal(isInSlurmShell(ofMpirun, true), false);
 });
 
-test('a line that names a rank variable gets the master’s value of that one alone', () => {
+test('a command inherits only the launcher rank variables that it mentions', () => {
   const task = { ...SLURM, SLURM_LOCALID: '1', PMIX_RANK: '2' };
   const line = ['sh', '-c', 'x --gpu ${SLURM_LOCALID} $SLURM_NODEID $PMIX_RANK $MY_SLURM_PROCID'];
   assert.deepEqual(ranksNamedBy(line, task), { SLURM_LOCALID: '1' });

@@ -81,7 +81,7 @@ const plan = (request: Partial<AllocationRequest>) =>
 const slotsOf = async (request: Partial<AllocationRequest>): Promise<string | undefined> =>
   /-n \S+( -x)?/.exec((await plan(request)).options.join(' '))?.[0];
 
-test("a whole node has the slots of the queue's hosts, within the queue's limits", async (t) => {
+test("a whole-node LSF request uses the slot counts of the queue's hosts, within queue limits", async (t) => {
   standIns(t, {});
   assert.equal(await slotsOf({}), '-n 8,32');
   assert.equal(await slotsOf({ partition: 'whole' }), '-n 8 -x');
@@ -94,7 +94,7 @@ test("a whole node has the slots of the queue's hosts, within the queue's limits
   assert.match((await plan({})).notice ?? '', /instead of a whole node/);
 });
 
-test('a part of a node has what the flags and the native options say', async (t) => {
+test('a partial-node LSF request combines flockstep options with native bsub options', async (t) => {
   standIns(t, {});
   const { options } = await plan({ gpus: 2, timeMs: 61_000, partition: 'gpu', account: 'lab' });
   assert.equal(
@@ -111,7 +111,7 @@ test('a part of a node has what the flags and the native options say', async (t)
   await assert.rejects(plan({ least, more: ['-n 2'] }), /an item needs 4 CPUs/);
 });
 
-test('memory is left to the native options, with a warning if they lack it', async (t) => {
+test('LSF memory must be requested through native options, and a warning is printed if it is not', async (t) => {
   standIns(t, {});
   const planWith = (text: string) => plan({ cpus: 1, wantedMemoryBytes: 2 ** 30, more: [text] });
   const { options, notice = '' } = await planWith('');
@@ -121,14 +121,14 @@ test('memory is left to the native options, with a warning if they lack it', asy
     assert.equal((await planWith(text)).notice, undefined, text);
 });
 
-test('options that contradict one batch job on one host for each node are refused', async (t) => {
+test('malformed bsub options and those for arrays, multiple hosts or interactive use are rejected', async (t) => {
   standIns(t, {});
   const unfit = ['-J a[1-3]', '-R span[ptile=2]', '-K', '-Is', '-nnodes 2'];
   for (const text of [...unfit, '--mem=2G', '-n4', '-q', '-x now', 'a'])
     await assert.rejects(plan({ more: [text] }), { code: 'E_USAGE' }, text);
 });
 
-test('bsub gets one dependency and a quoted command, and a successor is not delayed', async (t) => {
+test('bsub gets merged dependencies and a quoted command, and replacement jobs omit start delays', async (t) => {
   standIns(t, {});
   const { options, name } = await plan({ cpus: 1, more: ['-J mine -H -b 23:00 -w done(1)'] });
   assert.equal(name, 'mine');
@@ -150,7 +150,7 @@ test('bsub gets one dependency and a quoted command, and a successor is not dela
   );
 });
 
-test('bsub neither blocks nor retries, and a successor inherits no count of restarts', async (t) => {
+test('bsub runs without blocking or retries, and does not pass on the restart count', async (t) => {
   const { bin } = standIns(t, {
     bsub: `env >"\${0%/*}/exported"\n${printing('Job <7> is submitted to default queue <normal>.')}`,
   });
@@ -162,7 +162,7 @@ test('bsub neither blocks nor retries, and a successor inherits no count of rest
   assert.deepEqual(exported.toSorted(), ['LSB_NTRIES=1', 'OWN=yes']);
 });
 
-test('a failed bsub is a refusal only if nothing can have been queued', async (t) => {
+test('a bsub failure counts as a definite rejection only if no batch job can have been queued', async (t) => {
   const failureOf = async (bsub: string): Promise<FlockstepError> => {
     standIns(t, { bsub });
     return lsf.submit(JOBS, '/script', { ticket: '1' }).then(
@@ -193,7 +193,7 @@ const pending = (id: number, reason: string): string[] => [
   '-'.repeat(78),
 ];
 
-test('the queue tells which batch jobs wait, run, are suspended or never start', async (t) => {
+test('LSF batch jobs are classified as waiting, running, suspended or stuck', async (t) => {
   const states = ['RUN', 'USUSP', 'PSUSP', 'PEND', 'PEND', 'DONE', 'EXIT'];
   const listed = states.map((state, index) => `${index + 1} ${state} out-1a2b`);
   const held = 'The job was suspended by the user while pending: n1';
@@ -217,7 +217,7 @@ test('the queue tells which batch jobs wait, run, are suspended or never start',
   assert.deepEqual((await lsf.queueOfUser(JOBS)).at(-1), { id: '5', name: 'out-1a2b' });
 });
 
-test('a queue that cannot be seen is not empty', async (t) => {
+test('an unreadable LSF queue is an error rather than an empty queue', async (t) => {
   for (const text of ['Job <out-1a2b> is not found', 'No unfinished job found']) {
     standIns(t, { bjobs: failing(254, text) });
     assert.deepEqual(await lsf.queue(JOBS), []);
@@ -231,7 +231,7 @@ test('a queue that cannot be seen is not empty', async (t) => {
   await assert.rejects(lsf.queue({ ...JOBS, user: JOBS.user + 1 }), /only to their owner/);
 });
 
-test('bkill may miss a batch job that has ended, and never runs without an id', async (t) => {
+test('cancelling ignores finished LSF jobs and never runs bkill without an ID', async (t) => {
   const missed = ['Job <21>: Job has already finished', 'Job <999>: No matching job found'];
   const { calls } = standIns(t, { bkill: failing(255, ...missed) });
   await lsf.cancel(JOBS, []);
@@ -241,7 +241,7 @@ test('bkill may miss a batch job that has ended, and never runs without an id', 
   await assert.rejects(lsf.cancel(JOBS, ['20', '21', '999']), { code: 'E_BATCH' });
 });
 
-test('a master tells bkill from brequeue and from the run limit', async (t) => {
+test('a master distinguishes bkill from brequeue and from the run limit', async (t) => {
   const isCancelled = (bhist: string, ...signals: NodeJS.Signals[]): Promise<boolean> => {
     standIns(t, { bhist }, { LSB_JOBID: '7' });
     return lsf.isCancelled(JOBS, new Set(signals));
@@ -260,7 +260,7 @@ test('a master tells bkill from brequeue and from the run limit', async (t) => {
   assert.equal(await isCancelled(DOWN), false);
 });
 
-test('a master learns its run limit from bjobs, also in an array and over the new year', (t) => {
+test('a master reads its run limit from bjobs, including for array elements and across a year boundary', (t) => {
   const job = { LSB_JOBID: '11', LSB_JOBINDEX: '0', LSB_JOBFILENAME: '/home/.lsbatch/1.11' };
   const clock = { nowUnixMs: Date.parse('2027-01-01T00:01:00Z'), elapsedMs: () => 5_000 };
   const leftSeconds = (bjobs: string, variables = {}): number | null => {
@@ -283,7 +283,7 @@ test('a master learns its run limit from bjobs, also in an array and over the ne
   assert.equal(leftSeconds(printing(...limits), { LSB_JOBFILENAME: undefined }), null);
 });
 
-test('the script takes its identity from bsub, and restarts a killed master unless INT has come', (t) => {
+test('the LSF script takes its identity from its arguments and restarts a killed master unless it got SIGINT', (t) => {
   const { bin } = standIns(t, {
     master: 'echo "$4 ${LSB_NTRIES-none}"; [ "$LSB_JOBID" = 1 ] || kill -INT $PPID; kill -KILL $$',
   });

@@ -57,7 +57,7 @@ const plan = (request: Partial<AllocationRequest>) =>
 const resourcesOf = async (request: Partial<AllocationRequest>): Promise<string> =>
   (await plan(request)).options.filter((each) => each.startsWith('-l')).join(' ');
 
-test('a whole node has the size of the smallest host that fits the items', async (t) => {
+test('a whole-node PBS request uses the smallest host size that fits the items', async (t) => {
   standIns(t, {});
   const whole = (chunk: string): string => `-lselect=1:${chunk} -lplace=exclhost`;
   const needing = (needs: Fields) => resourcesOf({ least: { ...NO_NEEDS, ...needs } });
@@ -74,7 +74,7 @@ test('a whole node has the size of the smallest host that fits the items', async
   assert.equal(await needing({ cpus: 3 }), whole('ncpus=3'));
 });
 
-test('a whole node is sized by the hosts and the limits of its own queue', async (t) => {
+test("a whole-node PBS request is sized by the target queue's hosts and limits", async (t) => {
   const queues = printing(
     listed('Queue: entry', { route_destinations: 'wide@ctl' }),
     listed('Queue: routed', { route_destinations: 'capped' }),
@@ -107,7 +107,7 @@ test('a whole node is sized by the hosts and the limits of its own queue', async
   assert.deepEqual(await chunksOf('-q workq -l mem=2gb'), ['ncpus=16:mem=2gb']);
 });
 
-test("of a limit with a line for each user, one's own counts, and else the generic one", async (t) => {
+test("a user's own PBS limit takes precedence over the PBS_GENERIC limit", async (t) => {
   const cpusUnder = async (...limits: string[]): Promise<string | undefined> => {
     const lines = limits.map((limit) => `    max_run_res.ncpus = [${limit}]`);
     standIns(t, { qstat: `[ "$1" != -Q ] || ${printing('Queue: workq', ...lines)}` });
@@ -119,7 +119,7 @@ test("of a limit with a line for each user, one's own counts, and else the gener
   assert.equal(await cpusUnder('o:PBS_ALL=10', `${own}=12`), '10');
 });
 
-test('a part of a node has what the flags, the needs and the native options say', async (t) => {
+test('a partial-node PBS request combines flockstep options, item requirements and native options', async (t) => {
   standIns(t, {});
   const least = { cpus: 2, memoryBytes: GIGABYTE, gpus: 0 };
   assert.equal(await resourcesOf({ gpus: 2 }), '-lselect=1:ncpus=2:ngpus=2');
@@ -134,7 +134,7 @@ test('a part of a node has what the flags, the needs and the native options say'
   await assert.rejects(plan({ cpus: 64, gpus: 1 }), /no PBS node has ncpus=64:ngpus=1$/);
 });
 
-test('options that contradict one batch job for each node are refused, and so is Torque', async (t) => {
+test('Torque and qsub options incompatible with one batch job per node are rejected', async (t) => {
   standIns(t, {});
   const chunks = ['-l select=2', '-l select=10:ncpus=1', '-lselect=ncpus=1+ncpus=2', '-l nodes=2'];
   for (const text of [...chunks, '-J 1-3', '-VI', '-z', '-W umask=0,block=true', '-C #', 'a', '-q'])
@@ -143,7 +143,7 @@ test('options that contradict one batch job for each node are refused, and so is
   await assert.rejects(plan({}), /under Torque/);
 });
 
-test('qsub gets one list of variables and of dependencies, and a successor is not delayed', async (t) => {
+test('qsub gets merged variables and dependencies, and replacement jobs omit start delays', async (t) => {
   standIns(t, {});
   const more = ['-v A=1,B -h -a 2300', '-N mine -W depend=afterok:1,after:2,umask=027 -v C=3'];
   const request = { cpus: 1, timeMs: 60_000, partition: 'long@far', account: 'a b', more };
@@ -167,7 +167,7 @@ test('qsub gets one list of variables and of dependencies, and a successor is no
   );
 });
 
-test('a successor inherits no ticket, and awaits only batch jobs that the server knows', async (t) => {
+test("a replacement PBS job drops its predecessor's variables and depends only on jobs that still exist", async (t) => {
   const qstat = `${printing(job('3.ctl', { job_state: 'R' }))}
     echo 'qstat: Unknown Job Id 4.ctl' >&2; exit 153`;
   const qsub = 'env >"${0%/*}/exported"; echo Your quota is low.; echo 6.ctl; echo Bye';
@@ -181,7 +181,7 @@ test('a successor inherits no ticket, and awaits only batch jobs that the server
   assert.deepEqual(exported.filter(isOfInterest), ['flockstep_threads=2']);
 });
 
-test('a failed qsub is a refusal only if nothing can have been queued', async (t) => {
+test('a qsub failure counts as a definite rejection only if no batch job can have been queued', async (t) => {
   for (const [qsub, isRefusal] of [
     ['echo qsub: Unknown queue >&2; exit 170', true],
     [DOWN, true],
@@ -197,7 +197,7 @@ test('a failed qsub is a refusal only if nothing can have been queued', async (t
   }
 });
 
-test('the queue tells which batch jobs wait, run, end or never start', async (t) => {
+test('PBS batch jobs are classified as waiting, running, ending or stuck', async (t) => {
   const never = 'Can Never Run: Insufficient amount of resource: ngpus (R: 1 A: 0 T: 0)';
   const held = { job_state: 'H', Hold_Types: 's' };
   const rows: [Fields, string][] = [
@@ -236,7 +236,7 @@ ${printing(...rows.map(([fields], index) => job(`${index}.ctl`, fields)))}
   );
 });
 
-test('a queue that cannot be seen is not empty', async (t) => {
+test('an unreadable PBS queue is an error rather than an empty queue', async (t) => {
   const server = (value: string): string =>
     printing(listed('Server: ctl', { query_other_jobs: value }));
   const colleague = { ...JOBS, user: JOBS.user + 1 };
@@ -252,7 +252,7 @@ test('a queue that cannot be seen is not empty', async (t) => {
   assert.deepEqual(await pbs.queue(colleague), []);
 });
 
-test('batch jobs are followed on the server to which they were submitted', async (t) => {
+test('PBS batch jobs are queried and cancelled on the server they were submitted to', async (t) => {
   const qselect = 'echo "$PBS_DEFAULT" >"${0%/*}/default"; echo 1.far';
   const qstat = printing(job('1.far', { job_state: 'Q' }));
   const { bin, calls } = standIns(t, { qselect, qstat, qdel: '' }, { PBS_DEFAULT: 'far' });
@@ -274,7 +274,7 @@ test('batch jobs are followed on the server to which they were submitted', async
   assert.equal(readFileSync(join(bin, 'default'), 'utf8'), '\n');
 });
 
-test('qdel may miss a batch job that has ended, and uses force on one that stays', async (t) => {
+test('cancelling ignores finished PBS jobs and force-deletes those that remain', async (t) => {
   const qdel = `[ "$1" = -W ] || { echo 'qdel: Job has finished 1.ctl' >&2; exit 35; }`;
   const gone = `echo 'qstat: Unknown Job Id 1.ctl' >&2; exit 153`;
   const stays = `${printing(job('2.ctl', { job_state: 'R' }))}\n${gone}`;
@@ -288,7 +288,7 @@ test('qdel may miss a batch job that has ended, and uses force on one that stays
   await assert.rejects(pbs.cancel(JOBS, ['2.ctl']), /Unauthorized/);
 });
 
-test('a master tells qdel from the wall time, a preemption and a rerun', async (t) => {
+test('a master distinguishes qdel from a wall time limit, preemption or rerun', async (t) => {
   for (const [fields, expected] of [
     [{ comment: RUN }, [false, 'forbidden']],
     [{ comment: `${RUN} and terminated by ann@login` }, [true, 'forbidden']],
@@ -301,7 +301,7 @@ test('a master tells qdel from the wall time, a preemption and a rerun', async (
   }
 });
 
-test('a master learns its wall time from the server, or else from submit', (t) => {
+test('a master gets its wall time from the PBS server, falling back to the submitted value', (t) => {
   const now = Date.UTC(2026, 11, 27, 4, 40);
   t.mock.method(Date, 'now', () => now);
   const leftSeconds = (qstat: string, variables: Record<string, string | undefined> = {}) => {
@@ -326,7 +326,7 @@ test('a master learns its wall time from the server, or else from submit', (t) =
   assert.equal(leftSeconds(since('04:40:00', '00:00:00'), { PBS_JOBCOOKIE: undefined }), null);
 });
 
-test("the script restores the user's variables, uses all of a node, and restarts a killed master", (t) => {
+test("the PBS script restores the user's variables, uses the whole node and restarts a killed master", (t) => {
   const { bin } = standIns(t, {
     pbsnodes: `[ "$1" = n2 ] && ${printing(host('n2', 64, '1gb'))}`,
     master: 'echo "$4 $NCPUS ${OMP_NUM_THREADS-none} $PATH"; kill -KILL $$',

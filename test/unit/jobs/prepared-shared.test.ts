@@ -7,7 +7,7 @@ import { PreparedShared } from '../../../src/jobs/pipelines/shared/prepared.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 // From Node 23 on, `rmSync` removes a tree in one call, which the guard would take for a hang.
-test('the shared results are not removed in one blocking call', async (t) => {
+test('the directory prepared for --with is removed asynchronously', async (t) => {
   const run = { output: temporaryDirectory(t), epoch: 'epoch' };
   const prepared = new PreparedShared([], run as ConstructorParameters<typeof PreparedShared>[1]);
   const root = Reflect.get(prepared, 'root') as string;

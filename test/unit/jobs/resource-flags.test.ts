@@ -9,7 +9,7 @@ import { golden } from '../../support/golden.ts';
 const GIB = 2 ** 30;
 const room = { processors: 16, memory: 60 * GIB, devices: 4, masters: 1 };
 
-test('processors, memory and devices each set a bound, and --workers is one', () => {
+test('the number of workers is limited by CPUs, memory, GPUs and --workers', () => {
   assert.deepEqual(workersThatFit({}, 16, room), { workers: 16, notice: null });
   assert.deepEqual(workersThatFit({ 'cpus-per-item': 4 }, 16, room), { workers: 4, notice: null });
   assert.equal(workersThatFit({ 'cpus-per-item': 4 }, 3, room).workers, 3);
@@ -19,7 +19,7 @@ test('processors, memory and devices each set a bound, and --workers is one', ()
   assert.equal(workersThatFit({ 'gpus-per-item': 1 }, 16, { ...room, masters: 2 }).workers, 2);
 });
 
-test('one line says why fewer run than processors allow', () => {
+test('a notice explains when memory reduces the number of workers', () => {
   assert.equal(
     workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
     'at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, but only 60.0 GiB are available here',
@@ -27,7 +27,7 @@ test('one line says why fewer run than processors allow', () => {
   assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, null);
 });
 
-test('a host that cannot run even one command reports that in one line', (t) => {
+test('a host too small for even one command fails with a one-line error', (t) => {
   const refusalOf = (values: Parameters<typeof workersThatFit>[0], place = room): string => {
     try {
       workersThatFit(values, 16, place);
@@ -46,7 +46,7 @@ test('a host that cannot run even one command reports that in one line', (t) => 
   assert.match(refusalOf({ 'gpus-per-item': 8 }), /not enough GPUs \(4 available/);
 });
 
-test('Slurm says what memory the job has on this host', () => {
+test("the memory allocated on this host is read from Slurm's variables", () => {
   assert.equal(memoryGiven({ SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '4096' }), 4 * GIB);
   const perProcessor = { SLURM_MEM_PER_CPU: '1024', SLURM_CPUS_ON_NODE: '8' };
   assert.equal(memoryGiven({ SLURM_JOB_ID: '1', ...perProcessor }), 8 * GIB);

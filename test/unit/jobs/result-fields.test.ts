@@ -66,7 +66,7 @@ const REPORT = {
 } as const;
 const texts = (line: string): string[] => fieldsOf(line).map(({ name, text }) => `${name}=${text}`);
 
-test('a measured column has its unit in data, words in the table, and is empty if unknown', () => {
+test('cpu-time and peak-memory are numeric in data output, formatted in tables and empty if unknown', () => {
   const measured = { ...result(''), cpuMs: 1500, peakMemoryBytes: 3 * 2 ** 20 };
   const cells = (row: ItemResult) =>
     columns([row], 'cpu-time,peak-memory').flatMap(({ value, shown }) => [
@@ -77,7 +77,7 @@ test('a measured column has its unit in data, words in the table, and is empty i
   assert.deepEqual(cells({ ...measured, cpuMs: 0, peakMemoryBytes: null }), [0, '0.0 s', null, '']);
 });
 
-test('fields keep their order and their digits', () => {
+test('JSON result fields preserve their order and exact digits', () => {
   assert.deepEqual(
     texts(' {"z":12345678901234567890, "2":1.50, "1":-1E-999, "s":"1 \\"2\\" NaN", "n":-Infinity}'),
     ['z=12345678901234567890', '2=1.50', '1=-1E-999', 's=1 "2" NaN', 'n=-Infinity'],
@@ -91,7 +91,7 @@ test('nested objects become dotted names, and arrays stay JSON', () => {
   );
 });
 
-test('a number that is not finite keeps its spelling, and the other fields stay', () => {
+test('NaN and infinity keep their spelling and do not break the other JSON fields', () => {
   for (const word of ['nan', '-nan', 'NaN', 'NAN', 'inf', '-inf', '+Inf', 'Infinity', '-infinity'])
     assert.deepEqual(fieldsOf(`{"steps":40,"loss":${word},"info":null}`), [
       { name: 'steps', text: '40', json: '40' },
@@ -100,12 +100,12 @@ test('a number that is not finite keeps its spelling, and the other fields stay'
     ]);
 });
 
-test('a line that is nested deeper than the stack has its fields', () => {
+test('very deeply nested JSON is parsed without a stack overflow', () => {
   const deep = `${'[{"k":'.repeat(20_000)}1${'}]'.repeat(20_000)}`;
   assert.deepEqual(texts(`{"a":${deep},"b":2}`), [`a=${deep}`, 'b=2']);
 });
 
-test('a line that is not one JSON object has no fields', () => {
+test('a last line that is not a single JSON object yields no fields', () => {
   const open = `{"a":"${'\\"'.repeat(200_000)}`;
   for (const line of [
     '',
@@ -123,7 +123,7 @@ test('a line that is not one JSON object has no fields', () => {
     assert.deepEqual(fieldsOf(line), [], line.slice(0, 20));
 });
 
-test('any key is a column, apart from our columns and the parameters', () => {
+test('any JSON key becomes a column without colliding with built-in or parameter columns', () => {
   const line =
     '{"__proto__":1.0,"constructor":"c","status":"sat","rate":2,".rate":3,"{rate}":4,"":5}';
   const results = [result(line, [{ name: 'rate', value: '0.1' }]), result('{"late":"\u009b"}')];
@@ -149,7 +149,7 @@ const KEPT_NAMES =
     ' ',
   );
 
-test('a parameter or field has its plain name, unless that is one of the first columns', () => {
+test('a parameter or field shadows a built-in column of the same name, unless that name is reserved', () => {
   for (const { name } of BUILT_IN_COLUMNS) {
     const cellsOf = (row: ItemResult, wanted: string): string[] =>
       [...linesText([row], columns([row], wanted))].join('').trimEnd().split('\t');
@@ -165,7 +165,7 @@ test('a parameter or field has its plain name, unless that is one of the first c
   }
 });
 
-test('every format shows all parameters and fields under headings of their own, whatever their names', () => {
+test('every output format gives each parameter and field a unique heading, even if names collide', () => {
   for (const name of [...BUILT_IN_COLUMNS.map((column) => column.name), ...ITEM_HEADINGS]) {
     const spellings = [name, `(${name})`, `{${name}}`, `.${name}`].filter((each) => each !== '#');
     const parameters = spellings.map((each, at) => ({ name: each, value: `parameter${at}` }));
@@ -197,7 +197,7 @@ test('every format shows all parameters and fields under headings of their own, 
   }
 });
 
-test('a word of --columns that passes over a parameter or field of its name says so', () => {
+test('--columns prints a notice when a built-in column hides a parameter or field of the same name', () => {
   const rows = [result('{"status":"ok","cause":"x"}', [{ name: 'host', value: 'mouse' }])];
   const request = { isForPeople: false, recordOf: () => null, fieldNames: fieldNamesOf(rows) };
   const spellings = (wanted: string) =>
@@ -206,7 +206,7 @@ test('a word of --columns that passes over a parameter or field of its name says
   assert.deepEqual(spellings('status,.status,(host)'), []);
 });
 
-test('a terminal has further columns only if some row gives a reason', () => {
+test('the terminal table adds optional columns only if they are relevant to some row', () => {
   const headings = (...rows: Partial<ItemResult>[]): string => {
     const terminalRows = rows.map((row) => ({ ...result(''), ...row }));
     const request = { wanted: undefined, isForPeople: true, recordOf: () => null, terminalRows };
@@ -223,7 +223,7 @@ test('a terminal has further columns only if some row gives a reason', () => {
   assert.equal(headings({ state: 'lost' }), `${usual} state state-reason`);
 });
 
-test('CSV guards formulas in values and headings, never negative numbers, and nothing if raw', () => {
+test('CSV escapes spreadsheet formulas but not negative numbers, and raw mode escapes nothing', () => {
   const results = [result('{"=h":"-O2","a":-1.50e-3,"b":"-5.","c":-Infinity,"d":"-1-1"}')];
   const csv = (isRaw: boolean): string =>
     [...csvText(results, columns(results, '=h', true), { isRaw })].join('');
@@ -231,12 +231,12 @@ test('CSV guards formulas in values and headings, never negative numbers, and no
   assert.equal(csv(true), '=h,a,b,c,d\r\n-O2,-1.50e-3,-5.,-Infinity,-1-1\r\n');
 });
 
-test('CSV keeps the -nan of printf as it is', () => {
+test('CSV does not escape -nan as a formula', () => {
   const results = [result('{"a":-nan}')];
   assert.deepEqual([...csvText(results, columns(results, 'a'))].join(''), 'a\r\n-nan\r\n');
 });
 
-test('the report has a column for each field, which sorts by value', () => {
+test('the HTML report has a numerically sortable column for each JSON field', () => {
   const lines = ['{"v":0.5,"host":"<b>"}', '{"v":0.25}', 'text', '{"v":-3}', '{"v":1e-3}'];
   const data = reportData({ ...REPORT, results: lines.map((line) => result(line)) });
   assert.deepEqual(data.parameters[1], {

@@ -35,7 +35,7 @@ const scene = (t: TestContext) => {
   return { at, records: new ResultRecords(root) };
 };
 
-test('a record and its files are found in the stage, when published, and when replaced', (t) => {
+test('a result record is found whether it is staged, published or replaced', (t) => {
   const { at, records } = scene(t);
   const attempt = attemptOf(1);
   const { item } = attempt;
@@ -57,7 +57,7 @@ test('a record and its files are found in the stage, when published, and when re
   assert.deepEqual(records.ofAttempt(attempt), record);
 });
 
-test('of a growing table only the new lines are read, also one that was seen half written', (t) => {
+test('a growing results table is read incrementally, including a line first seen half written', (t) => {
   const { at, records } = scene(t);
   const table = at(`results/${tableName(EPOCH, 'a'.repeat(16))}`);
   const many = Array.from({ length: 2000 }, (_, index) => ({ ...FILE, name: `${index}` }));
@@ -76,7 +76,7 @@ test('of a growing table only the new lines are read, also one that was seen hal
   assert.equal(records.ofAttempt(attemptOf(7))?.token, 1);
 });
 
-test('rows of several runs are merged in the order of the inputs', () => {
+test('sorted chunks of result rows are merged in input order', () => {
   const rows = Array.from({ length: 3001 }, (_, index) => ({
     ...buildResultRow(itemOf(index), { status: index % 3 === 0 ? 'failed' : 'done', path: null }),
     parameters: [
@@ -90,7 +90,7 @@ test('rows of several runs are merged in the order of the inputs', () => {
   assert.deepEqual([...listing.rows()], rows);
 });
 
-test('a long file of endings is read in parts, whatever its texts, and a changed byte is refused', () => {
+test('a large completion record file is decoded in chunks, and a corrupted byte is detected', () => {
   const endings = Array.from({ length: 900 }, (_, index) => ({
     item: itemOf(index),
     token: 1,

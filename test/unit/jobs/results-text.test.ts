@@ -52,7 +52,7 @@ const NAMES = [
 ];
 const FORMULAS = NAMES.slice(9);
 
-test('CSV has the bytes that Papa Parse writes', () => {
+test('CSV output matches Papa Parse byte for byte', () => {
   const names = [...NAMES, '', ' a', 'a ', 'a\rb', '"', 'a\ufeffb', "'", '=a"b', 'a\tb'];
   const results = names.map((name) => result(name));
   const grid = [
@@ -65,7 +65,7 @@ test('CSV has the bytes that Papa Parse writes', () => {
   assert.equal(text, `\ufeff${Papa.unparse(grid, { newline: '\r\n' })}\r\n`);
 });
 
-test('CSV comes back through a reader, and no cell is a formula', () => {
+test('CSV output round-trips through a parser, with formulas escaped', () => {
   const results = NAMES.map((name) => result(name));
   const text = [...csvText(results, columns(results, 'input,exit'))].join('');
   assert.ok(text.startsWith('\ufeffinput,exit\r\n'));
@@ -81,7 +81,7 @@ test('CSV comes back through a reader, and no cell is a formula', () => {
   assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
 });
 
-test('parameters are columns, and keep apart from those of the same name', () => {
+test('parameters appear as columns, distinct from built-in columns of the same name', () => {
   const parameters = [
     { name: '#', value: '3' },
     { name: 'rate', value: '0.1' },
@@ -97,7 +97,7 @@ test('parameters are columns, and keep apart from those of the same name', () =>
   assert.throws(() => columns(results, 'speed'), /column "speed"; .*: input, .*rate/);
 });
 
-test('superseded results are left out, and files of one name are shown by their origins', () => {
+test('results omits superseded rows and distinguishes same-named files by input directory', () => {
   const old = result('x', { origin: 'b1/x', superseded: true });
   const files = ['b1/x', 'b2/x', 'b2/y'].map((origin) => result(origin.slice(3), { origin }));
   const left = [result('crash'), result('crash')];
@@ -107,14 +107,14 @@ test('superseded results are left out, and files of one name are shown by their 
   assert.deepEqual(shown, ['crash', 'crash', 'b1/x', 'b2/x', 'y']);
 });
 
-test('a parameter called current keeps its column, beside the one of the selection', () => {
+test('a parameter named "current" coexists with the built-in current column', () => {
   const results = [result('5', { parameters: [{ name: 'current', value: '5' }], current: false })];
   const [first] = results as [ItemResult];
   const cells = columns(results, 'current,(current)').map((column) => column.value(first));
   assert.deepEqual(cells, ['5', 'no']);
 });
 
-test('a table fits the terminal, and no text of a user controls it', () => {
+test('the results table fits the terminal and escapes control characters', () => {
   const lastLine = `\u001b[2Jwipe ${'long '.repeat(30)}`;
   const results = [
     result('漢字.smt2', { lastLine }),
@@ -132,7 +132,7 @@ test('a table fits the terminal, and no text of a user controls it', () => {
   assert.match(lines[2] ?? '', /failed +SIGKILL/);
 });
 
-test('names that lead elsewhere, are too long or meet each other get places of their own', () => {
+test('export gives unsafe, overlong or colliding item names distinct, safe paths', () => {
   for (const [name, folder] of [
     ['a/b.txt', 'a/b.txt'],
     ['/etc/passwd', 'etc/passwd'],
@@ -158,7 +158,7 @@ test('names that lead elsewhere, are too long or meet each other get places of t
   assert.deepEqual(names.filesOf(first, left), ['a/b~~', 'a/b~', 'a/c/d', 'a/stdout~']);
 });
 
-test('an export follows no link out of its directory, and spares what a link leads to', async (t) => {
+test('export never writes or deletes outside its directory through a symlink', async (t) => {
   const fixture = temporaryDirectory(t);
   const [outside, root] = [join(fixture, 'outside'), join(fixture, 'root')];
   mkdirSync(outside);

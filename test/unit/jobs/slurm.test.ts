@@ -66,7 +66,7 @@ const asked = async (...request: Parameters<typeof plan>): Promise<string> =>
     .filter((word) => !/^--(nodes|requeue|output|open-mode)/.test(word))
     .join(' ');
 
-test('options that would leave no batch job to follow are refused in every spelling', async (context) => {
+test('sbatch options that would prevent tracking the batch job are rejected, even if abbreviated', async (context) => {
   imitate(context);
   const wrong = `--ar=1-3 -a1 --wr=x --te -W -vW -HvN2 --nodes=2 --he -h --usa -V --vers --ui=7 --exte`;
   for (const option of [...wrong.split(' '), '-c2 : -c4', '--exclusive :', '-H job.sh'])
@@ -77,7 +77,7 @@ test('options that would leave no batch job to follow are refused in every spell
   assert.equal((await plan('-J a --job b')).name, 'b');
 });
 
-test('a replacement leaves out what delays the first start, in every spelling', async (context) => {
+test('a replacement batch job omits hold, begin and dependency options, even if abbreviated', async (context) => {
   imitate(context);
   const { options } = await plan('-Hv --ho --beg=noon -b noon --dep=singleton --dead=noon');
   const command = slurm.submitCommand({ ...JOBS, options: [...options] }, 's', {
@@ -94,7 +94,7 @@ test('a replacement leaves out what delays the first start, in every spelling', 
   ]);
 });
 
-test('the processors and GPUs that items need reach sbatch', async (context) => {
+test("the items' CPU and GPU requirements are passed to sbatch", async (context) => {
   imitate(context);
   const cases: [string, Partial<Resources>, Flags, string][] = [
     ['', { cpus: 4 }, {}, '--exclusive --mincpus=4 --mem=0'],
@@ -115,7 +115,7 @@ test('the processors and GPUs that items need reach sbatch', async (context) => 
     assert.equal(await asked(more, least, flags), expected);
 });
 
-test('options and variables that give less than an item needs are refused', async (context) => {
+test('sbatch options and variables that request less than an item needs are rejected', async (context) => {
   imitate(context);
   const least = { cpus: 4, memoryBytes: 8 * GIB, gpus: 2 };
   const refused = {
@@ -139,7 +139,7 @@ test('options and variables that give less than an item needs are refused', asyn
   assert.doesNotMatch(await asked('', least), /--mem/);
 });
 
-test('a whole node keeps all its memory, and a part gets that of its processors', async (context) => {
+test("a whole-node request asks for all memory, and a partial-node request for its CPUs' share", async (context) => {
   const { set } = imitate(context);
   const memory = (more: string, gibibytes: number, flags: Flags = {}): Promise<string> =>
     asked(more, { memoryBytes: gibibytes * GIB }, flags).then((all) => all.replace(/^\S+ ?/, ''));
@@ -185,7 +185,7 @@ const outlooks = async (): Promise<string[]> =>
 const waitingFor = (reasons: readonly string[], partitions = 'main'): string =>
   printing(...reasons.map((reason, at) => `${at + 1}|PENDING|${partitions}|N/A|${reason}`));
 
-test('each reason for waiting is told apart, by its name and by its text', async (context) => {
+test('Slurm pending reasons are classified by whether the batch job can ever start', async (context) => {
   const { set } = imitate(context);
   const reasons = {
     never: [
@@ -233,7 +233,7 @@ test('each reason for waiting is told apart, by its name and by its text', async
   assert.deepEqual(await outlooks(), ['starts']);
 });
 
-test('a limit for all batch jobs of a user is permanent if one alone exceeds it', async (context) => {
+test('a batch job that exceeds a per-user limit on its own is reported as never starting', async (context) => {
   const { set } = imitate(context);
   set({
     squeue: waitingFor(['QOSMaxCpuPerUserLimit']),
@@ -263,7 +263,7 @@ test('a limit for all batch jobs of a user is permanent if one alone exceeds it'
   }
 });
 
-test('with several partitions, a batch job is stuck only if none can take it', async (context) => {
+test('with several partitions, a batch job is stuck only if no partition can run it', async (context) => {
   const { set } = imitate(context);
   const partitions = ['short|up|10:00|8', 'day|up|1-00:00:00|2', 'off|down|infinite|8'];
   set({ sinfo: printing(...partitions.map((each) => `${each}|4000|n1`)) });
@@ -285,7 +285,7 @@ test('with several partitions, a batch job is stuck only if none can take it', a
   }
 });
 
-test('the cluster is that of the option, else of SLURM_CLUSTERS, else of SBATCH_CLUSTERS', async (context) => {
+test('the cluster is taken from --clusters, then SLURM_CLUSTERS, then SBATCH_CLUSTERS', async (context) => {
   imitate(context);
   assert.equal((await plan('')).cluster, undefined);
   process.env['SBATCH_CLUSTERS'] = 'c';
@@ -297,7 +297,7 @@ test('the cluster is that of the option, else of SLURM_CLUSTERS, else of SBATCH_
   await assert.rejects(plan('-M "a b"'), { code: 'E_USAGE' });
 });
 
-test('commands go to the recorded cluster, whatever variables they find', async (context) => {
+test('Slurm commands target the recorded cluster regardless of environment variables', async (context) => {
   const variables = { SLURM_CLUSTERS: 'wrong', SBATCH_CLUSTERS: 'wrong' };
   const { set, calls } = imitate(context, variables);
   for (const cluster of ['gpu', undefined]) {
@@ -323,7 +323,7 @@ test('commands go to the recorded cluster, whatever variables they find', async 
   assert.match(calls().join(), /--clusters=wrong.*--clusters=gpu/);
 });
 
-test('equal numbers on two clusters are two batch jobs', async (context) => {
+test('the same job ID on two clusters refers to two different batch jobs', async (context) => {
   const { set, calls } = imitate(context, { SLURM_JOB_ID: '7', SLURM_CLUSTER_NAME: 'b' });
   const jobs = { ...JOBS, cluster: 'a,b' };
   const rows = (cluster: string): string[] => [
@@ -349,7 +349,7 @@ test('equal numbers on two clusters are two batch jobs', async (context) => {
   await assert.rejects(slurm.queue(jobs), /no answer from the cluster b/);
 });
 
-test("the id is found in what a site's wrapper prints, and no batch job stays untracked", async (context) => {
+test("the job ID is parsed from an sbatch wrapper's output, and a job on an unexpected cluster is cancelled", async (context) => {
   const { set, calls } = imitate(context);
   set({ scontrol: printing('ClusterName             = home') });
   for (const line of [
@@ -366,7 +366,7 @@ test("the id is found in what a site's wrapper prints, and no batch job stays un
   assert.equal(calls().at(-1), 'scancel --quiet --clusters=far --name=job 7');
 });
 
-test('a failure of sbatch is a refusal only if nothing can have been queued', async (context) => {
+test('an sbatch failure counts as a definite rejection only if no batch job can have been queued', async (context) => {
   const { set } = imitate(context);
   const isRefusal = (text: string): Promise<unknown> => {
     set({ sbatch: text });
@@ -399,7 +399,7 @@ test('a failure of sbatch is a refusal only if nothing can have been queued', as
     assert.equal(await isRefusal(text), false, text);
 });
 
-test('scancel fails only if it says why', async (context) => {
+test('a nonzero scancel exit status is ignored unless scancel prints an error', async (context) => {
   const { set } = imitate(context);
   set({ scancel: 'exit 1' });
   await slurm.cancel(JOBS, ['7']);
@@ -407,7 +407,7 @@ test('scancel fails only if it says why', async (context) => {
   await assert.rejects(slurm.cancel(JOBS, ['7']), /Unable to contact/);
 });
 
-test("an empty answer about another user's batch jobs counts only if they are public", async (context) => {
+test('an empty squeue listing for another user is trusted only if PrivateData does not hide jobs', async (context) => {
   const { set } = imitate(context);
   const theirs = { ...JOBS, user: USER + 1 };
   set({ scontrol: printing('PrivateData             = accounts,jobs,usage') });
@@ -421,7 +421,7 @@ test("an empty answer about another user's batch jobs counts only if they are pu
   assert.equal((await slurm.queue(theirs)).length, 1, 'an operator sees them');
 });
 
-test('a batch job waits for an earlier step besides the dependency that the user has given', () => {
+test("a dependency on an upstream step is merged with the user's --dependency where possible", () => {
   for (const [option, expected] of [
     ['-dafterok:3', '--dependency=afterok:3,afterany:7:8'],
     ['--dep=afterok:3?afterok:4', '--dep=afterok:3?afterok:4'],

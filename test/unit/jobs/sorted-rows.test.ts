@@ -23,7 +23,7 @@ const rowAt = (at: number): ItemResult => ({
   parameters: [{ name: '#', value: `${at}` }, ...(PARAMETERS[at % PARAMETERS.length] ?? [])],
 });
 
-test('rows and samples do not depend on which row was added first', () => {
+test('result rows and samples do not depend on insertion order', () => {
   const rows = Array.from({ length: 12 }, (_, at) => rowAt(at));
   for (const first of rows.keys()) {
     const added = [...rows.slice(first), ...rows.slice(0, first)];

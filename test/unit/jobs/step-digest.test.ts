@@ -83,17 +83,17 @@ const ATTEMPTS: Record<string, Change> = {
 };
 
 for (const [ingredient, change] of Object.entries(COUNTED))
-  test(`the digest depends on ${ingredient}`, (t) => {
+  test(`the result digest used by downstream steps depends on ${ingredient}`, (t) => {
     assert.notEqual(digestWith(t, change), digestWith(t, {}));
   });
 
 for (const [ingredient, change] of Object.entries(IGNORED))
-  test(`the digest ignores ${ingredient}`, (t) => {
+  test(`the result digest used by downstream steps ignores ${ingredient}`, (t) => {
     assert.equal(digestWith(t, change), digestWith(t, {}));
   });
 
 for (const [ingredient, change] of Object.entries(ATTEMPTS))
-  test(`the digest depends on ${ingredient} only if a link leads out of the result`, (t) => {
+  test(`the result digest depends on ${ingredient} only if a symlink points outside the result`, (t) => {
     const target = '/elsewhere';
     assert.equal(digestWith(t, change), digestWith(t, {}));
     assert.notEqual(digestWith(t, { ...change, target }), digestWith(t, { target }));

@@ -75,7 +75,7 @@ const finishOne = async (history: JobHistory, kept: Partial<Result['stdout']>): 
   return record;
 };
 
-test('a listing is not used once the rest of a table has arrived', async (t) => {
+test('the cached results listing is refreshed once a partly written table is complete', async (t) => {
   const { history, append, rows } = await scene(t);
   const record = await finishOne(history, { text: LINE });
   append(TABLE, record.subarray(0, 100));
@@ -84,7 +84,7 @@ test('a listing is not used once the rest of a table has arrived', async (t) => 
   assert.equal((await rows())[0]?.path, TABLE);
 });
 
-test('a listing outlasts a run that selects the same items, and no other run', async (t) => {
+test('the cached results listing stays valid only across runs that select the same items', async (t) => {
   const { history, read } = await scene(t);
   const inputs = byItem([0, 1, 2].map((at) => ({ ...INPUT, name: `${at}`, item: itemOf(at) })));
   await history.ledger.add(inputs);
@@ -118,7 +118,7 @@ test('a listing outlasts a run that selects the same items, and no other run', a
   assert.equal(await afterRunOf(1, 2), 'made 011');
 });
 
-test('a listing is not used after the ledger was put back and an attempt has ended otherwise', async (t) => {
+test('the cached results listing is discarded if the ledger is restored with a different history', async (t) => {
   const { history, rows } = await scene(t);
   const { world } = history;
   const finish = async ({ ledger }: JobHistory, lease: Lease, durationMs: number) =>
@@ -131,7 +131,7 @@ test('a listing is not used after the ledger was put back and an attempt has end
   assert.equal((await rows())[0]?.durationMs, 2);
 });
 
-test('a listing is stored only when the file of a long output can be read', async (t) => {
+test('the results listing is cached only once long output files are readable', async (t) => {
   const { history, append, rows } = await scene(t);
   append(TABLE, await finishOne(history, { truncated: true, file: STREAM }));
   await rows(true);
@@ -141,7 +141,7 @@ test('a listing is stored only when the file of a long output can be read', asyn
   assert.ok(history.world.files.has(layout.listing(EPOCH)));
 });
 
-test('endings that are put back from a copy appear in the listing', async (t) => {
+test('completion records restored from a backup appear in the results listing', async (t) => {
   const { history, rows } = await scene(t);
   const { ledger, world } = history;
   const saved = () => [...world.files].filter(([path]) => path.includes('/endings-'));
@@ -157,7 +157,7 @@ test('endings that are put back from a copy appear in the listing', async (t) =>
   assert.ok((await rows()).every(({ durationMs }) => durationMs !== null));
 });
 
-test('a name that has returned to an earlier content means that content', async (t) => {
+test('looking up a reverted input by name returns the result for its reverted content', async (t) => {
   const { history } = await scene(t);
   const { ledger, world, states } = history;
   await ledger.add([1, 2].map((at) => ({ ...INPUT, item: itemOf(at), watchedNs: `${at}` })));
@@ -167,7 +167,7 @@ test('a name that has returned to an earlier content means that content', async 
   assert.equal(findResults(rows, 'a')[0]?.item, itemOf(1));
 });
 
-test('a short read is not taken for the end of a table', (t) => {
+test('a short read is not mistaken for the end of a results table', (t) => {
   const path = join(temporaryDirectory(t), 'table');
   appendFileSync(path, '0123456789');
   const { readSync } = fs;

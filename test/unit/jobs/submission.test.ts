@@ -25,7 +25,7 @@ const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string
   return whyNoStart(historyOf([...marks, '8.9.began'], '7'), { replacementsMax, maxInterruptions });
 };
 
-test('replacement stops without progress, and at its number', (context) => {
+test('batch jobs stop being replaced after repeated lack of progress or at --max-replacements', (context) => {
   assert.equal(whyNoStart(historyOf([], '7'), { replacementsMax: 0, maxInterruptions: 1 }), null);
   assert.equal(why('- - -'), null);
   golden(context, why('- - - -'));
@@ -37,7 +37,7 @@ test('replacement stops without progress, and at its number', (context) => {
   assert.equal(why('idle idle idle idle idle', 0), null, 'a node that was given back was not lost');
 });
 
-test('only an allocation that another could continue is replaced', () => {
+test('an allocation is replaced only if a new one could continue the job', () => {
   const ending = (code: ErrorCode, rank: number | null, wasToLeave = false): string =>
     classifyAllocationEnd(
       { exitCode: ERRORS[code].exitCode, error: { code, message: '' }, rank },
@@ -55,7 +55,7 @@ test('only an allocation that another could continue is replaced', () => {
     assert.equal(ending(code, null), 'unfit', code);
 });
 
-test('--time takes units and the forms of Slurm, except a bare number', () => {
+test('--time accepts units and Slurm time formats, but not a bare number', () => {
   const minutes = (text: string): number => (FLAGS.time.value?.read(text) ?? 0) / 60_000;
   assert.deepEqual(
     ['30m', '1.5h', '2:00:00', '1-12', '1-00:30', '1-00:00:30', '90:00'].map(minutes),
@@ -67,7 +67,7 @@ test('--time takes units and the forms of Slurm, except a bare number', () => {
   );
 });
 
-test('options for sbatch: each is one argument, and none can become the script', async (context) => {
+test('each sbatch option becomes one argument, and positional arguments are rejected', async (context) => {
   const plan = (...more: string[]) =>
     slurm.plan({ more, least: { cpus: 0, memoryBytes: 0, gpus: 0 }, logs: '/50%/log' });
   assert.deepEqual(await plan(`--mem 8G -C "a b"`, "--comment='x -y' -J mine"), {
@@ -96,7 +96,7 @@ test('options for sbatch: each is one argument, and none can become the script',
     await assert.rejects(plan(wrong), goldenError(context, 'E_USAGE'));
 });
 
-test('the script gives the master every byte of every word, and no word begins a line', (context) => {
+test('the batch script passes arguments byte for byte, without allowing #SBATCH injection', (context) => {
   const root = temporaryDirectory(context);
   const every = String.fromCharCode(
     ...Array.from({ length: 255 }, (_, at) => (at < 127 ? at + 1 : 0xdc01 + at)),
@@ -141,7 +141,7 @@ test('the script gives the master every byte of every word, and no word begins a
   );
 });
 
-test('Slurm is asked for the end of the job only if the environment lacks it', (t) => {
+test('squeue is queried for the end time only if SLURM_JOB_END_TIME is unset', (t) => {
   const PATH = temporaryDirectory(t);
   writeFileSync(join(PATH, 'squeue'), '#!/bin/sh\necho 7 RUNNING 1:00\n', { mode: 0o755 });
   const job = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n1', PATH };

@@ -29,7 +29,7 @@ test('an abandoned item is revoked after five seconds, and its attempt fails', a
   assert.equal(sent.at(-1)?.type, 'revoked');
 });
 
-test('an abandoned item can still be completed in time', async () => {
+test('an abandoned item can still be completed before it is revoked', async () => {
   const { pool, sent, results, wait } = await holding('a');
   pool.abandon({ item: 'a', token: 2 });
   await wait(10_000);

@@ -46,7 +46,7 @@ const refused = (words: readonly string[], environment: Environment = {}, status
 
 const RUN = ['run', '--input', 'in', '--'];
 
-test('defaults of run', () => {
+test('run has the expected default settings', () => {
   const { master, ...rest } = settings([...RUN, 'cmd', '--flag', '{}']);
   assert.deepEqual(master, {
     run: 'local-abcd',
@@ -89,7 +89,7 @@ const secondsIn = (words: readonly string[], name: FlagName): unknown => {
   return typeof value === 'number' ? value / 1000 : value;
 };
 
-test('no time limit unless asked, also for a master that run starts', () => {
+test('--timeout is off by default, including for masters started by run', () => {
   const plain = settings([...RUN, 'c']);
   assert.equal(plain.master.timeoutMs, 0);
   const words = masterArguments(plain, { rank: 0, parent: 7, progress: 'none' });
@@ -130,7 +130,7 @@ test('every option that takes seconds takes 90, 1.5, 30s, 10m, 2h and 1d', () =>
     }
 });
 
-test('words after the command are the command’s, also without --', () => {
+test('options after the command name are passed to the command, even without --', () => {
   const parsed = command(['run', '--input', 'x', 'node', '--json', '-e', '1']);
   assert.deepEqual(parsed.operands, ['node', '--json', '-e', '1']);
   assert.equal(parsed.values.json, false);
@@ -147,13 +147,13 @@ test('every flag is read from the environment, and the command line wins', () =>
   for (const name of Object.keys(FLAGS)) assert.match(environmentName(name), /^FLOCKSTEP_[A-Z_]+$/);
 });
 
-test('inside a command of ours FLOCKSTEP_INPUT is the item, not an option', () => {
+test("a nested flockstep does not read its item's FLOCKSTEP_INPUT as the --input option", () => {
   const environment = { FLOCKSTEP_INPUT: '/some/item', FLOCKSTEP_ITEM: 'a'.repeat(64) };
   assert.equal(command(['run', '--', 'c'], environment).values.input, undefined);
   assert.equal(command(['run', '--', 'c'], { FLOCKSTEP_INPUT: '/i' }).values.input, '/i');
 });
 
-test('--input may be given several times, and every local master is told all of them', (t) => {
+test('repeated --input options are all passed to every local master', (t) => {
   const inputs = (words: readonly string[]) => settings(['run', ...words, '--', 'c']);
   const several = inputs(['--input', 'a', '--input', '/b', '--input', '/dev/stdin']);
   assert.deepEqual(several.input, ['a', '/b', '-'], 'as typed: names begin so');
@@ -165,7 +165,7 @@ test('--input may be given several times, and every local master is told all of 
   golden(t, refused([...watched, 'c']));
 });
 
-test('::: makes items unless GNU parallel gets it, and every local master is told them', () => {
+test('::: defines items for all local masters, unless the command is GNU parallel', () => {
   const words = [
     'run',
     '--masters',
@@ -206,7 +206,7 @@ test('::: makes items unless GNU parallel gets it, and every local master is tol
   }
 });
 
-test('lines and tables are told to every local master as they were typed', () => {
+test('--each-line and --table are passed unchanged to local masters', () => {
   for (const [flag, kind] of [
     ['--each-line', 'lines'],
     ['--table', 'table'],
@@ -219,7 +219,7 @@ test('lines and tables are told to every local master as they were typed', () =>
   }
 });
 
-test('the options of a table reach every local master', () => {
+test('table options are passed to every local master', () => {
   for (const [words, options] of [
     [['--no-header', '--sheet', 'Runs'], { header: 'none', sheet: 'Runs' }],
     [['--header-line', '3'], { header: 3 }],
@@ -268,16 +268,16 @@ const REFUSALS: readonly (readonly [name: string, words: readonly string[], stat
 ];
 
 for (const [name, words, status] of REFUSALS)
-  test(`refused: ${name}`, (t) => golden(t, refused(words, {}, status)));
+  test(`rejects an invalid command line: ${name}`, (t) => golden(t, refused(words, {}, status)));
 
-test('refused: a malformed variable is named as the variable', (t) => {
+test('the error for a malformed environment variable names that variable', (t) => {
   golden(t, refused([...RUN, 'c'], { FLOCKSTEP_WORKERS: 'x' }));
   golden(t, refused([...RUN, 'c'], { FLOCKSTEP_JSON: 'x' }));
 });
 
 const TASK = { PMI_RANK: '1', PMI_SIZE: '3', PMI_JOBID: 'j' };
 
-test('run under a launcher with several tasks is one master', (t) => {
+test('under a multi-task launcher, each run invocation starts one master', (t) => {
   const { master, localMasters } = settings([...RUN, 'c'], TASK);
   assert.deepEqual([localMasters, master.rank, master.size, master.run], [1, 1, 3, 'j']);
   golden(t, refused(['run', '--masters', '2', ...RUN.slice(1), 'c'], TASK));
@@ -288,14 +288,14 @@ test('run under a launcher with several tasks is one master', (t) => {
   assert.equal(alone.localMasters, 2);
 });
 
-test('tasks that are started one by one share the id of their job', () => {
+test("separately launched tasks use their batch job's ID as the run ID", () => {
   const step = { SLURM_JOB_ID: '4', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '1' };
   const words = ['master', '--input', 'i', '--size', '8', '--', 'c'];
   const { master } = settings(words, { ...step, SLURM_ARRAY_JOB_ID: '3' });
   assert.deepEqual([master.rank, master.size, master.run], [null, 8, '3']);
 });
 
-test('flags of a master win over the launcher', () => {
+test("--size, --rank and --run-id override the launcher's environment", () => {
   const words = ['master', '--input', 'i', '--size', '5', '--'];
   // Another size: the launcher describes something else, so the race decides the rank.
   assert.deepEqual(
@@ -323,12 +323,12 @@ test('flags of a master win over the launcher', () => {
   );
 });
 
-test('processors are shared among the masters of a host', () => {
+test("a host's CPUs are divided among its masters", () => {
   assert.equal(settings(['run', '--masters', '3', ...RUN.slice(1), 'c']).master.workers, 2);
   assert.equal(settings(['run', '--masters', '99', ...RUN.slice(1), 'c']).master.workers, 1);
 });
 
-test('a master started by run reads the same settings back', () => {
+test('a master started by run inherits the same settings', () => {
   const words = [
     ...['run', '--masters', '2', '--input', '-', '--output', 'o', '--dir', '/d', '--feedback'],
     ...['--workers', '3', '--timeout', '0.5', '--accept-exit', 'any', '--max-item-bytes', '2k'],
@@ -353,7 +353,7 @@ test('a master started by run reads the same settings back', () => {
   assert.deepEqual([child.parent, child.progress, child.create], [7, 'lines', false]);
 });
 
-test('help and version need nothing else', () => {
+test('--help and --version require no other arguments', () => {
   assert.deepEqual(parse([], {}), { kind: 'help', command: null, isWhole: false });
   assert.deepEqual(parse(['--help', '--all'], {}), { kind: 'help', command: null, isWhole: true });
   const whole = parse(['run', '--help', '--all'], {});
@@ -370,7 +370,7 @@ test('help and version need nothing else', () => {
   }
 });
 
-test('exit statuses: every error’s is in the table, and the most severe wins', () => {
+test("every error's exit status is in the table, and mostSevere picks the most severe", () => {
   const known = EXIT_STATUSES.map(({ code }) => code);
   for (const [code, { exitCode }] of Object.entries(ERRORS))
     assert.ok(known.includes(exitCode), `${code} ends with ${exitCode}`);

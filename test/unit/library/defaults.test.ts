@@ -17,7 +17,7 @@ const fromCommandLine = (...flags: string[]) => {
   return settingsOf(result.parsed, { kind: 'none', run: null }, HOST).master;
 };
 
-test('options that a program omits have the command-line defaults', () => {
+test('library options default to the same values as on the command line', () => {
   const master = fromCommandLine();
   const options = masterOptionsOf({ command: ['cat', '{}'], workers: 3 });
   const same = Object.keys(options).map((name) => [name, master[name as keyof typeof master]]);
@@ -25,7 +25,7 @@ test('options that a program omits have the command-line defaults', () => {
   assert.equal(configurationDigest(options), configurationDigest(master));
 });
 
-test('options that a program passes apply, and undefined counts as omitted', () => {
+test('library options override the defaults, and undefined counts as omitted', () => {
   const options = masterOptionsOf({ command: ['cat'], size: 2, timeoutMs: undefined, steal: true });
   assert.deepEqual([options.size, options.timeoutMs], [2, 0]);
   assert.ok(!('steal' in options), 'an ignored option reaches no master');
@@ -37,14 +37,14 @@ test('options that a program passes apply, and undefined counts as omitted', () 
   );
 });
 
-test('the default that help shows for a flag is in its range, and is that of its option', () => {
+test('each default shown in help is valid and matches the actual default', () => {
   const defaults: Partial<MasterOptions> = MASTER_DEFAULTS;
   for (const [name, { option, fallback, value }] of Object.entries<FlagSpec>(FLAGS))
     if (option !== undefined && fallback !== undefined)
       assert.deepEqual(value?.read(fallback), defaults[option], `--${name}`);
 });
 
-test('a flag changes its own option of a master, and no other', () => {
+test('each flag changes only its corresponding master option', () => {
   const epoch = 'e'.repeat(64);
   const changes: Record<string, Partial<MasterOptions>> = {
     '--feedback': { feedback: true },

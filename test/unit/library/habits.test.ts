@@ -13,7 +13,7 @@ const parsed = (line: string): Parsed => {
   return result.parsed;
 };
 
-test('-j and --jobs mean --workers, and only before the command', () => {
+test('-j and --jobs are aliases for --workers, but only before the command', () => {
   for (const flags of ['-j3', '-j 3', '--jobs 3', '--jobs=3', '--workers 1 --jobs 2 -j3'])
     assert.deepEqual(parsed(`${flags} make`).flags, { workers: ['3'] }, flags);
   assert.equal(parsed('make -j3').values.workers, undefined);
@@ -23,7 +23,7 @@ test('-k means --keep-order', () => {
   assert.deepEqual(parsed('-kj2 make').flags, { workers: ['2'], 'keep-order': true });
 });
 
-test('an option of GNU parallel or xargs gets advice, and no similar spelling', () => {
+test('a GNU parallel or xargs option gets migration advice instead of a spelling suggestion', () => {
   const hints = {
     '--halt now,fail=1': /': --max-failures 1/,
     '--pipe': /does not split a stream/,
@@ -39,7 +39,7 @@ test('an option of GNU parallel or xargs gets advice, and no similar spelling', 
       assert.ok(hintForOption(spelling, command)?.endsWith(advice), spelling);
 });
 
-test('a placeholder of GNU parallel that stays as it is causes a warning', () => {
+test('an unsupported GNU parallel placeholder causes a warning', () => {
   const foreign = [
     '{%}',
     '{= s/a{1}/b/ =}',
@@ -75,7 +75,7 @@ test('valid placeholders, values and the braces of other languages cause no warn
     assert.deepEqual(placeholderWarnings(parsed(line)), [], line);
 });
 
-test('a table with spaces is refused if the command expects several columns', async (t) => {
+test('a space-separated table is rejected if the command expects several columns', async (t) => {
   const { table } = fixture(t);
   const text = 'rate  size\n0.1   10\n';
   const refusal = { code: 'E_USAGE', message: /spaces do not separate columns/ };

@@ -9,7 +9,7 @@ import { failsWith, temporaryDirectory } from '../../support/fs.ts';
 const read = (flags: object, variables = {}): ReturnType<typeof readSpec> =>
   readSpec('run', { flags, operands: ['true'] }, { HOME: '/people/me', ...variables });
 
-test('~ is the home directory at the start of a path, also for other masters', () => {
+test('a leading ~ in a path option is expanded, including in options passed to other masters', () => {
   const { values, flags } = read(
     {
       workdir: '~/runs/{}',
@@ -39,13 +39,13 @@ test('~ is the home directory at the start of a path, also for other masters', (
   );
 });
 
-test('every option that is shown as a path is read as one', () => {
+test('every option documented as a path is parsed as a path', () => {
   for (const [name, { value }] of Object.entries<FlagSpec>(FLAGS))
     if (/DIR|FILE|PATH|JOB|BINARY/.test(value?.placeholder ?? ''))
       assert.ok(value?.beforePath, name);
 });
 
-test('a directory called ~ keeps its name', (t) => {
+test('~ is not expanded if a directory named ~ exists', (t) => {
   const before = process.cwd();
   process.chdir(temporaryDirectory(t));
   try {

@@ -22,7 +22,7 @@ const RELEASED = JSON.parse(
   script: string[];
 }[];
 
-test('a submission of the release equals the same line today', () => {
+test('a submit command line produces the same digest and arguments as in the previous release', () => {
   for (const { words, environment, lists, work, script } of RELEASED) {
     const parsed = readSpec('submit', fromArguments('submit', words), environment);
     const spec = masterSpecOf(parsed);
@@ -36,7 +36,7 @@ test('a submission of the release equals the same line today', () => {
   }
 });
 
-test('every flag of a job keeps any text on its way through a command line', () => {
+test('every job option round-trips arbitrary text through a command line', () => {
   const texts = ['--help', '--', '', 'a=b c\n'];
   const flags = Object.fromEntries(
     JOB_FLAGS.map((name) => [name, FLAGS[name].value === null || texts]),
@@ -45,7 +45,7 @@ test('every flag of a job keeps any text on its way through a command line', () 
   assert.deepEqual(fromArguments('master', toArguments(spec)), spec);
 });
 
-test('joined flags add to a list, and replace a single value', () => {
+test('joinFlags appends to list options and overrides single-value options', () => {
   const flags = joinFlags({ include: '*.a', nodes: 2, pin: true }, { include: '*.b', nodes: 3 });
   const { values, repeated } = readSpec('submit', { flags, operands: ['cat'] }, {});
   assert.deepEqual([values.include, values.nodes, values.pin], [['*.a', '*.b'], 3, true]);

@@ -31,7 +31,7 @@ const enter = async () => {
   return { member: await entered, agent, end, warnings };
 };
 
-test('a failure while no operation is open gives one warning, and leave resolves', async () => {
+test('a member that fails with no operation pending warns once, and leave() still resolves', async () => {
   const { member, end, warnings } = await enter();
   end('E_LOCK');
   assert.equal((await member.leave()).exitCode, 70);
@@ -40,7 +40,7 @@ test('a failure while no operation is open gives one warning, and leave resolves
   await assert.rejects(member.barrier(), { code: 'E_LOCK', message: 'the cause' });
 });
 
-test('an interruption, or a failure that an operation reports, gives no warning', async () => {
+test('a member does not warn about an interruption or a failure that an operation already reported', async () => {
   const [stopped, claiming, waiting] = await Promise.all([enter(), enter(), enter()]);
   const open = [claiming.member.claim(), waiting.member.barrier()];
   const rejected = open.map((operation) => assert.rejects(operation, { code: 'E_LOCK' }));
@@ -53,7 +53,7 @@ test('an interruption, or a failure that an operation reports, gives no warning'
   assert.deepEqual([stopped.warnings, claiming.warnings, waiting.warnings], [[], [], []]);
 });
 
-test('the end of a block warns of an agent that has died', async () => {
+test('disposing of a member warns if its agent has died', async () => {
   const { member, agent, warnings } = await enter();
   agent.exit('SIGKILL');
   await member[Symbol.asyncDispose]();

@@ -20,7 +20,7 @@ for (const [what, count, characters] of [
   ['many', OPEN_REQUESTS_MAX, 1],
   ['large', 256, 2 * 1024 * 1024],
 ] as const) {
-  test(`beyond too ${what} sends, the agent refuses messages and calls, and reads on`, () => {
+  test(`with too ${what} pending sends, the agent rejects new messages and calls but keeps reading requests`, () => {
     const requests = filledWith('send', count, characters);
     for (const type of ['send', 'receive', 'call'])
       assert.equal(requests.refusalOf(type)?.code, 'E_BUDGET');
@@ -31,7 +31,7 @@ for (const [what, count, characters] of [
     assert.equal(requests.refusalOf('send'), null);
   });
 
-  test(`beyond too ${what} inputs, the client waits instead`, () => {
+  test(`with too ${what} pending inputs, the agent applies backpressure instead of rejecting them`, () => {
     const requests = filledWith('publish', count, characters);
     assert.deepEqual([requests.hasRoom, requests.refusalOf('publish')], [false, null]);
     requests.remove(0);

@@ -12,7 +12,7 @@ import { needsOfColumns } from '../../../src/library/options/column-needs.ts';
 const GIB = 2 ** 30;
 const time = seconds(0, 7 * 86_400);
 
-test('a size has a unit in either case, with or without B or iB, and may have a fraction', () => {
+test('sizes accept fractions and case-insensitive units, with or without B or iB', () => {
   for (const text of ['4G', '4g', '4GB', '4gb', '4Gi', '4GiB', '4gib', '4 GB', '4096M', '4.0G'])
     assert.equal(bytes().read(text), 4 * GIB, text);
   assert.deepEqual(['1.5G', '0.5g', '1T', '1kB', '0.1k', '4000', '4000B'].map(bytes().read), [
@@ -41,7 +41,7 @@ test('a size has a unit in either case, with or without B or iB, and may have a 
     assert.equal(bytes().read(text), undefined, text);
 });
 
-test('a time with a separator means what it means to sbatch', () => {
+test('durations with colons or dashes are parsed as in sbatch', () => {
   const forms = {
     '10:30': 630,
     '90:00': 5400,
@@ -60,14 +60,14 @@ test('a time with a separator means what it means to sbatch', () => {
     assert.equal(time.read(text), undefined, text);
 });
 
-test('a memory without a unit gets a notice if it could be meant as megabytes', () => {
+test('a memory size without a unit gets a notice if megabytes were probably intended', () => {
   for (const text of ['4000', '1', '1048576', '1G,4000'])
     assert.match(bareMemoryNotice('it', text) ?? '', /means bytes; for megabytes, write \d+M$/);
   for (const text of ['4000M', '4000B', '4k', '4294967296', '{4000}', ''])
     assert.equal(bareMemoryNotice('it', text), null, text);
 });
 
-test('columns take the same forms, and only the memory column gets the notice', () => {
+test('resource columns accept the same formats as options, and only unitless memory gets a notice', () => {
   const { of, noticeOf } = needsOfColumns([
     { flag: 'timeout', column: 'time' },
     { flag: 'memory-per-item', column: 'memory' },

@@ -40,21 +40,21 @@ const CASES = [
 ] as const;
 
 for (const [option, unused, used] of CASES)
-  test(`${option} is named as unused in: ${unused}`, () => {
+  test(`${option} is reported as unused in: ${unused}`, () => {
     const [warning = '', ...more] = warningsOf(unused.replace('%', option));
     assert.ok(warning.split(' ').includes(option.split(/[ =]/)[0] ?? ''), warning);
     assert.deepEqual(more, []);
     assert.deepEqual(warningsOf(used.replace('%', option)), []);
   });
 
-test('options from the environment, overrides and --quiet get no warning', () => {
+test('no unused-option warning is printed for environment variables, repeated options or under --quiet', () => {
   const environment = { FLOCKSTEP_INCLUDE: 'a', FLOCKSTEP_NULL: '1', FLOCKSTEP_STEAL: '1' };
   assert.deepEqual(warningsOf('run -- c ::: a', environment), []);
   assert.deepEqual(warningsOf('run --workers 1 --workers 2 -- c ::: a'), []);
   assert.deepEqual(warningsOf('run --quiet --steal -- c ::: a'), []);
 });
 
-test('--help and --version before a command act, and the command does not run', () => {
+test('--help or --version before a subcommand takes effect instead of running it', () => {
   const help = parse(['--help', '--all', 'gc', '--yes'], {});
   assert.ok(help.kind === 'help');
   assert.deepEqual([help.command?.name, help.isWhole], ['gc', true]);

@@ -12,7 +12,7 @@ import { MemoryWarnings } from '../../../src/host/workers/command/memory-warning
 const G = 2 ** 30;
 const HOUR = 3_600_000;
 
-test('a list of limits must grow, and a decimal comma is never taken for one', () => {
+test('a list of limits must be increasing, and a decimal comma is not mistaken for a list', () => {
   const [memory, time] = [FLAGS['memory-per-item'].value, FLAGS.timeout.value];
   assert.deepEqual(memory?.read('1.5G, 4GB,16g'), [1.5 * G, 4 * G, 16 * G]);
   assert.deepEqual(time?.read('1h,04:00:00,0'), [HOUR, 4 * HOUR, 0]);
@@ -25,7 +25,7 @@ test('a list of limits must grow, and a decimal comma is never taken for one', (
   assert.equal(time?.cell?.read('1,5'), undefined);
 });
 
-test('--retry-on takes statuses and causes, and --retry-delay times in any order', () => {
+test('--retry-on accepts exit statuses and causes, and --retry-delay accepts durations in any order', () => {
   const [on, delay] = [FLAGS['retry-on'].value, FLAGS['retry-delay'].value];
   assert.deepEqual(on?.read('75,signal,timeout,memory,exit'), [
     75,
@@ -41,7 +41,7 @@ test('--retry-on takes statuses and causes, and --retry-delay times in any order
   for (const text of ['', '-1', '1,5m', '8d']) assert.equal(delay?.read(text), undefined, text);
 });
 
-test('a limit that nothing would apply is refused', () => {
+test('time and memory limits that would have no effect are rejected', () => {
   const refusals = {
     'run --enforce-memory': /needs --memory-per-item/,
     'run --feedback --timeout 1h,2h': /--timeout takes one value/,
@@ -64,7 +64,7 @@ type Given = Omit<GivenMasterOptions, 'command'>;
 
 const optionsWith = (given: Given) => masterOptionsOf({ command: ['cat'], ...given });
 
-test('masters must agree on retries and on lists, but not on one value of memory', () => {
+test('masters must agree on retry options and limit lists, but may differ in a single memory limit', () => {
   const agreement = (given: Given) => ({
     configuration: configurationDigest(optionsWith(given)),
     timing: '',
@@ -82,14 +82,14 @@ test('masters must agree on retries and on lists, but not on one value of memory
   for (const given of others) assert.equal(differing(given), 'the options for retries and memory');
 });
 
-test('the library keeps a list of memory within the host, unless it is told otherwise', () => {
+test("with a list of memory limits, the library defaults its memory capacity to the host's", () => {
   const capacityOf = (given: Given) => optionsWith(given).memoryCapacityBytes;
   assert.ok(Number.isFinite(capacityOf({ memoryPerItemBytes: [G, 2 * G] })));
   assert.equal(capacityOf({ memoryPerItemBytes: [G, 2 * G], memoryCapacityBytes: G }), G);
   assert.equal(capacityOf({ memoryPerItemBytes: [G] }), undefined);
 });
 
-test('ten items above their memory are named, and then no command is watched', () => {
+test('memory warnings and monitoring stop after ten items have exceeded their limit', () => {
   const said: string[] = [];
   const warnings = new MemoryWarnings((text) => said.push(text));
   const watches = Array.from({ length: 12 }, (_, at) =>

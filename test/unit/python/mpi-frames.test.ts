@@ -5,9 +5,13 @@ import { test } from 'node:test';
 import { repository } from '../../process/targets/support.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 
-test('frames do not depend on where reads end', { skip: missingCloudpickle }, () => {
-  execFileSync(PYTHON, ['-B', join(repository, 'test/process/python/mpi/frames.py')], {
-    stdio: 'pipe',
-    env: { ...process.env, PYTHONPATH: PACKAGE_PATH },
-  });
-});
+test(
+  'MPI frames are decoded correctly regardless of read boundaries',
+  { skip: missingCloudpickle },
+  () => {
+    execFileSync(PYTHON, ['-B', join(repository, 'test/process/python/mpi/frames.py')], {
+      stdio: 'pipe',
+      env: { ...process.env, PYTHONPATH: PACKAGE_PATH },
+    });
+  },
+);

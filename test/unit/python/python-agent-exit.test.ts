@@ -23,7 +23,7 @@ const statusAfter = (output: string): number =>
     }),
   );
 
-test('a program does not wait for an agent that has ended and cannot be reaped', () => {
+test('the Python client does not block on an exited agent that cannot be reaped', () => {
   assert.equal(statusAfter(''), -9);
   assert.equal(statusAfter('{"type":"ended","exitCode":70,"error":null}\n'), 70);
 });

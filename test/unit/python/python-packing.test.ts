@@ -39,15 +39,15 @@ sys.stdout.buffer.write(packed(${answer}))`;
   return unpack(python(['-c', program], Buffer.concat(pack(sent))));
 };
 
-test('the rules of values and of loops hold without NumPy @mutants', { skip: PLAIN.skip }, () => {
+test('the Python value packing tests pass without NumPy @mutants', { skip: PLAIN.skip }, () => {
   python(['-m', 'unittest', 'packing.Plain']);
 });
 
-test('the rules of NumPy arrays hold', { skip: NUMPY.skip }, () => {
+test('the Python value packing tests pass for NumPy arrays', { skip: NUMPY.skip }, () => {
   python(['-m', 'unittest', 'packing.WithNumpy']);
 });
 
-test('typed arrays and bytes go to Python without NumPy, and back', { skip: PLAIN.skip }, () => {
+test('typed arrays and bytes round-trip through Python without NumPy', { skip: PLAIN.skip }, () => {
   const same = {
     floats: Float64Array.of(NaN, -0, 0.1),
     inner: [BigInt64Array.of(-(2n ** 63n)), Uint8Array.of(10), new Uint16Array(0)],
@@ -68,33 +68,41 @@ test('typed arrays and bytes go to Python without NumPy, and back', { skip: PLAI
   });
 });
 
-test('infinities, NaN and integers of any size go to Python and back', { skip: PLAIN.skip }, () => {
-  // A double prints the digits of the last, and is another number.
-  const same = [NaN, Infinity, -Infinity, 2n ** 53n + 1n, -(2n ** 64n), 1700000000123456800n];
-  const expression = `[float("nan"), float("inf"), float("-inf"), 2**53 + 1, -2**64,
+test(
+  'infinities, NaN and arbitrarily large integers round-trip through Python',
+  { skip: PLAIN.skip },
+  () => {
+    // A double prints the digits of the last, and is another number.
+    const same = [NaN, Infinity, -Infinity, 2n ** 53n + 1n, -(2n ** 64n), 1700000000123456800n];
+    const expression = `[float("nan"), float("inf"), float("-inf"), 2**53 + 1, -2**64,
     1700000000123456800, 7, 2**53, -10**20]`;
-  const sent = [...same, 7n, 2n ** 53n, -(10n ** 20n)];
-  assert.deepEqual(throughPython(PLAIN, sent, expression), [...same, 7, 2 ** 53, -1e20]);
-  const huge = -(7n ** 20_000n);
-  const program = `import packing, sys
+    const sent = [...same, 7n, 2n ** 53n, -(10n ** 20n)];
+    assert.deepEqual(throughPython(PLAIN, sent, expression), [...same, 7, 2 ** 53, -1e20]);
+    const huge = -(7n ** 20_000n);
+    const program = `import packing, sys
 assert packing.unpacked(sys.stdin.buffer.read()) == -7**20000
 sys.stdout.buffer.write(packing.packed(-7**20000))`;
-  assert.ok(unpack(python(['-c', program], Buffer.concat(pack(huge)))) === huge);
-});
+    assert.ok(unpack(python(['-c', program], Buffer.concat(pack(huge)))) === huge);
+  },
+);
 
-test('a reader that ignores `number` gets the number or fails', { skip: PLAIN.skip }, () => {
-  const withoutField = (value: unknown): Buffer =>
-    Buffer.from(String(Buffer.concat(pack(value))).replaceAll('"number":', '"unknown":'));
-  const program = 'import packing, sys; print(packing.unpacked(sys.stdin.buffer.read()))';
-  const read = (value: unknown): string => String(python(['-c', program], withoutField(value)));
-  assert.equal(
-    read([NaN, -Infinity, 1n, 2n ** 64n + 1n]),
-    '[nan, -inf, 1, 18446744073709551617]\n',
-  );
-  assert.throws(() => read(2n ** 2048n), /FlockstepError: .*an integer of more than 2048 bits/);
-});
+test(
+  'a decoder that ignores the "number" field returns the correct value or raises an error',
+  { skip: PLAIN.skip },
+  () => {
+    const withoutField = (value: unknown): Buffer =>
+      Buffer.from(String(Buffer.concat(pack(value))).replaceAll('"number":', '"unknown":'));
+    const program = 'import packing, sys; print(packing.unpacked(sys.stdin.buffer.read()))';
+    const read = (value: unknown): string => String(python(['-c', program], withoutField(value)));
+    assert.equal(
+      read([NaN, -Infinity, 1n, 2n ** 64n + 1n]),
+      '[nan, -inf, 1, 18446744073709551617]\n',
+    );
+    assert.throws(() => read(2n ** 2048n), /FlockstepError: .*an integer of more than 2048 bits/);
+  },
+);
 
-test('tuples and keys of Python arrive as lists and texts', { skip: PLAIN.skip }, () => {
+test('Python tuples become arrays and dictionary keys become strings', { skip: PLAIN.skip }, () => {
   const answer = '{1: (1.0, bytearray(b"a")), None: (), False: 0, 0.5: 1}';
   assert.deepEqual(throughPython(PLAIN, null, 'None', answer), {
     1: [1, Uint8Array.of(97)],
@@ -104,7 +112,7 @@ test('tuples and keys of Python arrive as lists and texts', { skip: PLAIN.skip }
   });
 });
 
-test('arrays with a shape go to NumPy and back', { skip: NUMPY.skip }, () => {
+test('multidimensional arrays round-trip through NumPy', { skip: NUMPY.skip }, () => {
   const sent = [
     Float32Array.of(1.5),
     new NdArray(Int32Array.of(1, 2, 3, 4, 5, 6), [2, 3]),

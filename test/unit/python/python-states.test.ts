@@ -11,13 +11,17 @@ const python = (...words: string[]): void => {
 };
 
 test(
-  'the rules of states and steps hold with the standard library alone',
+  'the Python iterate state tests pass with only the standard library',
   { skip: missingCloudpickle },
   () => {
     python('-S', '-m', 'unittest', 'states.Plain', 'states.Programs');
   },
 );
 
-test('NumPy arrays in a state are exact, and are not copied', { skip: missingNumpy() }, () => {
-  python('-m', 'unittest', 'states.WithNumpy');
-});
+test(
+  'NumPy arrays in an iterate state are stored exactly and without copying',
+  { skip: missingNumpy() },
+  () => {
+    python('-m', 'unittest', 'states.WithNumpy');
+  },
+);

@@ -11,7 +11,7 @@ const options = { acceptExit: [10], feedback: false };
 const judge = (result: Partial<CommandResult>, isDraining = false): string | null =>
   failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining, limits);
 
-test('a terminated command does not count as failed, however it exits', () => {
+test('a command terminated by a stop does not count as failed, whatever its exit status', () => {
   assert.equal(judge({ exitStatus: 3 }), 'exit status 3');
   assert.equal(judge({ exitStatus: 3, isStopped: true }), STOPPED);
   assert.equal(judge({ signal: 'SIGTERM' }), 'ended by signal SIGTERM');
@@ -20,7 +20,7 @@ test('a terminated command does not count as failed, however it exits', () => {
   assert.equal(judge({ exitStatus: 3 }, true), 'exit status 3', 'nobody has told it');
 });
 
-test('a command that was told to end is not done, whatever status is accepted', () => {
+test('a command terminated by a stop is not done, even with --accept-exit any', () => {
   const lenient = { acceptExit: 'any', feedback: true } as const;
   const judgeLeniently = (result: Partial<CommandResult>, isDraining: boolean): string | null =>
     failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining, limits);
@@ -63,7 +63,7 @@ test('the time limit is printed in command-line notation', () => {
   );
 });
 
-test('running out of memory is reported with the option that helps', (t) => {
+test('an out-of-memory failure suggests --memory-per-item', (t) => {
   const killed = { signal: 'SIGKILL', lackedMemory: true } as const;
   assert.match(judge(killed) ?? '', /--memory-per-item/);
   golden(t, judge(killed));

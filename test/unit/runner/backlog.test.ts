@@ -13,7 +13,7 @@ for (const [outputBytes, most] of [
   [0, 16_384],
   [124 * 1024, 512],
 ] as const)
-  test(`P-194: ${most} attempts with ${outputBytes} bytes wait, and 256 are stored at once`, async () => {
+  test(`P-194: up to ${most} results of ${outputBytes} bytes can be queued, and 256 are stored concurrently`, async () => {
     const { backlog } = waitingFor();
     let prove = (): void => undefined;
     const proved = new Promise<void>((resolve) => (prove = resolve));
@@ -37,7 +37,7 @@ for (const [outputBytes, most] of [
     assert.deepEqual([backlog.blocksStarts, backlog.isQueuing], [false, false]);
   });
 
-test('P-194: five quick failures in a row block starts until the proof is valid', () => {
+test('P-194: five consecutive quick failures block new commands until the lock proof is valid', () => {
   const { backlog, proof } = waitingFor();
   const fail = (count: number, durationMs: number): boolean => {
     for (let failed = 0; failed < count; failed += 1) backlog.noteFailure(durationMs, true);
@@ -52,7 +52,7 @@ test('P-194: five quick failures in a row block starts until the proof is valid'
   assert.equal(backlog.blocksStarts, false);
 });
 
-test('P-194: with a limit on failures, only the last attempt of an item blocks starts', () => {
+test("P-194: with --max-failures and a pending proof, only an item's final failure blocks new commands", () => {
   const { backlog } = waitingFor(true);
   backlog.noteFailure(5_000, false);
   assert.equal(backlog.blocksStarts, false);

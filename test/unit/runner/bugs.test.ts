@@ -96,7 +96,7 @@ class Campaign {
 const ABORT = at('abort', 'main', 10);
 const OVERFLOW = at('overflow', 'copy', 20);
 
-test('a full bug only counts further paths, but a smaller input and a new bug have room', async () => {
+test('a bug at its input limit only counts further crashes, but smaller inputs and new bugs are kept', async () => {
   const campaign = new Campaign();
   await campaign.commit(many(150, ABORT));
   await campaign.commit([
@@ -114,7 +114,7 @@ test('a full bug only counts further paths, but a smaller input and a new bug ha
   assert.equal(newestBug?.title, 'overflow in copy (app.c:20)');
 });
 
-test('only failed checks differ by line, and the same content is counted once', async () => {
+test('only failed checks are split into bugs by line number, and duplicate inputs count once', async () => {
   const campaign = new Campaign();
   const batch = [
     crash('a', ABORT),
@@ -141,7 +141,7 @@ test('only failed checks differ by line, and the same content is counted once', 
   assert.deepEqual((await other.ids()).toSorted(), (await campaign.ids()).toSorted());
 });
 
-test('ids survive an edit that moves one check to the line of another', async () => {
+test("bug IDs survive a source edit that moves one assertion to another's former line", async () => {
   const campaign = new Campaign();
   await campaign.commit([crash('a', ABORT), crash('b', at('abort', 'main', 12))]);
   const ids = await campaign.ids();
@@ -159,7 +159,7 @@ test('ids survive an edit that moves one check to the line of another', async ()
   assert.deepEqual((await campaign.ids()).slice(0, 2), ids);
 });
 
-test('a bug is fixed only if none of its inputs crashes, and opens again when it returns', async () => {
+test('a bug is fixed only if none of its inputs crashes, and reopens on regression', async () => {
   const campaign = new Campaign();
   await campaign.commit([crash('a', ABORT), crash('b', ABORT, 2), crash('c', 'unreproduced')]);
   const flaky = { ...file('c'), examination: 'unreproduced' as const };
@@ -191,7 +191,7 @@ test('a bug is fixed only if none of its inputs crashes, and opens again when it
 });
 
 for (const hasBuild of [true, false])
-  test(`findings of an earlier release get bugs ${hasBuild ? 'by a second run' : 'by their signal'}`, async () => {
+  test(`findings from an older release are grouped into bugs ${hasBuild ? 'by a second run' : 'by their signal'}`, async () => {
     const campaign = new Campaign();
     const { content, name, bytes, parent } = file('old');
     const finding = { kind: 'crash' as const, signal: 'SIGABRT', signature: 'a'.repeat(16) };
@@ -213,7 +213,7 @@ for (const hasBuild of [true, false])
     assert.deepEqual(await campaign.due(), []);
   });
 
-test('a stored crash on which a build has given no answer is tried by each run, until it has', async () => {
+test('a stored crash with an inconclusive replay is retried in each run until the result is conclusive', async () => {
   const campaign = new Campaign();
   const names = async (): Promise<string[]> => (await campaign.due()).map(({ name }) => name);
   const known = ['doubted', 'open', 'mended'].map((name, edge) => crash(name, ABORT, edge));
@@ -227,7 +227,7 @@ test('a stored crash on which a build has given no answer is tried by each run, 
   assert.deepEqual(await names(), []);
 });
 
-test('a master that starts in a later segment knows the bugs and their inputs', async () => {
+test('a master that starts from a later coverage log segment recovers all bugs and their inputs', async () => {
   const campaign = new Campaign();
   const { entry } = await campaign.commit([crash('a', ABORT), crash('b', OVERFLOW)], 'all');
   assert.deepEqual(itemsOf(entry.inputs)[0]?.finding, { kind: 'crash', signal: 'SIGABRT' });
@@ -240,7 +240,7 @@ test('a master that starts in a later segment knows the bugs and their inputs', 
   ]);
 });
 
-test('a crash at another line of a full bug is kept, so that a fix of the first line is no fix', async () => {
+test("a crash at a new line is kept despite the bug's input limit, so a partial fix leaves the bug open", async () => {
   const campaign = new Campaign();
   const later = crash('later', at('overflow', 'copy', 25));
   await campaign.commit([...many(100, OVERFLOW), later]);
@@ -250,7 +250,7 @@ test('a crash at another line of a full bug is kept, so that a fix of the first 
   assert.deepEqual((await campaign.bugs())[0]?.lines, [25]);
 });
 
-test('seeds that add nothing are stored for later builds if they crash, or once they have run', async () => {
+test('seeds that add no coverage are stored for later builds if they crash or have been executed', async () => {
   const campaign = new Campaign();
   await campaign.rebuild([]);
   const seeds = [file('a'), file('b'), crash('c', ABORT), crash('d', ABORT)];
@@ -264,7 +264,7 @@ test('seeds that add nothing are stored for later builds if they crash, or once 
   assert.deepEqual(await stored(true), ['redundant b']);
 });
 
-test('a stored crash whose second run has given no answer is not fixed', async () => {
+test('a stored crash is not marked as fixed if its replay is inconclusive', async () => {
   const campaign = new Campaign();
   await campaign.commit([crash('grouped', OVERFLOW)]);
   const ungrouped = { kind: 'crash' as const, signal: 'SIGABRT', signature: 'a'.repeat(16) };
@@ -276,7 +276,7 @@ test('a stored crash whose second run has given no answer is not fixed', async (
   assert.deepEqual(await campaign.lines(), ['overflow in copy (app.c:20): 1 crash']);
 });
 
-test('a bug that was grouped without its message keeps its id, and the bugs behind it appear', async () => {
+test('when reclassification splits a bug, the original keeps its ID and the others become new bugs', async () => {
   const main = { function: 'app::main' };
   const coarse: CrashExamination = { type: 'panic', frames: [main], isCheck: true };
   const exact = (line: number): CrashExamination => ({
@@ -301,7 +301,7 @@ test('a bug that was grouped without its message keeps its id, and the bugs behi
   assert.deepEqual(await campaign.due(), []);
 });
 
-test('a failed check joins the bug that was stored under its signal', async () => {
+test('a failed check is merged into an existing SIGABRT bug at the same location', async () => {
   const frames = [{ function: 'parse', file: 'app.c', line: 12 }];
   const campaign = new Campaign();
   await campaign.commit([crash('a', { type: 'SIGABRT', frames, isCheck: true }, 1)]);

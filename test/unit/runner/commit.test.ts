@@ -77,21 +77,21 @@ test('a success is sealed, committed, published, synced and finished, in this or
   assert.equal(commit.unfinished, 0);
 });
 
-test('nothing is finished or discarded when the sync fails', async () => {
+test('if the sync fails, the item is not finished and its staged files are kept', async () => {
   const { calls, commit } = scene({ settle: () => Promise.reject(new Error('no')) });
   await commit.success(attemptWith(), []);
   await assert.rejects(commit.flush(), /no/);
   assert.equal(calls.at(-1), 'adopt');
 });
 
-test('the stage stays for a master that has taken the item over', async () => {
+test('staged files are kept if another master has taken over the item', async () => {
   const { calls, commit } = scene({}, { finishCommit: async () => STALE });
   await commit.success(attemptWith(), []);
   await commit.flush();
   assert.equal(calls.at(-1), 'sync');
 });
 
-test('a flush is due when many items wait, or one has waited long', async () => {
+test('a flush is due after 1024 pending results or 20 s', async () => {
   const one = scene();
   await one.commit.success(attemptWith(), []);
   one.pass(19_999);
@@ -112,7 +112,7 @@ test('publishing one attempt twice violates an invariant', async () => {
   await assert.rejects(commit.success(attemptWith(), []), { code: 'E_INVARIANT' });
 });
 
-test('the output directory changes before the ledger ends a silent or failed item', async () => {
+test('the output directory is updated before the ledger records an item that failed or had no output', async () => {
   const silent = scene();
   await silent.commit.success(attemptWith({ needsRecord: false }), []);
   assert.deepEqual(silent.calls, ['supersede 1', 'complete', 'discard']);
@@ -127,13 +127,13 @@ test('a failure that will be tried again publishes nothing', async () => {
   assert.deepEqual(calls, ['discard']);
 });
 
-test('the record of a failure is withdrawn when the lease was taken away', async () => {
+test('a failure record is withdrawn if the lease was revoked', async () => {
   const { calls, commit } = scene({}, { fail: async () => STALE });
   await commit.failure(attemptWith(), 'bad', { final: true });
   assert.deepEqual(calls, ['supersede 1', 'publish failure', 'supersede 2', 'discard']);
 });
 
-test('a silent item gets a record only if a table may hold an older one', async () => {
+test('an item with no output gets a result record only if a results table may contain an older one', async () => {
   for (const token of [1, 2]) {
     const { calls, commit } = scene({
       mayHaveTableLine: async (wasGrantedBefore) => wasGrantedBefore,
@@ -146,7 +146,7 @@ test('a silent item gets a record only if a table may hold an older one', async 
   }
 });
 
-test('output whose sync fails is not committed, and a lasting failure ends the master', async () => {
+test('output that fails to sync is not committed, and persistent sync failures terminate the master', async () => {
   const { calls, commit, pass } = scene({ seal: () => Promise.reject(failedSync()) });
   for (let token = 1; token <= 10; token++)
     assert.deepEqual(await commit.success(attemptWith({ token }), []), { lost: true });

@@ -59,7 +59,7 @@ test('hit counts fall into the classes of AFL++', () => {
   );
 });
 
-test('any line names an edge, and repeated lines count its hits', () => {
+test('any line in a features file names an edge, and repeated lines increase its hit count', () => {
   const [one = 0] = parseFeatures('parse.c:12').features ?? [];
   assert.deepEqual(parseFeatures('parse.c:12\r\n\nparse.c:12\n7:0').features, [one + 1]);
   assert.equal(parseFeatures('parse.c:12\nparse.c:13').features?.length, 2);
@@ -71,7 +71,7 @@ test('any line names an edge, and repeated lines count its hits', () => {
   assert.ok((parseFeatures('999999999999999:3').features?.[0] ?? Infinity) < 2 ** 25);
 });
 
-test('the parser for maps agrees with the general one on every text', () => {
+test('parseMap and parseFeatures agree on all generated inputs', () => {
   const parts = ['', '0', '7', '000012', '130', '4194304', '9'.repeat(20), ':', '\n', ' ', '!hang'];
   const lines = parts.flatMap((edge) => parts.map((count) => `${edge}:${count}`));
   for (const first of [...lines, ...parts])
@@ -89,7 +89,7 @@ const BATCH = [
   child('another', '1,2,3'),
 ];
 
-test('P-250: a new edge comes before a new count, and a new signature needs room in the reserve', () => {
+test('P-250: new edges rank above new hit counts, and new signatures are kept only within --reserve', () => {
   const map = new CoverageMap();
   assert.deepEqual(ranksIn(commit(map, BATCH, { reserveRoom: 1 })), {
     seed: undefined,
@@ -103,14 +103,14 @@ test('P-250: a new edge comes before a new count, and a new signature needs room
   assert.deepEqual(ranksIn(commit(map, BATCH, { reserveRoom: 9 })), { another: RANKS.signature });
 });
 
-test('--keep all ranks without discarding, but takes each content once', () => {
+test('--keep all ranks and keeps every child except duplicates', () => {
   const map = new CoverageMap();
   const ranks = ranksIn(commit(map, [...BATCH, ...BATCH], { keep: 'all' }));
   assert.deepEqual(Object.values(ranks), [undefined, 0, 3, 1, 2, 2]);
   assert.equal(map.totals.kept, 5);
 });
 
-test('a child without features is kept once, and an import is counted apart', () => {
+test('a child with no coverage data is kept once, and imports are counted separately', () => {
   const map = new CoverageMap();
   const files = [child('a', null), child('a', null), child('b', '1', 'import')];
   commit(map, [...files, child('c', '1', 'import')]);
@@ -118,7 +118,7 @@ test('a child without features is kept once, and an import is counted apart', ()
   assert.deepEqual({ kept, discarded, imported }, { kept: 1, discarded: 1, imported: 1 });
 });
 
-test('a finding is kept once for each signature, is not run, and hides no coverage', () => {
+test('a finding is kept once per signature, is not explored and does not count toward coverage', () => {
   const map = new CoverageMap();
   const entry = commit(map, [
     child('first', '1,2,!crash SIGSEGV'),
@@ -139,7 +139,7 @@ test('a finding is kept once for each signature, is not run, and hides no covera
   assert.deepEqual(commit(map, [child('later', '2,1,!crash SIGSEGV')]).inputs, []);
 });
 
-test('a map that is restored from the head of a segment judges like the one that wrote it', () => {
+test('a coverage map restored from a segment checkpoint makes the same decisions as the original', () => {
   const map = new CoverageMap();
   commit(map, [...BATCH, child('crash', '9,!crash'), child('plain', null)], { reserveRoom: 9 });
   const head = commit(map, [], {}, { before: map.capture(), incarnation: 'two' });
@@ -151,7 +151,7 @@ test('a map that is restored from the head of a segment judges like the one that
   assert.deepEqual(ranksIn(commit(restored, again, { reserveRoom: 9 })), { z: RANKS.edge });
 });
 
-test('a finding that another build runs well becomes an item, and is counted no more', () => {
+test('a finding that no longer fails with a new build becomes an ordinary item', () => {
   const map = new CoverageMap();
   commit(map, [child('fixed', '1,!crash'), child('dull', '2,!hang'), child('open', '3,!crash')]);
   commit(map, [], {}, { program: 'other' });
@@ -164,7 +164,7 @@ test('a finding that another build runs well becomes an item, and is counted no 
   assert.deepEqual([map.hasEdge(4), map.totals.crashes, map.totals.hangs], [true, 1, 0]);
 });
 
-test('another coverage build empties the map until the corpus is measured again', () => {
+test('a new coverage build clears the coverage map until the corpus is remeasured', () => {
   const map = new CoverageMap();
   commit(map, BATCH);
   commit(map, [], {}, { program: 'other' });
@@ -178,7 +178,7 @@ test('another coverage build empties the map until the corpus is measured again'
   );
 });
 
-test('the audit of the log finds a gap, a repeated feature and a wrong head of a segment', () => {
+test('the coverage log audit detects a missing entry, a duplicate feature and a bad checkpoint', () => {
   const map = new CoverageMap();
   const entries = Array.from({ length: SEGMENT_ENTRIES + 1 }, (_, edge) =>
     commit(

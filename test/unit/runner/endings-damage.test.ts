@@ -54,7 +54,7 @@ const ledgerWithSnapshot = async () => {
 
 for (const damage of ['garbled', 'empty', 'missing'] as const)
   for (const where of ['first', 'middle', 'last'] as const)
-    test(`a ${damage} ${where} transaction is reported and its segment is not retired`, async () => {
+    test(`a ${damage} ${where} transaction is reported and prevents compaction of its ledger segment`, async () => {
       const { world, directory, names, first, last, retire, read, write } =
         await ledgerWithSnapshot();
       const whole = read();
@@ -78,7 +78,7 @@ for (const damage of ['garbled', 'empty', 'missing'] as const)
       assert.deepEqual(read(), whole);
     });
 
-test('a comparison parses only transactions with endings, but reports damage in any', async (t) => {
+test('visitCompletions parses only transactions with completion records but detects damage in all', async (t) => {
   const { world, states, first, last, read, write } = await ledgerWithSnapshot();
   const ports = world.ports();
   const warnings: string[] = [];
@@ -100,7 +100,7 @@ test('a comparison parses only transactions with endings, but reports damage in 
   }
 });
 
-test('a damaged file of endings is reported and does not replace its segment', async () => {
+test('a damaged completion record file is reported, and its ledger segment is kept', async () => {
   const { names, first, retire, read, write } = await ledgerWithSnapshot();
   const path = layout.endings(EPOCH, 0, 1);
   write(path, '{}\n');
@@ -110,7 +110,7 @@ test('a damaged file of endings is reported and does not replace its segment', a
   assert.throws(read, reported);
 });
 
-test('an empty segment of a writer that lost its race is no damage', async () => {
+test('an empty ledger segment left by a writer that lost a race is not reported as damage', async () => {
   const { world, directory, names, retire } = await ledgerWithSnapshot();
   const orphan = segmentName(3, 'f'.repeat(32));
   world.directories.add(`${FOLDER}/${orphan}`);

@@ -10,7 +10,7 @@ const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);
 const SEGMENT = segmentName(1, 'b'.repeat(32));
 
-test('a segment that is retired while it is read has left its endings', () => {
+test('completion records are still found if their ledger segment is compacted mid-read', () => {
   const stream = { bytes: 0, sha256: 'c'.repeat(64) };
   const result = {
     exitStatus: 0,

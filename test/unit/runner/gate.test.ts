@@ -30,7 +30,7 @@ const eventsIn = (gate: Gate): GateEvent[] => [
   })),
 ];
 
-test('a new master may do nothing, and each hold takes its own rights away', () => {
+test('a new master may not claim, start or write, and each kind of hold blocks specific actions', () => {
   assert.deepEqual(rights(CLOSED_GATE), [false, false, false]);
   assert.deepEqual(rights(OPEN), [true, true, true]);
   assert.deepEqual(rights(stepGate(OPEN, { kind: 'drain' })), [false, false, true]);
@@ -40,7 +40,7 @@ test('a new master may do nothing, and each hold takes its own rights away', () 
   assert.deepEqual(held('user'), [false, false, true]);
 });
 
-test('no event ends a drain or lifts another hold than its own', () => {
+test('draining is irreversible, and a hold is released only by its matching event', () => {
   const keyOf = (gate: Gate): string =>
     JSON.stringify({ ...gate, holds: [...gate.holds].toSorted() });
   const reached = new Map([[keyOf(CLOSED_GATE), CLOSED_GATE]]);
@@ -55,7 +55,7 @@ test('no event ends a drain or lifts another hold than its own', () => {
   assert.equal(reached.size, 2 * 2 ** HOLDS.length * 2 * 2);
 });
 
-test('one claim is in flight at a time, and none beside an item that runs alone', () => {
+test('a master makes one claim at a time, and none while an item is running in isolation', () => {
   const claiming = stepGate(OPEN, { kind: 'claim-began', leases: 'alone' });
   assert.deepEqual(rights(claiming), [false, true, true]);
   assert.throws(() => stepGate(claiming, { kind: 'claim-began', leases: 'shared' }));

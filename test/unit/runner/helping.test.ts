@@ -63,7 +63,7 @@ const memberAfter = (reports: Record<number, WorkReport | null>): ShardOwners =>
   return member;
 };
 
-test('P-148: a master keeps its shard when its rank changes, until it owns one', () => {
+test('P-148: a master that owns no shard keeps its preferred shard when its rank changes', () => {
   const owners = ownersAt({ rank: 70 });
   owners.enterView({ rank: 65, size: 200 });
   assert.deepEqual(preferredBy(owners), [6]);
@@ -86,7 +86,7 @@ test('P-175: during a view change a master forgets the pending items of all shar
   assert.deepEqual(member.viewReport?.pendingIn, [6]);
 });
 
-test('P-148: helpers spread over the shards with the most pending items per lease', () => {
+test('P-148: idle masters spread across the shards with the most pending items per lease', () => {
   const member = memberAfter({
     1: reportOf(1, 5, 4),
     2: reportOf(2, 40, 20),
@@ -107,18 +107,18 @@ const waitsFor = (
     helperWaitMs(rank, { masters: MASTERS, leased: MASTERS, unread: 0, misses: 0, ...demand }),
   );
 
-test('P-148: no helper waits while there are items for all', () => {
+test('P-148: idle masters claim from other shards immediately if there are enough items for all', () => {
   assert.equal(Math.max(...waitsFor({ pending: 900, shards: 40 })), 0);
 });
 
-test('P-148: about as many helpers as spare items begin at once, and each other one in its turn', () => {
+test('P-148: if items are scarce, about one idle master per spare item claims immediately and the rest wait', () => {
   const waits = waitsFor({ pending: MASTERS + 16, shards: 4 });
   const atOnce = waits.filter((ms) => ms === 0).length;
   assert.ok(atOnce >= 14 && atOnce <= 18, `${atOnce} helpers`);
   assert.ok(Math.max(...waitsFor({ misses: 500, pending: 0, shards: 1 })) < 60_000);
 });
 
-test('P-148: a helper that has read a log in vain waits, whatever the report promises', () => {
+test('P-148: an idle master backs off after finding a shard empty, even if items are reported pending', () => {
   assert.ok(Math.min(...waitsFor({ pending: 900, shards: 40, misses: 1 })) > 0);
 });
 
@@ -137,7 +137,7 @@ const leasesAhead = ({ commandMs = 5_000, claimMs = 200, asksServer = true, pend
   return prefetch.leaseCount();
 };
 
-test('P-135: a command of seconds is claimed ahead only where waiting for the claim is costly', () => {
+test('P-135: items that take seconds are claimed in advance only if claims are slow', () => {
   assert.equal(leasesAhead({}), 1);
   assert.equal(leasesAhead({ claimMs: 10 }), 0);
   assert.equal(leasesAhead({ asksServer: false }), 0);

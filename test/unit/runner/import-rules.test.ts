@@ -22,7 +22,7 @@ const END: ImportEvent = { kind: 'end' };
 
 const after = (...events: ImportEvent[]): ImportState => events.reduce(stepImport, NEW_IMPORT);
 
-test('P-155: the import of a share stays open until its second scan has ended', () => {
+test("P-155: importing a master's share of the inputs finishes only after a second scan", () => {
   const events = [BEGAN, SHARE, ENDED, SECOND, COUNTING, ENDED, REPORTED];
   const states = events.map((_, index) => after(...events.slice(0, index + 1)));
   assert.deepEqual(states.map(isOpen), [true, true, true, true, true, false, false]);
@@ -39,20 +39,20 @@ test('a scan of all inputs needs no second scan', () => {
   assert.throws(() => after(BEGAN, ENDED, SECOND));
 });
 
-test('the share of a dropped master keeps the import open beyond a second scan in progress', () => {
+test("taking over a dropped master's inputs keeps the import open after the current rescan finishes", () => {
   const both = [BEGAN, SHARE, ENDED, SECOND, BEGAN];
   assert.equal(isOpen(after(...both, ENDED)), true);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED)), false);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED, ENDED)), true);
 });
 
-test('an ended import waits for its own scans, and for no other master', () => {
+test('a stopped input import waits for its own scans but not for other masters', () => {
   assert.equal(isOpen(after(BEGAN, END)), true);
   assert.equal(isOpen(after(BEGAN, END, SHARE, ENDED)), false);
   assert.equal(needsNames(after(BEGAN, SHARE, ENDED, SECOND, END, COUNTING)), false);
 });
 
-test('a watched input is closed while it is idle, and reported only if something was found', () => {
+test('an idle --watch import counts as complete, and is reported again only if it finds new inputs', () => {
   const idle: ImportEvent = { kind: 'watch', watch: 'idle' };
   assert.equal(isOpen(after(BEGAN, idle)), false);
   assert.equal(isOpen(after(BEGAN, idle, { kind: 'watch', watch: 'active' })), true);
@@ -71,7 +71,7 @@ test('a master has imported its inputs once every requested scan has completed',
   assert.throws(() => kindAfter('completed'));
 });
 
-test('no later scan makes up for an abandoned one', () => {
+test('an abandoned scan leaves the import incomplete even if a later scan succeeds', () => {
   assert.equal(kindAfter('requested', 'requested', 'abandoned', 'completed'), 'abandoned');
   assert.equal(kindAfter('requested', 'abandoned', 'requested', 'completed'), 'abandoned');
 });

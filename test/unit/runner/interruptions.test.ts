@@ -32,7 +32,7 @@ const causesOf = (
   return leases.map((lease) => interruptions.causeOf(lease, signalledLimitS !== undefined));
 };
 
-test('P-169: only an attempt that had the whole time and was ended by the limit is an overrun', () => {
+test('P-169: an attempt counts as too long only if it used the whole allocation and hit the time limit', () => {
   assert.deepEqual(causesOf([1, 5, 20, 90]), ['overrun', 'overrun', 'stop', 'stop']);
   assert.deepEqual(causesOf([30]), ['overrun'], 'after a slow listing');
   assert.deepEqual(causesOf([60]), ['stop'], 'after a long wait for work');
@@ -41,7 +41,7 @@ test('P-169: only an attempt that had the whole time and was ended by the limit 
   assert.deepEqual(causesOf([1], false, 600), ['stop'], 'preempted');
 });
 
-test('P-169: the third overrun fails the item, unless the user allows more', (t) => {
+test('P-169: an item fails after outlasting three allocations, unless --max-interruptions allows more', (t) => {
   const whyLast = (overruns: number, maxInterruptions?: number): string | null => {
     const options = masterOptionsOf({ command: ['x'], maxInterruptions });
     const interruptions = new Interruptions({ clock: new World(1).clock, options });
@@ -51,7 +51,7 @@ test('P-169: the third overrun fails the item, unless the user allows more', (t)
   golden(t, whyLast(2) ?? '');
 });
 
-test('P-169: the ledger counts interruptions apart from attempts, and a retry forgets overruns', async () => {
+test('P-169: interruptions are counted separately from attempts, and --retry-failed resets the overrun count', async () => {
   const ledger = new World(1).ledger({ incarnation: incarnationOf(0) });
   await ledger.recover();
   await ledger.add([newItem(0)]);
@@ -66,7 +66,7 @@ test('P-169: the ledger counts interruptions apart from attempts, and a retry fo
   assert.deepEqual([again.attempts, again.interruptions, again.overruns], [1, 3, undefined]);
 });
 
-test('a grace that would leave no time for work is shortened', () => {
+test('a shutdown grace period that would leave no time for work is shortened', () => {
   assert.equal(graceWithin(3_600_000, 600_000), 600_000);
   assert.equal(graceWithin(25_000, 30_000), 10_000);
 });

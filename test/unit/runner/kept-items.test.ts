@@ -79,14 +79,14 @@ const outside = ({ items, selection }: ShardState): string[] =>
 
 const kindsOf = (operations: readonly Operation[]): string[] => operations.map(({ kind }) => kind);
 
-test('the items that a run leaves out are listed, unless those that it names are fewer', async () => {
+test('reselecting finished items records the excluded or the included ones, whichever are fewer', async () => {
   const most = await runOn(await finished(), 2).list(ALL.slice(1, -1));
   assert.deepEqual(most, [{ kind: 'keep', from: 1, except: [itemOf(11)] }]);
   const few = await runOn(await finished(), 2).list(ALL.slice(1, 4));
   assert.deepEqual(kindsOf(few), ['select', 'select', 'select']);
 });
 
-test('a kept failure counts as inherited, and a small job needs no capability', async () => {
+test('bulk reselection is used only above a minimum job size, and old failures count as inherited', async () => {
   for (const keptItemsMin of [ALL.length, ALL.length + 1]) {
     const state = await finished();
     const written = await runOn(state, 2, { keptItemsMin }).list(ALL);
@@ -95,7 +95,7 @@ test('a kept failure counts as inherited, and a small job needs no capability', 
   }
 });
 
-test('an item that ends or is retried during the listing is selected exactly if it was named', async () => {
+test('an item that finishes or is retried during the input scan is selected only if the inputs name it', async () => {
   const state = await finished();
   const { selector, list } = runOn(state, 2);
   assert.deepEqual(selector.noteKept(ALL.slice(1)), []);
@@ -105,7 +105,7 @@ test('an item that ends or is retried during the listing is selected exactly if 
   assert.deepEqual([outside(state), [...state.pending]], [[itemOf(COMMITTING)], [itemOf(FAILED)]]);
 });
 
-test('the named items stay known when the shard continues from a snapshot', async () => {
+test('items noted for bulk reselection survive reloading the shard from a snapshot', async () => {
   const state = await finished();
   const { selector, list, replace } = runOn(state, 2);
   selector.noteKept(ALL.filter((_, index) => index !== 2));
@@ -116,7 +116,7 @@ test('the named items stay known when the shard continues from a snapshot', asyn
   assert.deepEqual(outside(other), [itemOf(COMMITTING), itemOf(2)].toSorted());
 });
 
-test('a file with a new time, a failed item with another input and an outdated item are not kept', async () => {
+test('bulk reselection excludes modified, outdated and retried items', async () => {
   const changed = [
     { ...newItem(3), modifiedNs: '2' },
     ...ALL.slice(FAILED, FAILED + 1).map((item) => ({ ...item, stored: true })),
@@ -130,7 +130,7 @@ test('a file with a new time, a failed item with another input and an outdated i
   assert.deepEqual(retrying.selector.noteKept(ALL), ALL.slice(0, FAILED + 1));
 });
 
-test('a snapshot that was captured before a keep lacks its effect, and a later one has it', async () => {
+test('a snapshot reflects a bulk reselection only if captured after it', async () => {
   const state = await finished();
   const { list } = runOn(state, 2);
   const before = captureShard(withDigest(state), true);
@@ -140,7 +140,7 @@ test('a snapshot that was captured before a keep lacks its effect, and a later o
     assert.deepEqual(outside(restored(captureShard(withDigest(state), isPacked))), []);
 });
 
-test('a keep from the present selection is refused, and one beside a select counts a failure once', async () => {
+test('bulk reselection rejects the current selection as its source and does not double-count failures', async () => {
   const state = await finished();
   runOn(state, 2);
   const draft = new Draft(state, ORIGIN);
@@ -151,7 +151,7 @@ test('a keep from the present selection is refused, and one beside a select coun
   assert.deepEqual([state.failedBefore, checkState(withDigest(state))], [1, null]);
 });
 
-test('the older rows of items that were done twice, or run again, are neither kept nor listed', async () => {
+test('bulk reselection ignores the superseded rows of items that were rerun', async () => {
   const state = await finished();
   const { selector } = runOn(state, 1);
   const { submit } = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);

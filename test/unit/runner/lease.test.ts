@@ -83,7 +83,7 @@ const expected: Record<string, string[]> = {
   'failed by me': ['not-pending', 'not-pending', 'duplicate', 'stale', 'duplicate', 'stale', 'stale', 'stale', 'duplicate', 'duplicate', 'duplicate', 'duplicate', 'duplicate', 'stale'],
 };
 
-test('every phase against every operation', () => {
+test('every lease operation has the expected result in every item phase', () => {
   for (const [row, state] of Object.entries(rows))
     for (const [index, [column, apply]] of Object.entries(columns).entries()) {
       const before = structuredClone(state);
@@ -94,7 +94,7 @@ test('every phase against every operation', () => {
     }
 });
 
-test('a grant takes the next token and counts as an attempt; a release gives back the attempt alone', () => {
+test('a claim increments the token and the attempt count, and a release undoes only the attempt count', () => {
   const leased = claimItem(item({}), 3, actor) as ItemState;
   assert.deepEqual(
     { grants: leased.grants, attempts: leased.attempts, owner: leased.owner },

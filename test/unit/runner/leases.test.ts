@@ -81,7 +81,7 @@ const started = (): ShardState => {
   return state;
 };
 
-test('P-59 a writer that is no member may take back what is leased, and nothing else', (t) => {
+test('P-59 a non-member may only revoke leases', (t) => {
   const state = started();
   const foreign = { incarnation: outsider };
   const table: [string, Operation[], Partial<Transaction>][] = [
@@ -115,7 +115,7 @@ test('P-59 a writer that is no member may take back what is leased, and nothing 
   assert.ok(applyTransaction(state, transactionOf(state, [claim(1, 2)])).ok);
 });
 
-test('P-59 a writer from outside writes in the view of the shard, whatever comes', () => {
+test("P-59 a non-member revokes leases within the shard's current view and cannot claim", () => {
   const state = started();
   const writer = { incarnation: outsider, view: 0, members: [], outside: true as const };
   const prepared = prepare(state, writer, [{ kind: 'revoke', item: itemOf(1), token: 1 }]);
@@ -123,7 +123,7 @@ test('P-59 a writer from outside writes in the view of the shard, whatever comes
   assert.throws(() => prepare(state, writer, [{ kind: 'claim', count: 1 }]), /only revokes/);
 });
 
-test('an operator and two masters race: tokens grow, one completion per item counts', async () => {
+test("when an operator's release races with a master's completion, exactly one succeeds", async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const world = new World(seed, { lyingLock: 0.5, lostReply: 0.2 });
     const [a, b] = [first, second].map((incarnation) => world.ledger({ incarnation, members }));
@@ -162,7 +162,7 @@ test('an operator and two masters race: tokens grow, one completion per item cou
   }
 });
 
-test('a holder learns that its lease was taken back, also where no peer announces it', async () => {
+test('a master detects that its lease was revoked without being notified by a peer', async () => {
   const world = new World(3);
   const ledger = world.ledger({ incarnation: first, members: [first] });
   await ledger.recover();

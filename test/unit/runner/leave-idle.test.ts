@@ -41,21 +41,21 @@ const leavesAt = async (
   return leftAt;
 };
 
-test('an idle master leaves after exactly the given time, root too', async () => {
+test('an idle master, including the root master, leaves exactly when --leave-idle expires', async () => {
   assert.deepEqual([await leavesAt(0), await leavesAt(1)], [60, 60]);
 });
 
-test('a command, a pending item or a listing begins the time again', async () => {
+test('a running command, pending item or input scan resets the --leave-idle timer', async () => {
   for (const work of [{ active: 1 }, { pending: 1 }, { firstOpen: () => 0 }])
     assert.equal(await leavesAt(1, (second) => (second === 29 ? work : {})), 90);
 });
 
-test('a master stays while all others are leaving', async () => {
+test('an idle master stays if all other masters are leaving', async () => {
   for (const rank of [0, 1])
     assert.equal(await leavesAt(rank, () => ({ isLastToStay: () => true })), null);
 });
 
-test('only root stays while no master holds an item', async () => {
+test('if no items are leased, the root master stays while other idle masters leave', async () => {
   const nothingHeld = () => ({ leased: 0 });
   assert.deepEqual([await leavesAt(0, nothingHeld), await leavesAt(1, nothingHeld)], [null, 60]);
 });

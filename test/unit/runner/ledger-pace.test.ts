@@ -13,7 +13,7 @@ const waited = async (world: World, what: () => Promise<unknown>): Promise<numbe
   return world.clock.now() - began;
 };
 
-test('a claim that finds others’ shards emptied writes nothing and takes no lock', async () => {
+test("a claim does not lock or write other masters' shards if they turn out to be empty", async () => {
   const world = new World(1);
   const members = [first, second];
   const a = world.ledger({ incarnation: first, members, shards: 16 });
@@ -65,7 +65,7 @@ test('results are batched while every worker is busy', async () => {
   await ledger.stop();
 });
 
-test('a claim shares the transaction of the completions that are asked before it', async () => {
+test('a claim shares one transaction with the completions queued before it', async () => {
   const world = new World(4);
   const ledger = world.ledger({ incarnation: first, shards: 4 });
   await ledger.recover();

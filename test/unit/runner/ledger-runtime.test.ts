@@ -37,7 +37,7 @@ const pair = async (world: World): Promise<[Ledger, Ledger]> => {
 const written = (world: World): number =>
   [...world.files.keys()].filter((name) => name.includes('/ledger/')).length;
 
-test('an item’s whole life, with both ways to be done, seen by a second master', async () => {
+test('a second master sees every item state transition recorded by the first', async () => {
   const world = new World(1);
   const [a, b] = await pair(world);
   assert.deepEqual(await a.add([...items(4), newItem(0)]), { added: 4, again: 0, known: 1 });
@@ -75,7 +75,7 @@ test('an item’s whole life, with both ways to be done, seen by a second master
   assert.deepEqual(world.guessed, []);
 });
 
-test('requests that are submitted together share few transactions', async () => {
+test('concurrent ledger requests are batched into few transactions', async () => {
   const world = new World(2);
   const ledger = world.ledger({ incarnation: first, shards: 1 });
   await ledger.recover();
@@ -88,7 +88,7 @@ test('requests that are submitted together share few transactions', async () => 
   assert.equal(written(world), before + 3);
 });
 
-test('recover reads the same state, names what is damaged or missing, ignores what is not ours', async (t) => {
+test('ledger recovery restores the state, reports damaged or missing files and ignores unrelated ones', async (t) => {
   const world = new World(3);
   const ledger = world.ledger({ incarnation: first, shards: 1 });
   await ledger.recover();
@@ -124,7 +124,7 @@ test('recover reads the same state, names what is damaged or missing, ignores wh
   }
 });
 
-test('a new view takes over: leases expire, decisions are handed out for replay, sleepers are told', async (t) => {
+test("a view change expires a dropped master's leases, replays its commits and rejects its later writes", async (t) => {
   const world = new World(4);
   const [a, b] = await pair(world);
   await a.add(items(40));
@@ -163,7 +163,7 @@ const claimAll = async (ledger: Ledger) => {
   }
 };
 
-test('a member that lives on in the next view keeps its leases', async () => {
+test('a master that remains in the next view keeps its leases', async () => {
   const world = new World(5);
   const [a, b] = await pair(world);
   await a.add(items(8));
@@ -175,7 +175,7 @@ test('a member that lives on in the next view keeps its leases', async () => {
   for (const lease of kept) assert.ok((await a.complete(lease, someResult)).ok);
 });
 
-test('a member that enters the next view later than a peer waits instead of giving up', async () => {
+test('ledger writes wait instead of failing if a peer enters the next view first', async () => {
   const world = new World(16);
   const [a, b] = await pair(world);
   await a.add(items(8));
@@ -197,7 +197,7 @@ test('a member that enters the next view later than a peer waits instead of givi
   for (const moved of await Promise.all(completing)) assert.ok(moved.ok);
 });
 
-test('every member’s share of the fences together covers all shards, whatever the sizes', async () => {
+test('members collectively fence every shard, for any number of members and shards', async () => {
   for (const [size, shards] of [
     [1, 4],
     [3, 4],
@@ -216,7 +216,7 @@ test('every member’s share of the fences together covers all shards, whatever 
   }
 });
 
-test('freeze holds every own transaction back until thaw', async () => {
+test("freeze() defers a master's ledger writes until thaw()", async () => {
   const world = new World(6);
   const [a, b] = await pair(world);
   await a.add(items(12));
@@ -243,7 +243,7 @@ test('freeze holds every own transaction back until thaw', async () => {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
-test('a full file system rejects with E_NO_SPACE and loses nothing', async (t) => {
+test('a ledger write on a full disk fails with E_NO_SPACE without losing items', async (t) => {
   const world = new World(7);
   const ledger = world.ledger({ incarnation: first });
   await ledger.recover();
@@ -260,7 +260,7 @@ test('a full file system rejects with E_NO_SPACE and loses nothing', async (t) =
   assert.equal(resumed.counts().pending, 10);
 });
 
-test('a lock that fails with anything but contention is E_LOCK with errno and name', async (t) => {
+test('a lock error other than contention raises E_LOCK with the errno and file name', async (t) => {
   const world = new World(8);
   const ports = world.ports();
   const ledger = new Ledger(
@@ -287,7 +287,7 @@ test('a lock that fails with anything but contention is E_LOCK with errno and na
   await assert.rejects(ledger.recover(), goldenError(t, 'E_LOCK'));
 });
 
-test('P-51: writers that take turns wait only once for a lock that is held for ever', async () => {
+test('P-51: each writer waits only once for a shard lock that is never released', async () => {
   const world = new World(9);
   const about = { members, shards: 1, lockTimeoutMs: 100 };
   const ledger = world.ledger({ ...about, incarnation: first });
@@ -302,7 +302,7 @@ test('P-51: writers that take turns wait only once for a lock that is held for e
   assert.deepEqual([ledger.counters.lockTimeouts, other.counters.lockTimeouts], [1, 1]);
 });
 
-test('a false report of creation is detected when another transaction has the name', async (t) => {
+test('the ledger detects a create call that reports success although another transaction holds the name', async (t) => {
   const world = new World(14);
   const ports = world.ports();
   const honest = world.ledger({ incarnation: first, members, shards: 1 });
@@ -327,7 +327,7 @@ test('a false report of creation is detected when another transaction has the na
   await assert.rejects(victim.add([newItem(1)]), goldenError(t, 'E_RECORD'));
 });
 
-test('a reader that is no master sees the same, and writes nothing', async () => {
+test('readLedger sees the same state as a master and writes nothing', async () => {
   const world = new World(15, { late: 0.5, lateTurns: 30 });
   const ledger = world.ledger({ incarnation: first });
   await ledger.recover();
@@ -349,7 +349,7 @@ test('a reader that is no master sees the same, and writes nothing', async () =>
   assert.equal(countsOf(none).items, 0);
 });
 
-test('announced positions that show late are waited for', async () => {
+test('catchUp waits for announced transactions that are not yet visible', async () => {
   const world = new World(10, { late: 0.9, lateTurns: 200 });
   const [a, b] = await pair(world);
   for (let index = 0; index < 30; index++) await a.add([newItem(index)]);
@@ -357,7 +357,7 @@ test('announced positions that show late are waited for', async () => {
   assert.equal(b.counts().items, 30);
 });
 
-test('stop rejects queued requests and waits for the write in progress', async (t) => {
+test('stopping the ledger rejects queued requests and waits for the write in progress', async (t) => {
   const world = new World(11);
   const ledger = world.ledger({ incarnation: first, shards: 1 });
   await ledger.recover();
@@ -374,7 +374,7 @@ test('stop rejects queued requests and waits for the write in progress', async (
   await assert.rejects(ledger.claim(1), goldenError(t, 'E_INTERRUPTED'));
 });
 
-test('items that can not be written are refused before anything is', async (t) => {
+test('invalid items are rejected before anything is written to the ledger', async (t) => {
   const world = new World(12);
   const ledger = world.ledger({ incarnation: first });
   await ledger.recover();
@@ -396,7 +396,7 @@ test('items that can not be written are refused before anything is', async (t) =
   assert.equal((await ledger.claim(1))[0]?.name, odd.name);
 });
 
-test('results whose values exceed one transaction are written in several', async () => {
+test('results too large for one transaction are split across several', async () => {
   const ledger = new World(14).ledger({ incarnation: first, shards: 1 });
   await ledger.recover();
   const parameters: Parameters = Array.from({ length: 100 }, (_, column) => ({
@@ -409,7 +409,7 @@ test('results whose values exceed one transaction are written in several', async
   assert.equal(countsOf(ledger.states()).done, 24);
 });
 
-test('job.json: first comer decides, shards must fit, configuration is reported, damage is named', async (t) => {
+test('the first master creates job.json, and later masters reject a shard count mismatch or a damaged file', async (t) => {
   const world = new World(13);
   const directory = world.directory();
   const configuration = 'c'.repeat(64);

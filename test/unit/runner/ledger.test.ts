@@ -63,13 +63,13 @@ const started = (count: number): ShardState => {
   return state;
 };
 
-test('shard of an item is its first 32 bits modulo the shards', () => {
+test("an item's shard is the first 32 bits of its ID modulo the shard count", () => {
   assert.equal(shardOf(`ffffffff${'0'.repeat(56)}`, 16), 15);
   assert.equal(shardOf(`00000010${'f'.repeat(56)}`, 16), 0);
   assert.equal(shardOf(`80000001${'0'.repeat(56)}`, 3), 0x80000001 % 3);
 });
 
-test('a transaction that can not be the next one is refused and leaves the state as it was', (t) => {
+test('an invalid or out-of-order transaction is rejected without changing the shard state', (t) => {
   const state = started(3);
   const plain = () =>
     Object.values(state).map((part: string | number | Iterable<unknown>) =>
@@ -105,12 +105,12 @@ test('a transaction that can not be the next one is refused and leaves the state
   }
 });
 
-test('the digest of a sealed record can be told without opening it', () => {
+test("sealedDigest extracts a record's digest without parsing the record", () => {
   const bytes = sealRecord({ schema: 'x', name: 'ä' });
   assert.equal(sealedDigest(bytes), JSON.parse(Buffer.from(bytes).toString()).digest);
 });
 
-test('an item of another shard is refused', (t) => {
+test('a shard rejects an item that belongs to another shard', (t) => {
   const state = emptyShard(epoch, 0, 2);
   const foreign = [...Array(8).keys()].find((index) => shardOf(itemOf(index), 2) === 1) ?? -1;
   const applied = applyTransaction(state, next(state, [enter, add(foreign)]));
@@ -119,7 +119,7 @@ test('an item of another shard is refused', (t) => {
   assert.equal(state.items.size, 0);
 });
 
-test('a newer view expires the leases of those who left, and nobody else’s', (t) => {
+test('a new view expires only the leases of departed members', (t) => {
   const state = started(4);
   const apply = (operations: Operation[], changes: Partial<Transaction> = {}): void => {
     const prior = imageOf(state);
@@ -143,7 +143,7 @@ test('a newer view expires the leases of those who left, and nobody else’s', (
   assert.equal(state.items.get(itemOf(2))?.phase, 'done');
 });
 
-test('first name wins', () => {
+test('adding an item twice keeps its first name', () => {
   const state = started(1);
   const again: Operation = { kind: 'add', ...newItem(0), name: 'other', bytes: 99 };
   assert.deepEqual(applyTransaction(state, next(state, [again])), { ok: true });
@@ -152,7 +152,7 @@ test('first name wins', () => {
 
 const writer = { incarnation: first, view: 1, members };
 
-test('requests of one batch see each other', () => {
+test('each request in a batch sees the effects of the earlier ones', () => {
   const state = started(2);
   const token = 1;
   const requests: LedgerRequest[] = [
@@ -207,7 +207,7 @@ test('a repeated commit writes nothing, and a commit of another record is a conf
   ]);
 });
 
-test('what needs no write yields no operation, and a view operation only with others or a fence', () => {
+test('no-op requests write nothing, and a view is recorded only with other operations or a fence', () => {
   const fresh = emptyShard(epoch, 0, 1);
   const nothing = prepare(fresh, writer, [{ kind: 'claim', count: 3 }]);
   assert.ok(nothing.ok);
@@ -220,7 +220,7 @@ test('what needs no write yields no operation, and a view operation only with ot
   assert.deepEqual(fenced.ok && fenced.operations, []);
 });
 
-test('a writer of an older view, or one that is no member, prepares nothing', () => {
+test('a non-member or a writer in an outdated view cannot prepare a transaction', () => {
   const state = started(1);
   const later = next(state, [{ kind: 'view', members: [second] }], {
     view: 2,

@@ -123,7 +123,7 @@ for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
     );
   });
 
-test('an accepted limit ends an item only at the last value of its list', () => {
+test('--accept-exit timeout or memory applies only at the last limit in the list', () => {
   const options = {
     acceptExit: ['timeout', 'memory'] as const,
     feedback: false,

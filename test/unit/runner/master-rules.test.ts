@@ -87,13 +87,13 @@ const search = (step: Step): { readonly states: number; readonly fault: string }
   return { states: seen.size, fault: '' };
 };
 
-test('whatever happens in whatever order, a master publishes under a valid proof alone', () => {
+test('in every event ordering, a master publishes results only while its proof is valid', () => {
   const { states, fault } = search(stepMaster);
   assert.equal(fault, '');
   assert.ok(states > 200, `${states} states`);
 });
 
-test('the search detects deliberately broken rules', () => {
+test('the state space search detects deliberately broken lifecycle rules', () => {
   const changed =
     (change: (state: LifecycleState, happening: LifecycleEvent) => LifecycleState | null): Step =>
     (state, happening) => {
@@ -116,7 +116,7 @@ test('the search detects deliberately broken rules', () => {
   assert.deepEqual(faults.includes(''), false, faults.join('; '));
 });
 
-test('a suspension ends by the next view, or by its deadline', () => {
+test('a master that lost its proof stays suspended until the next view, or fails at its deadline', () => {
   const working = stepMaster(initialState({ mayChange: true, isFounded: true }), {
     kind: 'proved',
   });

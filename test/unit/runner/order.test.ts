@@ -26,7 +26,7 @@ const alone = async (world = new World(1), more = {}): Promise<Ledger> => {
   return ledger;
 };
 
-test('the queue of a shard equals a sorted list after any additions and removals', () => {
+test("a shard's pending queue stays sorted under random additions and removals", () => {
   const random = seeded(7);
   const below = (count: number): number => Math.floor(random() * count);
   const items = new ItemTable();
@@ -51,7 +51,7 @@ test('the queue of a shard equals a sorted list after any additions and removals
   }
 });
 
-test('P-167: one master grants items in list order across all shards, in claims of any size', async () => {
+test('P-167: a single master claims items in input order across all shards, at any batch size', async () => {
   for (const count of [1, 7, 64]) {
     const ledger = await alone();
     await ledger.add(range(60).map((index) => listed(59 - index)));
@@ -59,7 +59,7 @@ test('P-167: one master grants items in list order across all shards, in claims 
   }
 });
 
-test('P-167: a lower rank goes first, no rank is rank 0, and no position is last', async () => {
+test('P-167: items are claimed by priority (default 0), then by position, with unnumbered items last', async () => {
   const ledger = await alone();
   await ledger.add([
     { ...listed(4, 1), rank: 9 },
@@ -71,7 +71,7 @@ test('P-167: a lower rank goes first, no rank is rank 0, and no position is last
   assert.deepEqual(await granted(ledger, 2), range(5));
 });
 
-test('P-167: a released item keeps its turn, and a failed attempt waits for the others', async () => {
+test('P-167: a released item keeps its queue position, while a failed attempt goes to the back', async () => {
   const ledger = await alone();
   await ledger.add(range(5).map((index) => listed(index)));
   const [failed, released] = await ledger.claim(2);
@@ -80,7 +80,7 @@ test('P-167: a released item keeps its turn, and a failed attempt waits for the 
   assert.deepEqual(await granted(ledger, 1), [1, 2, 3, 4, 0]);
 });
 
-test('P-167: a reordered list decides the order of the next run, and {#} and ranks stay', async () => {
+test("P-167: reordering the input list changes the next run's order but not {#} or priorities", async () => {
   const world = new World(1);
   const before = await alone(world, { selection: 1 });
   await before.add(range(20).map((index) => ({ ...listed(index), rank: index === 19 ? 1 : 0 })));
@@ -108,7 +108,7 @@ test('a failed item keeps its {#} when it is retried from a changed list', async
   assert.equal((await ledger.claim(1))[0]?.parameters?.[0]?.value, '3');
 });
 
-test('P-167: no item is granted while an earlier one is still being added to another shard', async () => {
+test('P-167: no item is claimed while an earlier one is still being added to another shard', async () => {
   const ledger = await alone();
   await ledger.add([listed(30)]);
   const adding = ledger.add(range(30).map((index) => listed(index)));
@@ -117,7 +117,7 @@ test('P-167: no item is granted while an earlier one is still being added to ano
   assert.deepEqual(await granted(ledger, 1), range(31));
 });
 
-test('P-167: one of two masters keeps the order of its shards, and for quick items the ranks', async () => {
+test('P-167: with two masters, claims follow input order within own shards, or only priority for short items', async () => {
   const pair = async (): Promise<Ledger> => {
     const ledger = await alone(new World(1), { members: [first, second] });
     await ledger.add(range(200).map((index) => ({ ...listed(index), rank: index < 160 ? 0 : 1 })));

@@ -273,7 +273,7 @@ class Search {
   }
 }
 
-test('a job ends only when the voucher of each shard has read what anybody wrote there', (context) => {
+test("a job finishes only after each shard's owner has read every transaction in that shard", (context) => {
   const search = new Search({});
   assert.equal(search.run(), null);
   context.diagnostic(`${search.seen.size} states, ${search.ended} ends`);
@@ -281,7 +281,7 @@ test('a job ends only when the voucher of each shard has read what anybody wrote
 });
 
 for (const rule of ['unread', 'unreported', 'unfenced', 'anyView'] as const)
-  test(`without a rule the search finds a job that ends too early: ${rule}`, () => {
+  test(`the state space search finds premature job completion when a rule is disabled: ${rule}`, () => {
     const search = new Search({ [rule]: true });
     try {
       assert.notEqual(search.run(), null);

@@ -26,7 +26,7 @@ const peer = (change: Partial<PeerState> = {}): PeerState => ({
 });
 const yes: Vote = { token: T, idle: true, ledger: A, committed: false };
 
-test('P-60: root opens a ballot only when all are idle and know the same positions', () => {
+test('P-60: the vote to finish a job starts only when all masters are idle and agree on the ledger', () => {
   const open: RootGate = { state: 'open' };
   assert.equal(stepRoot(open, idle, [peer()], T).gate.state, 'preparing');
   assert.equal(stepRoot(open, idle, [], T).gate.state, 'preparing');
@@ -39,7 +39,7 @@ test('P-60: root opens a ballot only when all are idle and know the same positio
     assert.deepEqual(stepRoot(open, self, peers, T), { gate: open });
 });
 
-test('P-61: any no, any other ledger, or new work of root aborts and thaws', () => {
+test('P-61: a no vote, a ledger mismatch or new work aborts the vote to finish and unfreezes writes', () => {
   const preparing: RootGate = { state: 'preparing', token: T, ledger: A };
   for (const [self, vote] of [
     [idle, { ...yes, idle: false }],
@@ -54,7 +54,7 @@ test('P-61: any no, any other ledger, or new work of root aborts and thaws', () 
   }
 });
 
-test('P-62: commit needs every vote of this token; votes of another token do not count', () => {
+test("P-62: finishing a job requires every master's vote on the current ballot", () => {
   const preparing: RootGate = { state: 'preparing', token: T, ledger: A };
   const old = peer({ vote: { ...yes, token: U } });
   assert.equal(stepRoot(preparing, idle, [peer({ vote: yes }), old], U).gate.state, 'preparing');
@@ -64,7 +64,7 @@ test('P-62: commit needs every vote of this token; votes of another token do not
   assert.deepEqual(step.ballot, { token: T, verdict: 'commit' });
 });
 
-test('P-63: root leaves only when every exact acknowledgement is in; a vote taken back is fatal', () => {
+test('P-63: the root master exits only after all peers acknowledge the commit, and a retracted vote is fatal', () => {
   const committing: RootGate = { state: 'committing', token: T, ledger: A };
   assert.equal(stepRoot(committing, idle, [peer({ vote: yes })], U).gate.state, 'committing');
   const done = stepRoot(committing, idle, [peer({ vote: { ...yes, committed: true } })], U);
@@ -73,7 +73,7 @@ test('P-63: root leaves only when every exact acknowledgement is in; a vote take
   assert.equal(back.gate.state, 'conflict');
 });
 
-test('P-64: a peer votes once per ballot, freezes on yes, thaws on abort', () => {
+test('P-64: a peer votes once per ballot, stops writing after a yes vote and resumes on abort', () => {
   const prepare: Ballot = { token: T, verdict: 'prepare' };
   const busy = stepPeer(openPeerGate, prepare, { ...idle, idle: false });
   assert.equal(busy.vote?.idle, false);
@@ -86,7 +86,7 @@ test('P-64: a peer votes once per ballot, freezes on yes, thaws on abort', () =>
   assert.deepEqual(aborted, { gate: { state: 'open', answered: T }, freeze: false });
 });
 
-test('P-64: an abort that was overwritten by the next ballot still thaws', () => {
+test('P-64: a peer resumes writing even if the abort was overwritten by the next ballot', () => {
   const prepared: PeerGate = { state: 'prepared', token: T, ledger: A };
   const next = stepPeer(prepared, { token: U, verdict: 'abort' }, idle);
   assert.equal(next.freeze, false);
@@ -98,7 +98,7 @@ test('P-64: an abort that was overwritten by the next ballot still thaws', () =>
   assert.equal(again.gate.state, 'prepared');
 });
 
-test('P-65: a commit is acknowledged only by a peer prepared for this very ballot', () => {
+test('P-65: a peer acknowledges a commit only if it voted yes on the same ballot', () => {
   const commit: Ballot = { token: T, verdict: 'commit' };
   assert.deepEqual(stepPeer(openPeerGate, commit, idle), { gate: openPeerGate });
   const other: PeerGate = { state: 'prepared', token: U, ledger: A };
@@ -112,7 +112,7 @@ test('P-65: a commit is acknowledged only by a peer prepared for this very ballo
   );
 });
 
-test('exhaustive: no interleaving of two masters commits while one holds work or an unseen transaction', () => {
+test('no interleaving of two masters finishes the job while work or an unread transaction remains', () => {
   // A tiny world: root and one peer; the peer may get work (a transaction) at any time it is not
   // frozen; registers are read with any delay. Breadth first over all reachable states.
   interface World {

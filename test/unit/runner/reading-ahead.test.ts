@@ -18,7 +18,7 @@ const TABLE = `${outputLayout.results}/${tableName('0'.repeat(64), '0'.repeat(16
 
 const keyOf = (number: number): string => hash('sha256', String(number));
 
-test('a table is indexed once and read in shared blocks, whatever the length of its lines', async (t) => {
+test('a results table is indexed once and read in large blocks, regardless of line length', async (t) => {
   const root = temporaryDirectory(t);
   mkdirSync(join(root, outputLayout.results));
   const texts: string[] = [];
@@ -50,7 +50,7 @@ test('a table is indexed once and read in shared blocks, whatever the length of 
   assert.deepEqual(await readAll(), texts);
 });
 
-test('a map reads the results of its done calls together, and each once', async () => {
+test('map reads the results of finished calls concurrently, once each', async () => {
   const items = Array.from({ length: 40 }, (_, number) => ({ item: keyOf(number) }) as NewItem);
   const reads = { all: 0, open: 0, most: 0 };
   const result = async (item: string): Promise<unknown> => {

@@ -89,7 +89,7 @@ const throughSnapshot = (state: ShardState): ShardState => {
   return back.state;
 };
 
-test('the source, the delay and the exhausted resources of an item last as long as they apply', () => {
+test("an item's from, delay and exhausted fields survive snapshots until they no longer apply", () => {
   let state = emptyShard(EPOCH, 0, 1);
   const keysAfter = (request: LedgerRequest, more = {}): unknown[] => {
     ask(state, request, more);
@@ -111,7 +111,7 @@ test('the source, the delay and the exhausted resources of an item last as long 
   assert.deepEqual(keysAfter({ kind: 'retry', item }), [from, none, none]);
 });
 
-test('a snapshot that differs from its log in a reserved key is told apart', () => {
+test('a snapshot that differs from the log only in a reserved field is detected', () => {
   const state = emptyShard(EPOCH, 0, 1);
   ask(state, { kind: 'add', items: [newItem(0)] });
   for (const [key, value] of Object.entries({ from, delay, exhausted })) {
@@ -123,7 +123,7 @@ test('a snapshot that differs from its log in a reserved key is told apart', () 
   }
 });
 
-test('the endings of a retired segment keep the reserved keys, and the number of each transaction', async () => {
+test('completion records keep reserved fields and transaction numbers after compaction', async () => {
   const world = new World(1);
   const ledger = world.ledger({ incarnation, shards: 1, snapshotEvery: 8 });
   const ports = world.ports();
@@ -145,7 +145,7 @@ test('the endings of a retired segment keep the reserved keys, and the number of
   assert.deepEqual(ending, { item: first, token: 1, result: attempt, transaction });
 });
 
-test('a result in a transaction passes its reserved keys to its ending', () => {
+test('reserved fields of an inline result are copied to its completion record', () => {
   const stream = { ...someResult.stdout, truncated: false };
   const bytes = buildResult({
     epoch: EPOCH,
@@ -162,7 +162,7 @@ test('a result in a transaction passes its reserved keys to its ending', () => {
   assert.deepEqual(completionsOf(opened.value)[0]?.result, attempt);
 });
 
-test('a record that requires a capability is refused by its name, unless it is damaged', () => {
+test("a record that requires an unknown capability is rejected with the capability's name", () => {
   const reasonOf = (more: object, damage = (text: string) => text): string => {
     const operations = [{ kind: 'finish', item, token: 1 } as const];
     const text = Buffer.from(transactionOf(emptyShard(EPOCH, 0, 1), operations, more)).toString();
@@ -181,7 +181,7 @@ test('a record that requires a capability is refused by its name, unless it is d
   for (const odd of [[], 'one', [1], null]) assert.match(reasonOf({ requires: odd }), /^malformed/);
 });
 
-test('a snapshot that requires a capability is refused, and not passed over as damaged', async () => {
+test('a snapshot that requires an unknown capability is rejected rather than skipped as damaged', async () => {
   const world = new World(1);
   const ports = world.ports();
   const header = sealRecord({ schema: 'flockstep-snapshot-v7', requires: ['rows'] });

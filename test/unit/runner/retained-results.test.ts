@@ -85,7 +85,7 @@ const EVENTS: [what: string, keeps: boolean, happen: (ledger: Ledger) => Promise
 ];
 
 for (const [what, keeps, happen] of EVENTS)
-  test(`an item that ${what} ${keeps ? 'returns' : 'does not return'} to its result`, async () => {
+  test(`after a stopped rerun, an item that ${what} ${keeps ? 'returns' : 'does not return'} to its previous result`, async () => {
     const { world, rerun } = await reopened();
     await happen(rerun);
     const continued = await open(world, 3, { selection: 2 });
@@ -100,7 +100,7 @@ for (const [what, keeps, happen] of EVENTS)
     for (const state of [...copy, ...next.states()]) assert.equal(checkState(state), null);
   });
 
-test('each master finds the results restored before the owner of their shard has arrived', async () => {
+test("every master sees results restored after a stopped rerun, even before the shard's owner starts", async () => {
   const members = [incarnationOf(3), incarnationOf(4)];
   for (const incarnation of members) {
     const { world } = await reopened();
@@ -115,7 +115,7 @@ const STORED_FORMS: [form: string, path: RegExp, options: Partial<LedgerOptions>
 ];
 
 for (const [form, path, options] of STORED_FORMS)
-  test(`a retained result is restored from ${form}`, async () => {
+  test(`a result retained during a rerun is restored from ${form}`, async () => {
     const { world, rerun } = await reopened(options);
     rerun.compact(true);
     await rerun.releaseUnstarted(await claim(rerun));
@@ -134,7 +134,7 @@ for (const [form, path, options] of STORED_FORMS)
     assert.deepEqual({ phase, grants }, { phase: 'done', grants: 2 });
   });
 
-test('a master that wakes cannot commit under a token that was granted again', async () => {
+test('a suspended master cannot commit under a lease token that has since been reissued', async () => {
   const { world, rerun: frozen } = await reopened();
   const old = await claim(frozen);
   await frozen.releaseUnstarted(old);
@@ -149,7 +149,7 @@ test('a master that wakes cannot commit under a token that was granted again', a
   assert.equal((await open(world, 4)).item(item)?.record, 'b'.repeat(64));
 });
 
-test('the token that a frozen master holds is not granted again', async () => {
+test('a lease token held by a suspended master is never reissued', async () => {
   const { world, rerun: frozen } = await reopened();
   const held = await claim(frozen);
   const next = await open(world, 3, { outdated: new Set([1]) });
@@ -158,13 +158,13 @@ test('the token that a frozen master holds is not granted again', async () => {
   await assert.rejects(frozen.complete(held, someResult), { code: 'E_EVICTED' });
 });
 
-test('a result that is repeated because it cannot be used is not retained', async () => {
+test('an unusable result is not restored if its rerun is stopped', async () => {
   const { world } = await reopened();
   await (await open(world, 3)).selector.repeat(INPUT);
   assert.equal((await open(world, 4)).item(item)?.phase, 'pending');
 });
 
-test('a lone master gives up the leases behind a slow command only in a rerun', () => {
+test('a single master releases leases queued behind a slow command only during a rerun', () => {
   const lone = {
     workers: 1,
     asksServer: () => false,

@@ -27,7 +27,7 @@ const LIMITS: [string, NonNullable<Past['exhausted']>, number][] = [
 ];
 
 for (const [past, exhausted, limit] of LIMITS)
-  test(`three attempts become ${limit} if ${past}, and no wait follows the last`, () => {
+  test(`a limit of three attempts becomes ${limit} if ${past}, with no delay after the last attempt`, () => {
     const after = (attempts: number): Retry =>
       decideRetry({ attempts, exhausted }, { cause: 'exit' }, OPTIONS);
     assert.deepEqual(after(limit - 1), { limit, delayMs: 50 });

@@ -89,7 +89,7 @@ const restored = (picture: CapturedShard): ShardState => {
   return decoded.state;
 };
 
-test('P-162: a new selection holds no item, and an item outside it cannot be claimed', () => {
+test('P-162: a new selection starts empty, and unselected items cannot be claimed', () => {
   const state = afterFirstRun();
   assert.equal(write(state, 2, []), '');
   const none = { pending: 0, leased: 0, committing: 0, failed: 0 };
@@ -102,7 +102,7 @@ test('P-162: a new selection holds no item, and an item outside it cannot be cla
   assert.equal(write(state, 2, [claim(PENDING)]), '');
 });
 
-test('a claim on a state that lacks the new selection writes that selection, and grants nothing', () => {
+test('a claim on a shard with an outdated selection records the new selection and returns no leases', () => {
   const incarnation = incarnationOf(2);
   const writer = { incarnation, view: 2, members: [incarnation], selection: 2 };
   const prepared = prepare(afterFirstRun(), writer, [{ kind: 'claim', count: 1 }]);
@@ -113,7 +113,7 @@ test('a claim on a state that lacks the new selection writes that selection, and
   assert.deepEqual(prepared.outcomes, [{ kind: 'claim', leases: [] }]);
 });
 
-test('a snapshot keeps the selection as it was when the picture was taken', () => {
+test('a snapshot preserves the selection as of its capture', () => {
   const state = afterFirstRun();
   write(state, 2, [select(FAILED)]);
   const picture = pictured(state);
@@ -124,7 +124,7 @@ test('a snapshot keeps the selection as it was when the picture was taken', () =
   assert.deepEqual([older.items.get(DONE)?.selection, state.items.get(DONE)?.selection], [1, 2]);
 });
 
-test('a cancelled item has failed, and its holder is refused', () => {
+test("cancelling an item marks it as failed and rejects its lease holder's result", () => {
   const state = afterFirstRun();
   const cancel = (item: string, token: number): string =>
     write(state, 1, [{ kind: 'cancel', item, token, reason: 'cancelled' }]);
@@ -136,7 +136,7 @@ test('a cancelled item has failed, and its holder is refused', () => {
   assert.equal(restored(pictured(state)).items.get(LEASED)?.cancelled, true);
 });
 
-test('position, time, rank, needs and features of an item survive a snapshot', () => {
+test("an item's position, mtime, priority, resource needs and coverage features survive a snapshot", () => {
   const state = emptyShard(epoch, 0, 1);
   const more = { position: 7, modifiedNs: '17', rank: 2, needs: { cpus: 4 } };
   write(state, 1, [{ kind: 'add', ...newItem(0), ...more, features: [5, 9] }]);
@@ -151,7 +151,7 @@ test('position, time, rank, needs and features of an item survive a snapshot', (
   assert.deepEqual(digest, state.items.done.mark(0).subarray(4));
 });
 
-test('P-160: a revision of format 2 takes the programs of the next one with its words', () => {
+test('P-160: a format 2 revision inherits program digests from the next revision with the same command', () => {
   const request = (digest: string, rerun: 'changed' | null = null) =>
     revisionRequest(['./p'], [{ name: './p', sha256: digest.repeat(64) }], rerun);
   const { programs: _, ...old } = request('0');
@@ -167,7 +167,7 @@ test('P-160: a revision of format 2 takes the programs of the next one with its 
   assert.equal(continuesRevision(request('b', 'changed'), request('b', 'changed'), true), false);
 });
 
-test('a dry run applies --rerun to the commit of a killed master', async () => {
+test('a dry run applies --rerun to an item that a killed master was still committing', async () => {
   const state = afterFirstRun();
   const record = 'a'.repeat(64);
   const commit: Operation = { kind: 'commit', item: LEASED, token: 1, record, result: someResult };

@@ -13,7 +13,7 @@ const CHAIN = [0, 1, 2, 3].map((index) => itemOf(index));
 const filesOf = (item: string) =>
   Promise.resolve([{ name: 'next', sha256: CHAIN[CHAIN.indexOf(item) + 1] ?? '', bytes: 1 }]);
 
-test('P-164: whoever names an input after a crash selects what is left of its descendants', async () => {
+test('P-164: reselecting an input after a crash also selects its remaining descendants', async () => {
   for (let written = 0; written < CHAIN.length; written++) {
     const state = emptyShard('e'.repeat(64), 0, 1);
     const first = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);

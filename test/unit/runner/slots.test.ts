@@ -30,7 +30,7 @@ const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): WorkerSlo
   return slots;
 };
 
-test('a worker has one slot at first, and more while commands are quick', () => {
+test("a worker's queue starts with one slot and grows while commands are short", () => {
   assert.equal(assignAll(afterQuickCommands(0)), 1);
   // The average has fallen to 28 ms, which is not quick.
   assert.equal(assignAll(afterQuickCommands(27)), 1);
@@ -42,7 +42,7 @@ test('a worker has one slot at first, and more while commands are quick', () => 
   assert.equal(assignAll(afterQuickCommands(200)), 16);
 });
 
-test('a returned assignment or a slow command leaves one slot', () => {
+test("a returned assignment or a slow command shrinks a worker's queue to one slot", () => {
   for (const durationMs of [null, 10_000]) {
     const slots = afterQuickCommands(41);
     slots.noteResult(slots.take(), durationMs);
@@ -50,14 +50,14 @@ test('a returned assignment or a slow command leaves one slot', () => {
   }
 });
 
-test('a worker keeps one slot if nothing may be taken ahead, or if it is alone in the job', () => {
+test("a worker's queue stays at one slot if prefetching is disabled or it is the job's only worker", () => {
   const slotCount = (slots: WorkerSlots): number => assignAll(afterQuickCommands(200, slots));
   assert.equal(slotCount(slotsFor(QUEUING, { mayTakeAhead: false })), 1);
   assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 })), 1);
   assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 }, { masters: 2 })), 16);
 });
 
-test('without a queue, a worker has a slot only when it reports ready', () => {
+test('in a pool without queuing, a worker gets an item only after it reports ready', () => {
   const slots = slotsFor({});
   slots.noteReady(1);
   assert.equal(assignAll(slots), 1);
@@ -65,19 +65,19 @@ test('without a queue, a worker has a slot only when it reports ready', () => {
   assert.equal(slots.freeCount, 0);
 });
 
-test('only a single master with a queuing pool keeps the lease of a returned assignment', () => {
+test('the lease of a returned assignment is retained only with a single master and a queuing pool', () => {
   assert.equal(slotsFor(QUEUING).keepsReturned, true);
   assert.equal(slotsFor(QUEUING, { masters: 2 }).keepsReturned, false);
   assert.equal(slotsFor({}).keepsReturned, false);
 });
 
-test('no lease is taken ahead for workers that ask for their items', () => {
+test('leases are not prefetched for workers that request their own items', () => {
   assert.equal(slotsFor({}).takesLeasesAhead, true);
   assert.equal(slotsFor({ takesNoneAhead: true }).takesLeasesAhead, false);
   assert.equal(slotsFor({}, { mayTakeAhead: false }).takesLeasesAhead, false);
 });
 
-test('P-165: a pool that can expect inputs brings inputs, unless it says otherwise', () => {
+test('P-165: bringsInputs defaults to true for a pool that implements expectsInputs', () => {
   const expectsInputs = (): boolean => false;
   assert.equal(slotsFor({}).bringsInputs, false);
   assert.equal(slotsFor({ bringsInputs: true }).bringsInputs, true);
@@ -85,7 +85,7 @@ test('P-165: a pool that can expect inputs brings inputs, unless it says otherwi
   assert.equal(slotsFor({ expectsInputs, bringsInputs: false }).bringsInputs, false);
 });
 
-test('a pool may set its traits while it starts', () => {
+test('worker pool properties set during startup take effect', () => {
   const pool = { size: 2 } as WorkerPool;
   const slots = new WorkerSlots({ pool, mayTakeAhead: true, masters: () => 1 });
   Object.assign(pool, { queuesAssignments: true, expectsInputs: () => true });

@@ -67,7 +67,7 @@ const found = (state: ShardState, index = 0) => {
   return { phase, attempts, losses };
 };
 
-test('an item that is lost twice runs alone, and only then does a loss count as an attempt', () => {
+test('an item whose master dies twice runs in isolation, and only further deaths count as attempts', () => {
   const state = begun();
   const members = [second, third, first, second];
   for (const [index, member] of members.entries()) {
@@ -83,13 +83,13 @@ test('an item that is lost twice runs alone, and only then does a loss count as 
   }
 });
 
-test('a view operation of an earlier time still means that each loss is an attempt', () => {
+test('with an old-format view record, every lost lease still counts as an attempt', () => {
   const state = begun();
   append(state, [{ kind: 'view', members: [second] }], { view: 2, incarnation: second });
   assert.deepEqual(found(state), { phase: 'pending', attempts: 1, losses: undefined });
 });
 
-test('a snapshot keeps which items run alone; items that are run again begin anew', () => {
+test("an item's count of lost leases survives a snapshot and is reset by a retry", () => {
   const state = begun();
   write(state, { kind: 'fence' }, 2);
   const segment = `${state.number + 2}-${'a'.repeat(32)}`;
@@ -144,7 +144,7 @@ test('an item that failed on this host is left to other hosts for a while', () =
   assert.ok(!isForOthers([first, second, third]), 'the third fails always');
 });
 
-test('only consecutive quick failures implicate a host, and more are needed if items fail anyway', () => {
+test('a host is unhealthy after consecutive quick failures, with a higher threshold after a false alarm', () => {
   const fitness = new HostHealth();
   const fail = (count: number, durationMs = 5): boolean => {
     for (let item = 0; item < count; item += 1) note(fitness, first, { item, durationMs });
@@ -174,7 +174,7 @@ test('a failing host backs off with growing pauses, and resumes if the others ar
   assert.equal(look(140_001), 'begins');
 });
 
-test('the limit counts what has ended in this run, and a part only of enough items', () => {
+test('--max-failures counts only the current run, and a percentage applies only after 20 items', () => {
   const byCount = new FailureLimit({ count: 2 });
   assert.equal(byCount.check({ done: 10, failed: 5 }), null);
   assert.equal(byCount.check({ done: 10, failed: 6 }), null);

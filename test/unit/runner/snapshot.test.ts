@@ -87,7 +87,7 @@ const bytesOf = (state: ShardState): Buffer =>
 const restored = (bytes: Uint8Array): Restored =>
   atOnce(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
 
-test('a shard restored from a snapshot says the same, and grants in the same order', () => {
+test('a shard restored from a snapshot has the same state and claim order', () => {
   const state = busyShard(2000);
   const back = restored(bytesOf(state));
   assert.ok(back.ok, back.ok ? '' : back.reason);
@@ -103,7 +103,7 @@ test('a shard restored from a snapshot says the same, and grants in the same ord
   assert.equal(difference(state, back.state), null);
 });
 
-test('difference names every field of every kind of item, and every scalar', () => {
+test('difference() names any shard or item field that differs', () => {
   const state = busyShard();
   const changes: [string, (one: ShardState) => void][] = [
     ['number', (one) => void (one.number += 1)],
@@ -175,7 +175,7 @@ test('an invalid snapshot is rejected with the reason', (t) => {
   assert.equal(SNAPSHOT.schema, 'flockstep-snapshot-v7');
 });
 
-test('a roll stands last, alone, and names the segment that follows', (t) => {
+test('a segment rollover must be the last operation, appear once and name the next segment', (t) => {
   const state = busyShard();
   const attempt = (operations: Operation[]): string => {
     const sealed = sealRecord({
@@ -232,7 +232,7 @@ test('the table of done items finds every stored item and no other', () => {
   assert.ok(bytes > 60 && bytes < 120, `${bytes} bytes for each`);
 });
 
-test('an item table keeps of a done item its token and record', () => {
+test('ItemTable keeps only the token and record of a done item', () => {
   const items = new ItemTable();
   const open = { ...doneState(3, record), phase: 'committing' as const, name: 'x', owner: nonce };
   items.set(itemOf(1), open);
@@ -243,7 +243,7 @@ test('an item table keeps of a done item its token and record', () => {
   assert.deepEqual([items.size, items.has(itemOf(1)), items.has(itemOf(2))], [1, true, false]);
 });
 
-test('items whose packs have left the decoded ones come back whole, in any order', () => {
+test('packed items evicted from the decode cache are read back intact in any order', () => {
   const items = new ItemTable(64);
   const stateOf = (index: number) =>
     ({ ...doneState(0, ''), phase: 'pending', name: `é "${index}"\n` }) as const;
@@ -256,7 +256,7 @@ test('items whose packs have left the decoded ones come back whole, in any order
   assert.notEqual(items.get(itemOf(0)), first, 'the table has not kept the object');
 });
 
-test('items that every claim passes over are not decoded each time', () => {
+test('items skipped by every claim are not decoded repeatedly', () => {
   const state = emptyShard(epoch, 0, 64);
   for (let index = 0; index < 2000; index++)
     state.items.set(itemOf(index), { ...doneState(0, ''), phase: 'pending' });
@@ -266,7 +266,7 @@ test('items that every claim passes over are not decoded each time', () => {
   assert.ok(objects.size >= 2000 && objects.size < 3000, `${objects.size} states were decoded`);
 });
 
-test('a snapshot with packs holds the shard as it was captured, whatever happens before it is encoded', () => {
+test('a packed snapshot is unaffected by changes made between capture and encoding', () => {
   const state = busyShard();
   const captured = captureShard(state, true);
   ask(state, { kind: 'claim', count: 3 }, { kind: 'add', items: [newItem(500)] });
@@ -275,7 +275,7 @@ test('a snapshot with packs holds the shard as it was captured, whatever happens
   assert.equal(difference(busyShard(), back.state), null);
 });
 
-test('a snapshot with a repeated or a cut pack is refused', () => {
+test('a snapshot with duplicated or truncated packed items is rejected', () => {
   const captured = captureShard(busyShard(), true);
   const cut = captured.packs.map((encode) => () => encode().subarray(0, 70));
   for (const [packs, reason] of [
@@ -287,7 +287,7 @@ test('a snapshot with a repeated or a cut pack is refused', () => {
   }
 });
 
-test('items with very long values share a pack with fewer others, so that its text fits a string', () => {
+test('items with very long values are split across packs to stay within the string length limit', () => {
   const { packed } = new ItemTable();
   const parameters = Array.from({ length: 250 }, (_, at) => ({
     name: `${at}`,

@@ -33,7 +33,7 @@ test('a stored result is found although this host has cached its directories as 
   assert.equal((await stored.result(ITEM, contentDigest(recordOf(2))))?.token, 2);
 });
 
-test('the record of another attempt is not taken for the wanted one', async () => {
+test('a record from a different attempt is not returned as the requested one', async () => {
   const results = behindCachedAbsences(outputLayout.result(ITEM), recordOf(1));
   assert.equal(await results.result(ITEM, contentDigest(recordOf(2))), null);
   const failures = behindCachedAbsences(outputLayout.failure(ITEM), recordOf(1));

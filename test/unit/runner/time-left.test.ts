@@ -45,7 +45,7 @@ for (const [name, job] of Object.entries({
   'quick items': { workers: 2, durationsMs: varied(2000, 200) },
   'few items': { workers: 3, durationsMs: varied(12, 60_000) },
 }))
-  test(`${name}: what is told is never far off, and told for most of the time`, () => {
+  test(`${name}: the remaining-time estimate is reasonably accurate and available most of the time`, () => {
     const said = play(job);
     const reported = said.filter((one) => one.reported !== null);
     assert.ok(reported.length > 0.6 * said.length, `${reported.length} of ${said.length}`);
@@ -57,7 +57,7 @@ for (const [name, job] of Object.entries({
       );
   });
 
-test('there is no estimate before each worker has finished an item, or once the last one is late', () => {
+test('no time estimate is shown before every worker has finished an item, or once the last item is overdue', () => {
   const said = play({
     workers: 4,
     durationsMs: [1000, 1000, 1000, ...varied(20, 60_000), 600_000],
@@ -68,7 +68,7 @@ test('there is no estimate before each worker has finished an item, or once the 
   assert.equal(late?.reported, null);
 });
 
-test('the estimate is rounded to match its accuracy', () => {
+test('the remaining-time estimate is rounded more coarsely for longer durations', () => {
   const minute = 60_000;
   assert.deepEqual(
     [0.4, 12.2, 33, 150, 13 * 60 + 20, 75 * 60].map((minutes) => leftText(minutes * minute)),

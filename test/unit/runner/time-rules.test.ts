@@ -11,7 +11,7 @@ import { stoppedEarly } from '../../../src/coordinator/members/events.ts';
 
 const MINUTE = 60_000;
 
-test('the reserve is a minute for a long time limit, and half of a short one', () => {
+test('the shutdown margin is one minute for a long time limit and half of a very short limit', () => {
   assert.deepEqual([120 * MINUTE, 10 * MINUTE, MINUTE, 4_000].map(reserveMs), [
     MINUTE,
     MINUTE / 2,
@@ -20,7 +20,7 @@ test('the reserve is a minute for a long time limit, and half of a short one', (
   ]);
 });
 
-test('the first item may need its time limit, others half as much again as the slow ones took', () => {
+test("an item's estimated duration starts at --timeout, then becomes 1.5 times that of the slower items", () => {
   const limited = new DurationEstimate({ timeoutMs: 10 * MINUTE, workMs: 60 * MINUTE });
   assert.equal(limited.ms, 10 * MINUTE);
   limited.note(1_000);
@@ -33,7 +33,7 @@ test('the first item may need its time limit, others half as much again as the s
   assert.equal(free.ms, 15_000, 'one in twenty may have to run again');
 });
 
-test('a time limit that is longer than all there is keeps nothing from beginning', () => {
+test('a --timeout longer than the whole allocation does not prevent items from starting', () => {
   const needed = new DurationEstimate({ timeoutMs: 180 * MINUTE, workMs: 120 * MINUTE });
   assert.equal(needed.ms, 0);
 });
@@ -64,7 +64,7 @@ const controlOf = (leave?: AbortSignal): MasterControl => ({
   ...(leave === undefined ? {} : { leave }),
 });
 
-test('a master leaves when the next item might not end in time, and ends commands later', async () => {
+test('near --max-time, a master first stops starting items and later terminates running commands', async () => {
   const clock = clockOf();
   const maxTime = { ms: 10 * MINUTE, why: 'the job ends' };
   const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
@@ -92,7 +92,7 @@ test('a request to leave takes precedence over a later deadline', () => {
   bound.dispose();
 });
 
-test('a stop before the masters had met says that time was up, where it was', async () => {
+test('a stop before the masters have met cites --max-time if that was the cause', async () => {
   const clock = clockOf();
   const maxTime = { ms: MINUTE, why: '--max-time 60' };
   const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
@@ -118,7 +118,7 @@ test('the end of a batch job is read from its environment', () => {
   assert.equal(leftMs({}), null);
 });
 
-test('times are printed in command-line notation', () => {
+test('durations are printed in command-line notation', () => {
   assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(formatCompactDuration), [
     '2h',
     '90s',

@@ -43,7 +43,7 @@ const failing = (errno: string, failures: number) => {
 const hasErrno = (errno: string) => (error: unknown) =>
   isFlockstepError(error) && error.details['errno'] === errno;
 
-test('a segment that this client does not see yet is waited for, after fresh listings', async () => {
+test('a transaction write relists and retries until its segment directory is visible', async () => {
   const { seen, create } = failing('ENOENT', 5);
   assert.deepEqual(await create(), { outcome: 'created' });
   assert.deepEqual([seen.attempts, seen.asked], [6, 5]);
@@ -56,13 +56,13 @@ test('a segment that never appears is reported after the timeout', async () => {
   assert.ok(seen.nowMs >= TIMEOUT_MS && seen.nowMs < 2 * TIMEOUT_MS);
 });
 
-test('any other failure is retried three times', async () => {
+test('a transaction write that fails with EIO is attempted three times', async () => {
   const { seen, create } = failing('EIO', Infinity);
   await assert.rejects(create(), hasErrno('EIO'));
   assert.deepEqual([seen.attempts, seen.asked], [3, 3]);
 });
 
-test('a number that was read meanwhile is decided, whatever the call says', async () => {
+test('a transaction write stops retrying once that transaction number has been read from the ledger', async () => {
   const { seen, create } = failing('EEXIST', Infinity);
   assert.equal(await create(() => seen.attempts === 1), null);
   assert.equal(seen.asked, 0);

@@ -44,7 +44,7 @@ const corpusOf = (open: (id: string) => OpenedContent): CorpusPort =>
     discard: async () => {},
   }) as Partial<CorpusPort> as CorpusPort;
 
-test('the one worker takes another item while the content of the first is awaited', async () => {
+test("a single worker runs another item while waiting for the first item's input to become visible", async () => {
   const [late, other] = [leaseOf('a'), leaseOf('b')];
   let looks = 0;
   const corpus = corpusOf((id) =>
@@ -98,7 +98,7 @@ test('the one worker takes another item while the content of the first is awaite
   assert.deepEqual(assigned, ['b', 'a']);
 });
 
-test('a content is awaited for the member TTL, at least 15 s; then it counts as lost', async () => {
+test('an input is declared lost if it is not visible within the member TTL (at least 15 s)', async () => {
   assert.deepEqual([contentTimeoutMs(2_000), contentTimeoutMs(30_000)], [15_000, 30_000]);
   const clock = clockOf();
   const corpus = corpusOf(() => ({ unseen: 'content a' }));
@@ -108,7 +108,7 @@ test('a content is awaited for the member TTL, at least 15 s; then it counts as 
   assert.ok(clock.now() >= 15_000 && clock.now() <= 16_000, `${clock.now()}`);
 });
 
-test('nothing is awaited for a lease that is held no longer; a bounded number waits', async () => {
+test('waits for inputs to become visible are limited in number and end when the lease is lost', async () => {
   let isOver = false;
   let seen: OpenedContent = { unseen: 'content a' };
   const unseen = new PendingContents({ clock: clockOf(), corpus: corpusOf(() => seen) }, 1e9);

@@ -16,7 +16,7 @@ import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.
 import { fixture } from '../support/inputs.ts';
 import { FileFinder } from '../../../src/host/inputs/paths/path-recorder.ts';
 
-test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
+test('a program edited and restored mid-command has an unknown version, but a new hard link is no change', async (t) => {
   const path = join(fixture(t).inputs, 'solve');
   const write = (text: string): void => {
     fs.writeFileSync(path, text);
@@ -44,7 +44,7 @@ test('a program that is edited and restored under a command counts as unknown; a
   assert.equal(await during(() => fs.rmSync(path)), CHANGED_PROGRAM_DIGEST);
 });
 
-test('quick commands share one look, which comes after their end', async () => {
+test('short commands share one dependency check after they exit', async () => {
   let looks = 0;
   let wake = (): void => undefined;
   const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
@@ -86,7 +86,7 @@ test('quick commands share one look, which comes after their end', async () => {
   assert.equal((await end(false)).paths?.[0]?.file?.bytes, 3);
 });
 
-test('a listing that rules out most values hides no file, not even a new one', async (t) => {
+test("FileFinder's cached directory listing never hides an existing or newly created file", async (t) => {
   const before = process.cwd();
   process.chdir(fixture(t).inputs);
   try {
@@ -112,7 +112,7 @@ test('a listing that rules out most values hides no file, not even a new one', a
   }
 });
 
-test('each poll looks at the newest watched files, and at all others in turn', () => {
+test('each poll rechecks the newest watched files and rotates through the rest', () => {
   const rechecks = new Rechecks<{ name: string }>();
   for (let index = 0; index < 1000; index++) rechecks.add({ name: `${index}` });
   const polls = Array.from({ length: 16 }, () => rechecks.due().map(({ name }) => name));
@@ -120,7 +120,7 @@ test('each poll looks at the newest watched files, and at all others in turn', (
   assert.equal(new Set(polls.flat()).size, 1000);
 });
 
-test('a watched file that changes with each command stops running; one that others change does not', async () => {
+test('--watch stops rerunning a file that its own command keeps modifying, but follows external edits', async () => {
   const admitted = async (foundAfterMs: number, changedAfterMs: number): Promise<string> => {
     let nowMs = 0;
     let text = '';

@@ -125,7 +125,7 @@ for (const breaks of [false, true])
     assert.equal(work.counters.published, breaks ? 0 : 1);
   });
 
-test('P-83: the committed results of a dead master are not published either', async () => {
+test("P-83: a dead master's committed results are not published after the proof is lost", async () => {
   const { work, calls, breakLock } = scene();
   const lost = breakLock();
   await assert.rejects(work.replayCommitting(), (error) => error === lost);

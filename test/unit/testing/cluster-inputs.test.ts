@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { startCluster } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('a test cluster in a directory gets its inputs with their names and contents', async (t) => {
+test('a test cluster on a real directory receives its inputs with the correct names and contents', async (t) => {
   const inputs = { a: 'one', b: 'two' };
   const cluster = await startCluster({
     masters: 1,

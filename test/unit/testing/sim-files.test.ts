@@ -48,7 +48,7 @@ const timeUntil = async (world: SimulatedWorld, holds: () => boolean): Promise<n
 const isErrno = (errno: string) => (error: unknown) =>
   error instanceof FlockstepError && error.details['errno'] === errno;
 
-test('without faults every change is seen by everybody at once', () =>
+test('without faults, every simulated file change is immediately visible to all clients', () =>
   between({}, async ({ world, writer, reader }) => {
     await writer.directory.createOnce('d/x', bytesOf('1'));
     assert.equal(text(reader.directory.readFresh('d/x', MAX)), '1');
@@ -59,7 +59,7 @@ test('without faults every change is seen by everybody at once', () =>
     assert.deepEqual(counts, {});
   }));
 
-test('a new name reaches other clients late, within its bound; its maker sees it at once', () =>
+test('a new file is visible to its creator immediately and to other clients within the configured delay', () =>
   between(visibility({ names: delayed(200) }), async ({ world, writer, reader }) => {
     await writer.directory.createOnce('d/x', bytesOf('1'));
     assert.equal(text(writer.directory.readFresh('d/x', MAX)), '1');
@@ -71,7 +71,7 @@ test('a new name reaches other clients late, within its bound; its maker sees it
     assert.ok(world.faults.count('delayed names') >= 1);
   }));
 
-test('a removed name lives on for other clients within its bound, then reads as absent', () =>
+test('a removed file stays listed on other clients for at most the configured delay', () =>
   between(visibility({ removals: delayed(200) }), async ({ world, writer, reader }) => {
     await writer.directory.createOnce('d/x', bytesOf('1'));
     await writer.directory.remove('d/x');
@@ -81,7 +81,7 @@ test('a removed name lives on for other clients within its bound, then reads as 
     assert.ok(ms <= 201, `${ms}`);
   }));
 
-test('a removed name that is still seen gives old content or a stale handle', () =>
+test('reading a removed but still cached file returns old content or a stale handle', () =>
   between(visibility({ removals: delayed(200) }), async ({ world, writer, reader }) => {
     const seen = new Set<string | null>();
     for (let round = 0; round < 40; round += 1) {
@@ -93,7 +93,7 @@ test('a removed name that is still seen gives old content or a stale handle', ()
     assert.ok(world.faults.count('stale handle') > 0);
   }));
 
-test('a rewritten register is seen late, within its bound, and never goes back', () =>
+test('register rewrites become visible within the configured delay and never regress', () =>
   between(visibility({ rewrites: delayed(100) }), async ({ world, writer, reader }) => {
     const register = writer.directory.createRegister('d/r', CAPACITY);
     let last = 0;
@@ -119,7 +119,7 @@ test('a rewritten register is seen late, within its bound, and never goes back',
     assert.ok(ms > 45 && ms <= 101, `${ms}`);
   }));
 
-test('created content comes after its name where links are refused: a prefix is seen first', () =>
+test('with delayed contents, other clients see a prefix of a new file before the whole', () =>
   between(visibility({ contents: delayed(100) }), async ({ world, writer, reader }) => {
     const whole = 'the whole content of a record';
     await writer.directory.createOnce('d/x', bytesOf(whole));
@@ -134,7 +134,7 @@ test('created content comes after its name where links are refused: a prefix is 
     assert.ok(ms > 40 && ms <= 101 && lengths.size > 5, `${ms} ${lengths.size}`);
   }));
 
-test('a name looked up too early stays absent, unless the directory is listed freshly', () =>
+test('a negative cache entry hides a new file until it expires or the directory is relisted', () =>
   between({ negativeEntryMs: 30_000 }, async ({ world, writer, reader }) => {
     for (const name of ['d/polled', 'd/listed'])
       assert.equal(reader.directory.readFresh(name, MAX), null);
@@ -157,7 +157,7 @@ test('a name looked up too early stays absent, unless the directory is listed fr
     assert.equal(text(reader.directory.readFresh('d/again', MAX)), '2');
   }));
 
-test('creating a name that was looked up too early asks the server', () =>
+test('createOnce bypasses a negative cache entry', () =>
   between({ negativeEntryMs: 30_000 }, async ({ writer, reader }) => {
     assert.equal(reader.directory.readFresh('d/x', MAX), null);
     await writer.directory.createOnce('d/x', bytesOf('theirs'));
@@ -166,7 +166,7 @@ test('creating a name that was looked up too early asks the server', () =>
     assert.equal(text(reader.directory.readFresh('d/x', MAX)), 'theirs');
   }));
 
-test('a torn read has one whole line of some version, and no more tears than budgeted', () =>
+test('a simulated torn read leaves one line intact and respects the fault budget', () =>
   between({ tornReads: always(60) }, async ({ world, writer, reader }) => {
     const register = writer.directory.createRegister('d/r', CAPACITY);
     const isWhole = (bytes: Uint8Array): boolean =>
@@ -188,7 +188,7 @@ test('a torn read has one whole line of some version, and no more tears than bud
     assert.ok(seen.mixed > 5 && seen.half > 5 && seen.plain >= 40, JSON.stringify(seen));
   }));
 
-test('a stale read shows an older whole register, within its budget', () =>
+test('a simulated stale read returns an older register and respects the fault budget', () =>
   between({ staleReads: always(10) }, async ({ world, writer, reader }) => {
     const register = writer.directory.createRegister('d/r', CAPACITY);
     let stale = 0;
@@ -201,7 +201,7 @@ test('a stale read shows an older whole register, within its budget', () =>
     assert.equal(world.faults.count('staleReads'), 10);
   }));
 
-test('lost replies happen, and creation, directories and removal hold all the same', () =>
+test('createOnce, makeDirectory and remove stay correct when replies are lost', () =>
   between({ lostReplies: always(1_000) }, async ({ world, writer, reader }) => {
     for (let round = 0; round < 10; round += 1) {
       await writer.directory.makeDirectory(`d/${round}`);
@@ -214,7 +214,7 @@ test('lost replies happen, and creation, directories and removal hold all the sa
     assert.equal(world.faults.count('lostReplies'), 30);
   }));
 
-test('planned errors strike their operation, path, client and time, as often as budgeted', () =>
+test('injected errors affect only the configured operation, path, client and period, within their budget', () =>
   between({}, async ({ world, writer, reader }) => {
     const rule = { errno: 'ENOSPC', effect: 'before', probability: 1 } as const;
     world.faults.update({
@@ -241,7 +241,7 @@ test('planned errors strike their operation, path, client and time, as often as 
     assert.equal((await make(writer, 'd/3')).outcome, 'created');
   }));
 
-test('every operation can fail before and after its effect', () =>
+test('an error can be injected before or after any file operation takes effect', () =>
   between({}, async ({ world, writer }) => {
     const { directory } = writer;
     const register = directory.createRegister('d/r', CAPACITY);
@@ -287,7 +287,7 @@ test('every operation can fail before and after its effect', () =>
     assert.equal(truth('d/log'), '1');
   }));
 
-test('a process is killed at a named point, before or after the effect', async () => {
+test('a simulated process can be killed just before or after a chosen file operation', async () => {
   for (const when of ['before', 'after'] as const)
     await simulate({ seed: when }, async (world) => {
       world.files.putDirectory(`${SHARED_ROOT}/d`);
@@ -312,7 +312,7 @@ test('a process is killed at a named point, before or after the effect', async (
     });
 });
 
-test('a crash of a client keeps what was synced, and of the rest a part', async () => {
+test('a simulated client crash preserves synced data and a random part of unsynced data', async () => {
   const outcomes = new Set<string>();
   const kept = new Set<number>();
   for (let seed = 0; seed < 60; seed += 1)
@@ -349,7 +349,7 @@ test('a crash of a client keeps what was synced, and of the rest a part', async 
   assert.ok(kept.size >= 5, `${[...kept].join()}`);
 });
 
-test('a crash undoes nothing that another client has seen', async () => {
+test('a simulated crash never loses data that another client has already read', async () => {
   for (let seed = 0; seed < 30; seed += 1)
     await simulate({ seed, clients: 2, faults: { registerSync: false } }, async (world) => {
       world.files.putDirectory(`${SHARED_ROOT}/d`);
@@ -368,7 +368,7 @@ test('a crash undoes nothing that another client has seen', async () => {
     });
 });
 
-test('stop clears every fault, and delayed changes arrive within their bound', () =>
+test('faults.stop() clears all faults, and already delayed changes still arrive on time', () =>
   between(
     { ...visibility({ names: delayed(500) }), lostReplies: always(100), negativeEntryMs: 60_000 },
     async ({ world, writer, reader }) => {
@@ -381,7 +381,7 @@ test('stop clears every fault, and delayed changes arrive within their bound', (
     },
   ));
 
-test('the view of a client never moves backwards', () =>
+test('a file that a client has listed never disappears again because of visibility delays', () =>
   between(visibility({ names: delayed(300) }), async ({ world, writer, reader }) => {
     const seen = new Set<string>();
     for (let round = 0; round < 60; round += 1) {

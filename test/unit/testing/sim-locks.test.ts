@@ -36,7 +36,7 @@ const within = (faults: Partial<FaultPlan>, body: (parts: Parts) => Promise<void
 
 const inMode = (mode: LockMode): Partial<FaultPlan> => ({ locks: [{ mode }] });
 
-test('always-grant grants every request, and the simulator records that', () =>
+test('always-grant mode grants every lock request and counts the double grants', () =>
   within(inMode('always-grant'), async ({ world, open }) => {
     const locks = [await open(0), await open(1), await open(2)];
     for (const lock of locks) assert.deepEqual(await lock.tryExclusive(), acquired);
@@ -44,7 +44,7 @@ test('always-grant grants every request, and the simulator records that', () =>
     assert.equal(world.locks.holdersOf(Number(locks[0]?.identity.inode)).length, 3);
   }));
 
-test('always-deny lets nobody in, not even the holder again', () =>
+test('always-deny mode denies every lock request, even from the current holder', () =>
   within({}, async ({ world, open }) => {
     const lock = await open(0);
     assert.deepEqual(await lock.tryExclusive(), acquired);
@@ -54,7 +54,7 @@ test('always-deny lets nobody in, not even the holder again', () =>
     assert.equal(world.faults.count('lock denied though free'), 1);
   }));
 
-test('never-after-release grants once, and keeps a holder that asks again', () =>
+test('never-after-release mode denies every lock request after the first holder releases', () =>
   within(inMode('never-after-release'), async ({ world, open }) => {
     const [mine, theirs] = [await open(0), await open(2)];
     assert.deepEqual(await mine.tryExclusive(), acquired);
@@ -67,7 +67,7 @@ test('never-after-release grants once, and keeps a holder that asks again', () =
     assert.equal(world.faults.count('lock denied though free'), 2);
   }));
 
-test('mandatory locks refuse the holder that asks again, and keep readers out', () =>
+test('mandatory mode denies repeated lock requests from the holder and blocks other readers', () =>
   within(inMode('mandatory'), async ({ world, open }) => {
     const [mine, theirs] = [await open(0), await open(2)];
     assert.deepEqual(await mine.tryExclusive(), acquired);
@@ -93,7 +93,7 @@ test('client-local locks exclude within a client and not between clients', () =>
     assert.deepEqual(await sibling.tryExclusive(), acquired);
   }));
 
-test('a lock call fails with its errno, and does not take the lock', () =>
+test('an injected lock error returns its errno without acquiring the lock', () =>
   within({}, async ({ world, open }) => {
     for (const errno of ['EIO', 'ENOLCK', 'ENOSYS']) {
       world.faults.update(inMode({ errno }));
@@ -105,7 +105,7 @@ test('a lock call fails with its errno, and does not take the lock', () =>
     assert.deepEqual(await (await open(2)).tryExclusive(), acquired);
   }));
 
-test('a hanging lock call never returns, and does not stop its process', () =>
+test('a hung lock call never returns but does not block its process', () =>
   within(inMode('hang'), async ({ world, masters, open }) => {
     const lock = await open(0);
     const clock = masters[0]?.ports.clock;
@@ -118,7 +118,7 @@ test('a hanging lock call never returns, and does not stop its process', () =>
     assert.equal(world.faults.count('lock hangs'), 1);
   }));
 
-test('a rule holds for its client, path and time only', () =>
+test('a lock fault rule applies only to its client, path and time window', () =>
   within(
     { locks: [{ mode: 'always-deny', client: 1, path: 'l/', fromMs: 100, untilMs: 200 }] },
     async ({ world, open }) => {
@@ -144,7 +144,7 @@ test('the death of a process releases its locks', () =>
     assert.deepEqual(await theirs.tryExclusive(), acquired);
   }));
 
-test('a crashed client keeps its locks for the planned time', () =>
+test("a crashed client's locks persist for the configured time", () =>
   within({ lockSustainMs: 10_000 }, async ({ world, open }) => {
     assert.deepEqual(await (await open(0)).tryExclusive(), acquired);
     const theirs = await open(2);
@@ -156,7 +156,7 @@ test('a crashed client keeps its locks for the planned time', () =>
     assert.deepEqual(await theirs.tryExclusive(), acquired);
   }));
 
-test('locks that the server lost are found out by asking again', () =>
+test('a holder discovers that the server lost its lock by requesting it again', () =>
   within({}, async ({ world, open }) => {
     const [mine, theirs] = [await open(0), await open(2)];
     assert.deepEqual(await mine.tryExclusive(), acquired);
@@ -165,7 +165,7 @@ test('locks that the server lost are found out by asking again', () =>
     assert.deepEqual(await mine.tryExclusive(), contended);
   }));
 
-test('a replaced lock file has another inode, other bytes no more than before, and excludes nobody', () =>
+test('a replaced lock file has a new inode and the same content, and the old lock no longer excludes', () =>
   within({}, async ({ world, masters, open }) => {
     const before = await open(0);
     assert.deepEqual(await before.tryExclusive(), acquired);
@@ -186,7 +186,7 @@ test('a replaced lock file has another inode, other bytes no more than before, a
     );
   }));
 
-test('an anchor stays with its directory when another one takes its place', () =>
+test('a directory handle still refers to the original directory after it is replaced', () =>
   within({}, async ({ world, masters }) => {
     const locks = masters[0]?.ports.locks;
     assert.ok(locks !== undefined);
@@ -210,7 +210,7 @@ test('an anchor stays with its directory when another one takes its place', () =
     assert.notDeepEqual(await root?.observe(), rootBefore);
   }));
 
-test('devices differ between clients, and change with a remount; identities follow', () =>
+test('simulated device numbers and client IDs differ between clients and change on remount', () =>
   within({}, async ({ world, masters, open }) => {
     const [mine, sibling, theirs] = [await open(0), await open(1), await open(2)];
     assert.deepEqual(mine.identity, sibling.identity);
@@ -226,7 +226,7 @@ test('devices differ between clients, and change with a remount; identities foll
     assert.notEqual((await open(0)).identity.device, mine.identity.device);
   }));
 
-test('taking the lock shows the current content, unless the plan says that it does not', async () => {
+test("acquiring a lock refreshes the file's content unless lockRefresh is disabled", async () => {
   for (const lockRefresh of [true, false])
     await simulate({ seed: 'refresh', clients: 2 }, async (world) => {
       world.files.putDirectory(`${SHARED_ROOT}/l`);

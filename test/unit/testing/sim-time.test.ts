@@ -6,7 +6,7 @@ import { EventHeap } from '../../../src/testing/sim/event-heap.ts';
 
 const seed = 'time';
 
-test('a virtual day passes without real waiting, and no sleep in it is lost', async () => {
+test('a simulated day passes without real waiting, and every timer fires', async () => {
   const beats = await simulate({ seed, clients: 4 }, async (world) => {
     let count = 0;
     for (let client = 0; client < 4; client += 1)
@@ -22,7 +22,7 @@ test('a virtual day passes without real waiting, and no sleep in it is lost', as
   assert.equal(beats, 4 * 24 * 60);
 });
 
-test('events run in the order of their times, whatever the order of registration', async () => {
+test('simulated events run in time order regardless of registration order', async () => {
   const order = await simulate({ seed }, async (world) => {
     const seen: number[] = [];
     await Promise.all(
@@ -37,7 +37,7 @@ test('events run in the order of their times, whatever the order of registration
   assert.deepEqual(order, [0, 5, 10, 20, 30]);
 });
 
-test('the order of one instant depends on the seed, and on nothing else', async () => {
+test('the order of simultaneous events depends only on the seed', async () => {
   const orderOf = (one: number): Promise<string> =>
     simulate({ seed: one }, async (world) => {
       let text = '';
@@ -54,7 +54,7 @@ test('the order of one instant depends on the seed, and on nothing else', async 
   assert.equal(new Set(orders).size, 5);
 });
 
-test('everything runnable runs before time moves: microtasks, ticks and immediates', async () => {
+test('microtasks, ticks and immediates all run before simulated time advances', async () => {
   await simulate({ seed }, async (world) => {
     let steps = 0;
     const chain = async (): Promise<void> => {
@@ -71,7 +71,7 @@ test('everything runnable runs before time moves: microtasks, ticks and immediat
   });
 });
 
-test('a clock has an origin, a drift and a wall of its own, and its sleeps are its own', async () => {
+test('each simulated clock has its own origin, drift and wall time, and sleeps at its own rate', async () => {
   await simulate({ seed }, async (world) => {
     const skew = { originMs: 5_000, rate: 2, wallMs: 1e12 };
     const { clock } = world.createMaster({ client: 0, skew }).ports;
@@ -93,7 +93,7 @@ test('a clock has an origin, a drift and a wall of its own, and its sleeps are i
   });
 });
 
-test('a paused master misses nothing and runs nothing; then its timers run in their order', async () => {
+test("a paused master's timers are deferred and fire in order when it resumes", async () => {
   await simulate({ seed }, async (world) => {
     const master = world.createMaster({ client: 0 });
     const other = world.createMaster({ client: 0 });
@@ -117,7 +117,7 @@ test('a paused master misses nothing and runs nothing; then its timers run in th
   });
 });
 
-test('a killed master runs nothing any more, and its exit is known', async () => {
+test('a killed simulated master stops running and reports that it was killed', async () => {
   await simulate({ seed }, async (world) => {
     const master = world.createMaster({ client: 0 });
     let beats = 0;
@@ -137,7 +137,7 @@ test('a killed master runs nothing any more, and its exit is known', async () =>
   });
 });
 
-test('a master that returns or throws says so', async () => {
+test('a simulated master reports its return value or exception', async () => {
   await simulate({ seed }, async (world) => {
     const { run } = bind(world);
     assert.deepEqual(await run(async () => 7), { kind: 'returned', value: 7 });
@@ -151,7 +151,7 @@ test('a master that returns or throws says so', async () => {
   });
 });
 
-test('a synchronous call keeps its process busy, and nobody else', async () => {
+test('a synchronous call blocks only its own simulated process', async () => {
   await simulate({ seed, faults: { synchronousMs: 10 } }, async (world) => {
     const { ports } = world.createMaster({ client: 0 });
     const other = world.createMaster({ client: 0 }).ports;
@@ -165,7 +165,7 @@ test('a synchronous call keeps its process busy, and nobody else', async () => {
   });
 });
 
-test('a world in which nothing can happen any more is a deadlock, and names its seed', async () => {
+test('a simulation with no pending events reports a deadlock and its seed', async () => {
   await assert.rejects(
     simulate({ seed: 'stuck-4711' }, () => new Promise(() => undefined)),
     /deadlock at 0 ms(.|\n)*seed stuck-4711/,
@@ -181,7 +181,7 @@ test('a world in which nothing can happen any more is a deadlock, and names its 
   );
 });
 
-test('a world in which time stands still is a livelock', async () => {
+test('a simulation whose time never advances reports a livelock', async () => {
   await assert.rejects(
     simulate({ seed }, async (world) => {
       for (;;) await world.sleep(0);
@@ -198,7 +198,7 @@ test('a world in which time stands still is a livelock', async () => {
   );
 });
 
-test('a spinning waiter sees time pass; a nudge comes to processes of the same client only', async () => {
+test('simulated time advances during polling, and a write wakes only waiters on the same client', async () => {
   await simulate({ seed, clients: 2 }, async (world) => {
     const [writer, near, far] = [0, 0, 1].map((client) => world.createMaster({ client }).ports);
     assert.ok(writer !== undefined && near !== undefined && far !== undefined);
@@ -224,7 +224,7 @@ test('a spinning waiter sees time pass; a nudge comes to processes of the same c
   });
 });
 
-test('the heap yields its entries in order, also under random pushes and pops', () => {
+test('EventHeap pops entries in order under random pushes and pops', () => {
   const random = new SeededRandom('heap');
   const heap = new EventHeap<{ dueMs: number; originMs: number; tie: number; order: number }>();
   const kept: number[] = [];
@@ -241,7 +241,7 @@ test('the heap yields its entries in order, also under random pushes and pops', 
   assert.equal(heap.pop(), undefined);
 });
 
-test('a random stream repeats, its forks are independent, its values are in range', () => {
+test('SeededRandom is reproducible, has independent forks and stays in range', () => {
   const draw = (random: SeededRandom): number[] => Array.from({ length: 50 }, () => random.word());
   assert.deepEqual(draw(new SeededRandom(1)), draw(new SeededRandom('1')));
   assert.notDeepEqual(draw(new SeededRandom(1)), draw(new SeededRandom(2)));

@@ -61,7 +61,7 @@ const within = (
 
 const always = (budget: number) => ({ probability: 1, budget });
 
-test('a command gets its input and says what it did; then its worker is ready again', () =>
+test('a simulated worker runs a command on its input, reports the result and becomes ready again', () =>
   within(
     {
       command: (input, { token }) => ({
@@ -96,7 +96,7 @@ test('a command gets its input and says what it did; then its worker is ready ag
     },
   ));
 
-test('a command that is too slow is killed at its time; without a time it may take for ever', () =>
+test('a simulated command is killed at its timeout, and runs indefinitely without one', () =>
   within(
     { command: (_, { token }) => ({ durationMs: token === 1 ? 5_000 : Number.POSITIVE_INFINITY }) },
     {},
@@ -117,7 +117,7 @@ test('a command that is too slow is killed at its time; without a time it may ta
     },
   ));
 
-test('shutdown has the exact acknowledgement of every worker, after what it runs', () =>
+test("shutdown waits for running commands and collects every worker's acknowledgement", () =>
   within({ command: () => ({ durationMs: 300 }) }, {}, async ({ pool, results }) => {
     pool.assign(1, assignment());
     const outcome = await pool.shutdown({ seed: 'f'.repeat(64), graceMs: 1_000 });
@@ -127,7 +127,7 @@ test('shutdown has the exact acknowledgement of every worker, after what it runs
     assert.equal(results.length, 1);
   }));
 
-test('shutdown ends at its bound and names who did not answer', () =>
+test('shutdown gives up after the grace period and lists the unresponsive workers', () =>
   within({ command: () => ({ durationMs: 900 }) }, {}, async ({ world, pool, results }) => {
     pool.assign(1, assignment());
     const outcome = await pool.shutdown({ seed: 'f'.repeat(64), graceMs: 100 });
@@ -139,7 +139,7 @@ test('shutdown ends at its bound and names who did not answer', () =>
     assert.equal(results.length, 0, 'the host is gone');
   }));
 
-test('worker faults: host death, hang, late result, deafness, each within its budget', async () => {
+test('the simulator injects worker crashes, hangs, late results and ignored stops within their budgets', async () => {
   const workers = (patch: Partial<FaultPlan['workers']>): Partial<FaultPlan> => {
     const never = { probability: 0, budget: 0 };
     const quiet = { crashes: never, hangs: never, lateResults: never, deafStops: never };
@@ -189,7 +189,7 @@ const collect = async (entries: AsyncIterable<ScanEntry>): Promise<ScanEntry[]> 
   return found;
 };
 
-test('a directory of inputs is shared by rank; hidden names are skipped, large ones refused', () =>
+test('a simulated input directory is divided by rank, skipping hidden files', () =>
   simulate({ seed: 'corpus', clients: 2 }, async (world) => {
     for (const name of ['b', 'a', 'sub/c', '.hidden', 'd'])
       world.files.put(`${INPUT_ROOT}/${name}`, Buffer.from(`content of ${name}`));
@@ -205,7 +205,7 @@ test('a directory of inputs is shared by rank; hidden names are skipped, large o
     assert.deepEqual(names, [['a', 'b', 'd'], ['sub/c']]);
   }));
 
-test('a list is stored by rank 0, and every master can open its contents', () =>
+test('rank 0 stores the files of an input list so that every master can open them', () =>
   simulate({ seed: 'list', clients: 2, faults: { negativeEntryMs: 30_000 } }, async (world) => {
     const inputs = { kind: 'list', files: { one: 'first', two: 'second' } } as const;
     const [root, peer] = [0, 1].map((client) =>
